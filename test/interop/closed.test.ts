@@ -117,7 +117,7 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
     });
     expect([refused.code, refused.err]).toEqual([
       1,
-      expect.stringContaining("asks for a certificate of ours, or refuses it"),
+      expect.stringContaining("requires a client certificate"),
     ]);
   });
 
