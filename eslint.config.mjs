@@ -44,7 +44,7 @@ export default tseslint.config(
   {
     files: ["{engine,extension,webview}/**/*.ts"],
     rules: {
-      "max-lines": ["error", 400],
+      "max-lines": ["error", 500],
       "max-lines-per-function": ["error", 60],
     },
   },

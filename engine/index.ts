@@ -4,7 +4,7 @@ export { unreachable } from "./base/assert.ts";
 export { keyFingerprint } from "./base/keyFingerprint.ts";
 export { fail, ok, type Result } from "./base/result.ts";
 export { visible } from "./base/visible.ts";
-export { parseDatacenters } from "./cluster/datacenters.ts";
+export { parseDatacenters } from "./cluster/topology.ts";
 export { parseApiUrl } from "./consul/apiUrl.ts";
 export { NOMAD_PORTS } from "./consul/nomad.ts";
 export { isScript, type Dialect, type RuleFile } from "./firewall/dialect.ts";
@@ -59,7 +59,7 @@ export { roleOf } from "./view/role.ts";
 export * from "./view/view.ts";
 export { clockText, durationText, momentText, sizeText } from "./view/words.ts";
 export { addVitals, type VitalsSample } from "./view/vitals.ts";
-export { keysIn } from "./wire/key.ts";
+export { keysIn } from "./wire/keyring.ts";
 export type { WireAnswer, WireWish } from "./view/wireMessages.ts";
 export type {
   AttachRequest,

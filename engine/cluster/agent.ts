@@ -3,7 +3,7 @@ import type { NetworkEnd } from "../simulator/network.ts";
 import type { AgentStatus } from "../view/cluster.ts";
 import { formatAddress } from "../base/address.ts";
 import type { Plane } from "../view/view.ts";
-import type { SerfSnapshot } from "../serf/recorder.ts";
+import type { SerfSnapshot } from "../serf/snapshot.ts";
 import type { RunningNode } from "./stage.ts";
 import type { AgentPlan } from "./topology.ts";
 

@@ -2,7 +2,7 @@
  * Brings the members of one pool together without waiting for a late push/pull. Each member joins through one that
  * already knows all who joined before, and those that still lack somebody then exchange states with it once more. All
  * messages are standard ones; a mass join of memberlist leaves the rest to gossip and chance. Meanwhile nobody gossips
- * about joins (`swim/hush.ts`).
+ * about joins (`swim/membership.ts`).
  *
  * An exchange carries whole tables. In a large pool, √n members therefore first gather √n others each. Then one member
  * knows all after few and short exchanges, and every other member needs a single long one.

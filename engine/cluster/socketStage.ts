@@ -8,9 +8,7 @@ import { systemRandom } from "../host/entropy.ts";
 import { Overheard, type WireListener } from "../host/overheard.ts";
 import { Network, type NetworkEnd } from "../simulator/network.ts";
 import { WIRE_CODEC } from "../swim/codec.ts";
-import { Gate } from "./gate.ts";
-import { OwnClock } from "./ownClock.ts";
-import { Pausable } from "./pausable.ts";
+import { Gate, OwnClock, Pausable } from "./machineFaults.ts";
 import type { NodeTraffic, RunningNode, Stage } from "./stage.ts";
 
 export class SocketStage implements Stage {

@@ -3,9 +3,9 @@
  * the same specification gives the same agents on every machine.
  */
 import { cidrContains, ipFromBytes, ipToBytes, parseCidr, type Address, type Cidr } from "../base/address.ts";
+import { bytesFromText, hexFromBytes } from "../base/bytes.ts";
 import { fail, ok, type Result } from "../base/result.ts";
 import { sha256 } from "../base/sha256.ts";
-import { bytesFromText, hexFromBytes } from "../base/bytes.ts";
 import { CONSUL_PORTS } from "../consul/consul.ts";
 import type { ClusterSpec, DatacenterSpec } from "../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../wire/label.ts";
@@ -152,4 +152,20 @@ function nodeId(name: string): string {
   const hex = hexFromBytes(sha256(bytesFromText(name)).subarray(0, 16));
   const parts = [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`];
   return [...parts, hex.slice(20)].join("-");
+}
+
+/**
+ * The datacenters of a cluster, as people write them.
+ * Reads `dc1=3+12,dc2=3+12`: servers + clients of each datacenter.
+ */
+export function parseDatacenters(text: string): Result<DatacenterSpec[], string> {
+  const datacenters: DatacenterSpec[] = [];
+  for (const part of text.split(",")) {
+    const match = /^\s*([a-z0-9][a-z0-9-]{0,31})=(\d{1,4})(?:\+(\d{1,4}))?\s*$/.exec(part);
+    if (match === null)
+      return fail(`"${part.trim()}" isn't a datacenter; write NAME=SERVERS+CLIENTS, such as dc1=3+12`);
+    const [, name = "", servers = "0", clients = "0"] = match;
+    datacenters.push({ name, servers: Number(servers), clients: Number(clients) });
+  }
+  return ok(datacenters);
 }

@@ -7,8 +7,7 @@ import { Network, type Link, type NetworkEnd } from "../simulator/network.ts";
 import { SharedCodec } from "../simulator/sharedCodec.ts";
 import { World } from "../simulator/world.ts";
 import type { WorldNode } from "../simulator/worldNode.ts";
-import { OwnClock } from "./ownClock.ts";
-import { Pausable } from "./pausable.ts";
+import { OwnClock, Pausable } from "./machineFaults.ts";
 import type { NodeTraffic, RunningNode, Stage } from "./stage.ts";
 
 /** Links within a datacenter and between two: ms one way. */

@@ -11,7 +11,7 @@ import { NomadAgent } from "../host/nomadAgent.ts";
 import { resolveHost } from "../host/resolve.ts";
 import { SerfAgent } from "../host/serfAgent.ts";
 import { parseCidrs, ShadowPool } from "../host/shadowPool.ts";
-import { tlsProblem } from "../host/tlsProblem.ts";
+import { tlsProblem } from "../host/http.ts";
 import type { PoolSource } from "../observer/source.ts";
 import type { PoolInfo, PoolProblem } from "../view/view.ts";
 import type { ApiAccess, AttachRequest, HttpLogin } from "../view/poolProtocol.ts";

@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../base/result.ts";
 import { reasonOf } from "../host/fileReason.ts";
 import type { Plane, PoolInfo } from "../view/view.ts";
 import type { AttachRequest } from "../view/poolProtocol.ts";
-import { parseKeyFile } from "../wire/key.ts";
+import { parseKeyFile } from "../wire/keyring.ts";
 import { apiPlace, type ApiFlags, type Environment } from "./apiAccess.ts";
 import { readStream } from "./readStream.ts";
 import { decodeText } from "./decodeText.ts";

@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../base/result.ts";
 import { serveMetrics, type MetricsServer } from "../host/metricsServer.ts";
 import { CONTENT_TYPE, expositionText, type MetricFamily } from "../metrics/exposition.ts";
 import { poolFamilies } from "../metrics/poolFamilies.ts";
-import { MeteredPool } from "../metrics/meteredPool.ts";
+import { MeteredPool } from "../metrics/poolMeter.ts";
 
 /** Used for what `--metrics` leaves out. */
 const HOST = "127.0.0.1";

@@ -1,14 +1,12 @@
 /** Recordings on disk: writes one of a watched pool, or reads one. */
 import { randomBytes } from "node:crypto";
 import { fail, ok, type Result } from "../base/result.ts";
-import { LineCursor } from "../host/lineCursor.ts";
-import { LineFile, type WriteBytes } from "../host/lineFile.ts";
+import { LineCursor, LineFile, type WriteBytes } from "../host/lineFile.ts";
 import { LINE_LENGTH_MAX } from "../recording/line.ts";
 import { RecordingReader } from "../recording/reader.ts";
 import { Redactor } from "../recording/redact.ts";
-import type { Tape, TapeEntry } from "../recording/tape.ts";
+import type { Tape, TapeEntry, WatchedSource } from "../recording/tape.ts";
 import type { RecordingWish } from "../recording/recordingProtocol.ts";
-import type { WatchedSource } from "../recording/watched.ts";
 import { RECORDING_LENGTH_MAX, RecordingWriter } from "../recording/writer.ts";
 import type { PoolView } from "../view/view.ts";
 import { VERSION } from "./version.ts";

@@ -4,7 +4,7 @@ import { rehearseUnmix } from "../rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../rehearse/unmix/report.ts";
 import { retryLoopsOf } from "../rehearse/unmix/retryLoops.ts";
 import { AS_ASKED } from "../rehearse/unmix/whatIf.ts";
-import { parseJournal } from "./journalFile.ts";
+import { parseJournal } from "./runbookFolder.ts";
 
 export function rehearsedRunbook(
   text: string,

@@ -1,5 +1,5 @@
 /** A recording that somebody looks at: it is read once for its index, and then shows any moment, or plays. */
-import type { LineCursor } from "../host/lineCursor.ts";
+import type { LineCursor } from "../host/lineFile.ts";
 import { Player, type Move } from "../recording/player.ts";
 import { TapeIndex } from "../recording/tapeIndex.ts";
 import type { RecordingReply } from "../recording/recordingProtocol.ts";

@@ -1,9 +1,9 @@
 /** The parts that a policy is made of. */
-import type { Cidr } from "../base/address.ts";
+import { cidrContains, type Cidr } from "../base/address.ts";
 import type { Plane, PoolKind } from "../view/view.ts";
 import type { Widening } from "./cidrs.ts";
-import type { RosterMember } from "./roster.ts";
 import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
+import type { RosterMember } from "./roster.ts";
 import type { SideKey } from "./sides.ts";
 
 export interface PolicyOptions {
@@ -61,4 +61,30 @@ export interface Policy {
   readonly confirmWithinSeconds: number;
   /** Printable; "" if not given. */
   readonly written: string;
+}
+
+/** A packet as the receiving host sees it. */
+export interface Packet {
+  /** Side of the host that receives it. */
+  readonly at: SideKey;
+  readonly from: string;
+  readonly protocol: "tcp" | "udp";
+  readonly port: number;
+}
+
+/**
+ * Whether a policy drops a packet. Tests compare every dialect with it, and rehearsals use it as the firewall.
+ * The statement that drops the packet; undefined when it passes.
+ */
+export function droppedBy(
+  { statements }: Policy,
+  { at, from, protocol, port }: Packet,
+): Statement | undefined {
+  return statements.find(
+    (statement) =>
+      statement.on === at &&
+      (statement.traffic === "everything" ||
+        (statement.traffic.protocols.includes(protocol) && statement.traffic.ports.includes(port))) &&
+      statement.from.some((range) => cidrContains(range, from)),
+  );
 }

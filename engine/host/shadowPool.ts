@@ -19,7 +19,7 @@ import { Driver } from "./driver.ts";
 import { systemRandom } from "./entropy.ts";
 import { Overheard, type WireNote } from "./overheard.ts";
 import { PoolFeed } from "./poolFeed.ts";
-import { SeedName } from "./seedName.ts";
+import { SeedName } from "./resolve.ts";
 import { WireTap } from "./wireTap.ts";
 import { WireTrace } from "./wireTrace.ts";
 

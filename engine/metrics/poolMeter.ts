@@ -5,8 +5,9 @@
 import { unreachable } from "../base/assert.ts";
 import type { ViewDelta } from "../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../view/event.ts";
+import { ViewFold } from "../view/fold.ts";
 import type { PoolView } from "../view/view.ts";
-import { Histogram } from "./histogram.ts";
+import { numberText, type Labels, type Sample } from "./exposition.ts";
 
 /** Upper bounds of round trips, seconds: from one rack to far overseas and on to a probe's timeout. */
 const RTT_BOUNDS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1];
@@ -79,5 +80,60 @@ export class PoolMeter implements PoolCounters {
       if (nowMs - atMs < FLAP_MS && this.failedAtMs.size < FAILED_KEPT_MAX) return;
       this.failedAtMs.delete(member);
     }
+  }
+}
+
+/** Counts how many observations were at or below each bound. */
+class Histogram {
+  /** Observations of each bucket alone; the last one has no bound. */
+  private readonly counts: number[];
+  private sum = 0;
+
+  /** `bounds` are in ascending order; +Inf is added. */
+  constructor(private readonly bounds: readonly number[]) {
+    this.counts = new Array<number>(bounds.length + 1).fill(0);
+  }
+
+  observe(value: number): void {
+    const bucket = this.bounds.findIndex((bound) => value <= bound);
+    const at = bucket === -1 ? this.bounds.length : bucket;
+    this.counts[at] = (this.counts[at] ?? 0) + 1;
+    this.sum += value;
+  }
+
+  /** Buckets are cumulative. Source: OpenMetrics 1.0.0, "Histogram". */
+  samples(labels: Labels): Sample[] {
+    let count = 0;
+    const buckets = [...this.bounds, Infinity].map((bound, at) => {
+      count += this.counts[at] ?? 0;
+      return { suffix: "_bucket", labels: { ...labels, le: leText(bound) }, value: count };
+    });
+    return [
+      ...buckets,
+      { suffix: "_count", labels, value: count },
+      { suffix: "_sum", labels, value: this.sum },
+    ];
+  }
+}
+
+/** Bounds are floats, so that `1` is written `1.0`: readers compare them as text. */
+function leText(bound: number): string {
+  return Number.isInteger(bound) ? `${bound}.0` : numberText(bound);
+}
+
+/** A watched pool's counters and its latest view, which takes in each delta and is copied only when it is asked for. */
+export class MeteredPool {
+  readonly counters = new PoolMeter();
+  private fold: ViewFold | undefined;
+
+  /** Undefined before the first view. */
+  get view(): PoolView | undefined {
+    return this.fold?.view();
+  }
+
+  hear(heard: Heard): void {
+    this.counters.hear(heard);
+    if (heard.kind === "view") this.fold = new ViewFold(heard.view);
+    else if (heard.kind === "delta") this.fold?.apply(heard.delta);
   }
 }

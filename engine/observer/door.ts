@@ -11,8 +11,7 @@ import type { Outbox, StreamId } from "../base/machine.ts";
 import { encodeMessage } from "../wire/messageCodec.ts";
 import type { StreamMessage } from "../wire/messages.ts";
 import { sealPacket, type PacketSecurity } from "../wire/packet.ts";
-import { RING_STREAM_START } from "../wire/ringStream.ts";
-import { sealStream } from "../wire/stream.ts";
+import { RING_STREAM_START, sealStream } from "../wire/stream.ts";
 import { MessageTally } from "../wire/tally.ts";
 
 /** All that a guest may say in a datagram. */

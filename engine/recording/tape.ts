@@ -1,6 +1,8 @@
 /** What is kept of a watched pool, in the order in which it was taken: a view, then changes and events. */
+import type { PoolSource } from "../observer/source.ts";
 import type { ViewDelta } from "../view/delta.ts";
 import type { PoolEvent } from "../view/event.ts";
+import type { MemberProbe, ProbeAnswer } from "../view/probe.ts";
 import type { PoolView } from "../view/view.ts";
 
 export type TapeEntry =
@@ -18,4 +20,54 @@ export interface Tape {
 export function timeOf(entry: TapeEntry): number | undefined {
   if (entry.kind === "view") return entry.view.atMs;
   return entry.kind === "delta" ? entry.delta.atMs : entry.events[0]?.atMs;
+}
+
+/** A source that passes every snapshot, delta and event on to tapes too: the history, and a recording while one runs. */
+export class WatchedSource implements PoolSource {
+  private readonly tapes = new Set<Tape>();
+  readonly probe?: (probe: MemberProbe) => Promise<ProbeAnswer>;
+
+  constructor(private readonly source: PoolSource) {
+    if (source.probe !== undefined) this.probe = (probe) => source.probe?.(probe) ?? notAsked();
+  }
+
+  /** Lets a tape hear everything from now on; returns a function that stops that. */
+  add(tape: Tape): () => void {
+    this.tapes.add(tape);
+    return () => this.tapes.delete(tape);
+  }
+
+  snapshot(): PoolView {
+    const view = this.source.snapshot();
+    this.tell({ kind: "view", view });
+    return view;
+  }
+
+  takeDelta(): ViewDelta | undefined {
+    const delta = this.source.takeDelta();
+    if (delta !== undefined) this.tell({ kind: "delta", delta });
+    return delta;
+  }
+
+  takeEvents(): readonly PoolEvent[] {
+    const events = this.source.takeEvents();
+    if (events.length > 0) this.tell({ kind: "events", events });
+    return events;
+  }
+
+  onChange(listener: () => void): void {
+    this.source.onChange(listener);
+  }
+
+  detach(): Promise<void> {
+    return this.source.detach();
+  }
+
+  private tell(entry: TapeEntry): void {
+    for (const tape of this.tapes) tape.hear(entry);
+  }
+}
+
+function notAsked(): Promise<ProbeAnswer> {
+  return Promise.resolve({ kind: "notAsked", reason: "this pool sends no requests" });
 }

@@ -4,9 +4,7 @@
  */
 import { ViewFold } from "../view/fold.ts";
 import type { PoolView } from "../view/view.ts";
-import { EventMarks } from "./eventMarks.ts";
-import { LatestEvents } from "./latest.ts";
-import { PastEvents } from "./pastEvents.ts";
+import { EventMarks, LatestEvents, PastEvents } from "./pastEvents.ts";
 import { RecordingReader } from "./reader.ts";
 import { SizeMeter } from "./sizes.ts";
 import { timeOf, type TapeEntry } from "./tape.ts";

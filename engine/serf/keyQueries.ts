@@ -6,8 +6,7 @@ import { unreachable } from "../base/assert.ts";
 import { base64FromBytes } from "../base/bytes.ts";
 import { fail, ok, type Result } from "../base/result.ts";
 import type { Secret } from "../base/secret.ts";
-import { parseKey } from "../wire/key.ts";
-import type { Keyring } from "../wire/keyring.ts";
+import { parseKey, type Keyring } from "../wire/keyring.ts";
 import {
   decodeKeyRequest,
   decodeKeyResponse,

@@ -6,27 +6,64 @@
 import type { Address } from "../base/address.ts";
 import { assert, unreachable } from "../base/assert.ts";
 import type { Input, Machine, Outbox, StreamId } from "../base/machine.ts";
+import type { Random } from "../base/random.ts";
 import { NEVER, type Instant } from "../base/time.ts";
-import { WIRE_CODEC } from "../swim/codec.ts";
+import { WIRE_CODEC, type SwimCodec } from "../swim/codec.ts";
 import type { SwimCommand, SwimEvent } from "../swim/events.ts";
+import type { Hush } from "../swim/membership.ts";
 import { Identities } from "../swim/identities.ts";
 import { SwimNode } from "../swim/node.ts";
 import { Ticker } from "../swim/timers.ts";
-import { swimConfigOf } from "./config.ts";
+import type { Keyring } from "../wire/keyring.ts";
+import { swimConfigOf, type SerfConfig } from "./config.ts";
 import { EventOutlet } from "./eventOutlet.ts";
 import type { SerfCommand, SerfEvent } from "./events.ts";
 import type { FarewellPhase } from "./farewell.ts";
 import { GossipQueues, type GossipQueue } from "./gossipQueues.ts";
 import { Joins } from "./joins.ts";
-import { Membership } from "./membership.ts";
 import type { SerfMembers } from "./members.ts";
-import type { SerfOptions } from "./options.ts";
+import { Membership } from "./membership.ts";
+import type { MergeGuard } from "./mergeGuard.ts";
 import { QueryDesk } from "./queryDesk.ts";
-import { Recorder, type SerfSnapshot } from "./recorder.ts";
 import { SerfDelegate, type SerfParts } from "./serfDelegate.ts";
+import { Recorder, type SerfSnapshot } from "./snapshot.ts";
 import { encodeTags, type Tags } from "./tags.ts";
 import { UserEvents } from "./userEvents.ts";
 import { VivaldiClient } from "./vivaldi.ts";
+
+/** The options of a Serf node. */
+export interface SerfOptions {
+  /** Unique in the pool. */
+  readonly name: string;
+  /** The address that others send to. */
+  readonly address: Address;
+  readonly config: SerfConfig;
+  readonly random: Random;
+  /** At most 512 bytes when encoded. */
+  readonly tags: Tags;
+  /** Key queries of the pool change it. */
+  readonly keyring?: Keyring;
+  /** "" for none. */
+  readonly label?: string;
+  /** Decides who may be in this pool. With a guard, a join reads the other side's table before it sends ours. */
+  readonly guard?: MergeGuard;
+  /**
+   * Makes a guarded join send our table before it checks the other side's, as Consul does; for our own test clusters.
+   */
+  readonly tellsFirst?: boolean;
+  /**
+   * Whether answers and relayed messages may go to an address, which the sender of a query chooses. If absent, they may
+   * go anywhere, as upstream.
+   */
+  readonly mayReach?: (to: Address) => boolean;
+  readonly snapshot?: SerfSnapshot;
+  /** Shared by the nodes of one pool in one process; if absent, the node has its own. */
+  readonly identities?: Identities;
+  /** Shared by the nodes of a pool that is being created. */
+  readonly hush?: Hush;
+  /** Shared by the nodes of one simulated world; if absent, plain `wire`. */
+  readonly codec?: SwimCodec;
+}
 
 export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
   readonly membership: Membership;
@@ -390,4 +427,20 @@ function problemOf(
   result: { readonly ok: true } | { readonly ok: false; readonly error: string },
 ): string | undefined {
   return result.ok ? undefined : result.error;
+}
+
+/**
+ * Makes Serf nodes know each other from the start, as if all had joined long ago: gathering a large pool takes too
+ * long.
+ * Call it before the first step of any node; the nodes must share their identities.
+ */
+export function introduce(nodes: readonly SerfNode[]): void {
+  const [first, ...others] = nodes;
+  if (first === undefined) return;
+  for (const { swim } of others) first.swim.introduce(swim);
+  for (const member of first.swim.members()) first.members.joined(member);
+  for (const { swim, members } of others) {
+    swim.adopt(first.swim);
+    members.copyFrom(first.members);
+  }
 }

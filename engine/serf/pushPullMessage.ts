@@ -9,8 +9,7 @@
  */
 import { fail, type Result } from "../base/result.ts";
 import type { WireError } from "../wire/error.ts";
-import type { LamportTime } from "./lamport.ts";
-import { RING_SLOTS } from "./lamportRing.ts";
+import { RING_SLOTS, type LamportTime } from "./lamport.ts";
 import { decodeTyped, encodeTyped, SERF_TYPE, serfError } from "./messages.ts";
 import { type FieldCodec, list, map, presentBytes, StructCodec, text, uint } from "./structCodec.ts";
 

@@ -3,8 +3,7 @@
  * Source: serf query.go QueryResponse; serf.go handleQuery, handleQueryResponse; event.go Query.
  */
 import { NEVER, type Instant } from "../base/time.ts";
-import { LamportClock, type LamportTime } from "./lamport.ts";
-import { LamportRing, type RingVerdict } from "./lamportRing.ts";
+import { LamportClock, LamportRing, type LamportTime, type RingVerdict } from "./lamport.ts";
 import type { Query, QueryResponse } from "./messages.ts";
 import { RESPONSE_ACK } from "./messages.ts";
 

@@ -6,13 +6,18 @@ import type { Address } from "../base/address.ts";
 import { bytesFromText, textFromBytes } from "../base/bytes.ts";
 import type { Random } from "../base/random.ts";
 import { fail, ok, type Result } from "../base/result.ts";
+import type { Secret } from "../base/secret.ts";
 import type { Instant } from "../base/time.ts";
 import type { Keyring } from "../wire/keyring.ts";
 import type { SerfConfig } from "./config.ts";
 import type { QueryParams } from "./events.ts";
-import { encodeConflictResponse, encodeKeyRequest, encodeKeyResponse } from "./internalMessages.ts";
+import {
+  decodeConflictResponse,
+  encodeConflictResponse,
+  encodeKeyRequest,
+  encodeKeyResponse,
+} from "./internalMessages.ts";
 import { answerKeyQuery, fitListing, KeyTally, type KeyOperation } from "./keyQueries.ts";
-import type { Secret } from "../base/secret.ts";
 import { memberRecord, type SerfMember, type SerfMembers } from "./members.ts";
 import {
   encodeSerfMessage,
@@ -22,7 +27,6 @@ import {
   type QueryResponse,
   RESPONSE_ACK,
 } from "./messages.ts";
-import { NameVote } from "./nameConflict.ts";
 import { defaultQueryTimeoutMs, Queries } from "./queries.ts";
 import { encodeFilters, isMeant } from "./queryFilters.ts";
 import type { StepContext } from "./stepContext.ts";
@@ -278,5 +282,35 @@ export class QueryDesk {
       picked.push(...able.splice(random.below(able.length), 1));
     }
     return picked;
+  }
+}
+
+/**
+ * Another address claims our name, and the pool votes. The address that more than half of the answers name keeps the
+ * name; a member that loses must stop.
+ * Source: serf serf.go, resolveNodeConflict.
+ */
+class NameVote {
+  private answers = 0;
+  private forUs = 0;
+
+  constructor(private readonly own: Address) {}
+
+  /** Counts one member's answer, which says who has the name. Returns the reason if it does not count. */
+  take(payload: Uint8Array): string | undefined {
+    const response = decodeConflictResponse(payload);
+    if (!response.ok) return response.error.message;
+    this.answers += 1;
+    if (response.value?.ip === this.own.ip && response.value.port === this.own.port) this.forUs += 1;
+    return undefined;
+  }
+
+  /** Whether we keep the name: only by a majority, so not when nobody answered. */
+  get isWon(): boolean {
+    return this.forUs >= Math.floor(this.answers / 2) + 1;
+  }
+
+  get score(): { readonly forUs: number; readonly answers: number } {
+    return { forUs: this.forUs, answers: this.answers };
   }
 }

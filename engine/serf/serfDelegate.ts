@@ -5,7 +5,7 @@
 import { unreachable } from "../base/assert.ts";
 import { EMPTY_BYTES } from "../base/bytes.ts";
 import type { SwimDelegate } from "../swim/delegate.ts";
-import type { Member } from "../swim/member.ts";
+import type { Member } from "../swim/members.ts";
 import type { HeardAlive, PushPullNode } from "../wire/messages.ts";
 import type { SerfConfig } from "./config.ts";
 import { decodeCoordinate, encodeCoordinate } from "./coordinate.ts";

@@ -4,7 +4,7 @@
  */
 import { textFromBytes } from "../base/bytes.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import { META_BYTES_MAX } from "../swim/member.ts";
+import { META_BYTES_MAX } from "../swim/members.ts";
 import type { WireError } from "../wire/error.ts";
 import { MsgpackReader } from "../wire/msgpack.ts";
 import { MsgpackWriter } from "../wire/msgpackWriter.ts";

@@ -1,8 +1,7 @@
 /** User events: their clock, and a ring of recent ones. Source: serf serf.go, UserEvent and handleUserEvent. */
 import { sameBytes } from "../base/bytes.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import { LamportClock, type LamportTime } from "./lamport.ts";
-import { LamportRing, type RingVerdict } from "./lamportRing.ts";
+import { LamportClock, LamportRing, type LamportTime, type RingVerdict } from "./lamport.ts";
 import { encodeSerfMessage, type UserEvent } from "./messages.ts";
 import type { EventSlot, RecentEvent } from "./pushPullMessage.ts";
 

@@ -7,7 +7,7 @@ import type { Outbox } from "../base/machine.ts";
 import { NEVER, type Instant } from "../base/time.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { SwimEvent } from "./events.ts";
-import { META_BYTES_MAX } from "./member.ts";
+import { META_BYTES_MAX } from "./members.ts";
 import type { Membership } from "./membership.ts";
 import type { Sleeper } from "./timers.ts";
 

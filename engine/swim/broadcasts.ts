@@ -3,7 +3,7 @@
  * longest, then the newest. A new message about a member replaces the older one.
  * Source: SWIM §4.1; memberlist queue.go, TransmitLimitedQueue.
  */
-import { retransmitLimit } from "./scaling.ts";
+import { retransmitLimit } from "./config.ts";
 
 interface Broadcast {
   /** What it is about; empty for messages that never replace one another. */

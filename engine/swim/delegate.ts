@@ -6,7 +6,7 @@
 import type { Address } from "../base/address.ts";
 import { EMPTY_BYTES } from "../base/bytes.ts";
 import type { HeardAlive, PushPullNode } from "../wire/messages.ts";
-import type { Member } from "./member.ts";
+import type { Member } from "./members.ts";
 
 export interface SwimDelegate {
   /** Our own meta, at most `limitBytes` long; asked at the start and on `updateNode`. */

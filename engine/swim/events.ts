@@ -2,7 +2,7 @@
 import type { Address } from "../base/address.ts";
 import type { Instant } from "../base/time.ts";
 import type { WireError } from "../wire/error.ts";
-import type { Member } from "./member.ts";
+import type { Member } from "./members.ts";
 
 export type SwimCommand =
   /**

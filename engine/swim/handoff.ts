@@ -19,7 +19,7 @@ type Gossiped = HeardAlive | Suspect | Dead | User;
 interface Waiting {
   readonly from: Address;
   readonly message: Gossiped;
-  /** The rumour's number (`heardBefore.ts`), 0 for none. */
+  /** The rumour's number (`membership.ts`), 0 for none. */
   readonly number: number;
 }
 

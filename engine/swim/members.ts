@@ -10,12 +10,28 @@
  * A new member enters at a random position, so that the time to its first probe is short on average.
  * Source: SWIM §4.3; memberlist state.go nodeState, aliveNode, resetNodes; util.go kRandomNodes, moveDeadNodes.
  */
+import type { Address } from "../base/address.ts";
 import type { Random } from "../base/random.ts";
 import type { Instant } from "../base/time.ts";
-import type { NodeState } from "../wire/messages.ts";
+import type { NodeState, Versions } from "../wire/messages.ts";
 import { Column } from "./column.ts";
 import { Identities, type Identity } from "./identities.ts";
-import type { Member } from "./member.ts";
+
+// A member as the layers above see it: a value, made on request from the table in `members.ts`.
+
+export interface Member {
+  readonly name: string;
+  readonly address: Address;
+  /** At most 512 bytes; Serf keeps its tags here. */
+  readonly meta: Uint8Array;
+  /** Undefined if the member never sent them. */
+  readonly versions: Versions | undefined;
+  readonly incarnation: number;
+  readonly state: NodeState;
+}
+
+/** Longest meta. Source: memberlist net.go, MetaMaxSize. */
+export const META_BYTES_MAX = 512;
 
 /** Indexed by the state's number in a row, which is upstream's. */
 const STATES: readonly NodeState[] = ["alive", "suspect", "dead", "left"];

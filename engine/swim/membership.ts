@@ -17,14 +17,11 @@ import type { Alive, Dead, HeardAlive, PushPullNode, Suspect, Versions } from ".
 import type { Awareness } from "./awareness.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
 import type { Rumour, SwimCodec } from "./codec.ts";
-import type { SwimConfig } from "./config.ts";
+import { suspicionTimeoutMs, type SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { Accusation, SwimEvent } from "./events.ts";
-import { HeardBefore } from "./heardBefore.ts";
-import type { Hush } from "./hush.ts";
 import { sameVersions } from "./identities.ts";
 import type { MemberTable } from "./members.ts";
-import { suspicionTimeoutMs } from "./scaling.ts";
 import { Suspicion, Suspicions } from "./suspicion.ts";
 import type { Sleeper } from "./timers.ts";
 
@@ -334,4 +331,46 @@ function withVersions(alive: HeardAlive): Alive {
 
 function hasVersions(alive: HeardAlive): alive is Alive {
   return alive.versions !== undefined;
+}
+
+const WORDS = 256;
+
+/**
+ * Remembers which rumours a node has handled, by the number that a simulated world gives to each. In a pool of
+ * thousands, a death reaches every member some seventy times; the repeats change nothing until the table loses a name or
+ * a member moves. Only the latest numbers are remembered, so an older rumour is handled once more.
+ */
+export class HeardBefore {
+  /** One bit per number, as in a replay window. */
+  private bits: Uint32Array | undefined;
+  /** Index of the word that has the highest number so far. */
+  private newest = 0;
+
+  has(number: number): boolean {
+    const word = number >>> 5;
+    if (this.bits === undefined || word > this.newest || word <= this.newest - WORDS) return false;
+    return ((this.bits[word % WORDS] ?? 0) & (1 << (number & 31))) !== 0;
+  }
+
+  add(number: number): void {
+    const word = number >>> 5;
+    const bits = (this.bits ??= new Uint32Array(WORDS));
+    if (word <= this.newest - WORDS) return;
+    for (let next = Math.max(this.newest, word - WORDS) + 1; next <= word; next += 1) bits[next % WORDS] = 0;
+    this.newest = Math.max(this.newest, word);
+    bits[word % WORDS] = (bits[word % WORDS] ?? 0) | (1 << (number & 31));
+  }
+
+  clear(): void {
+    this.bits = undefined;
+  }
+}
+
+/**
+ * Stops gossip about joins while a test cluster is created. Its members learn of each other by push/pull; gossip would
+ * only repeat this, with every member passing on every join up to sixteen times. Accusations and deaths are passed on
+ * as always, and an accused member can still refute.
+ */
+export interface Hush {
+  isOn: boolean;
 }

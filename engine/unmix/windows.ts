@@ -1,6 +1,5 @@
 /** How long the waits of a runbook take, computed from the size of the pool and memberlist's profile. */
-import { lan, wan, type SwimConfig } from "../swim/config.ts";
-import { suspicionTimeoutMs } from "../swim/scaling.ts";
+import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../swim/config.ts";
 import type { Plane } from "../view/view.ts";
 
 /** Shortest and longest, ms. */

@@ -4,8 +4,10 @@
  *
  * Source: memberlist keyring.go.
  */
+import { bytesFromBase64 } from "../base/bytes.ts";
+import { GOSSIP_KEY } from "../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import type { Secret } from "../base/secret.ts";
+import { Secret } from "../base/secret.ts";
 
 /** AES-GCM with 12-byte nonces and 16-byte tags; draws its nonces itself. */
 export interface Aead {
@@ -65,4 +67,46 @@ export class Keyring {
       return other.length === bytes.length && other.every((byte, i) => byte === bytes[i]);
     });
   }
+}
+
+// A gossip key as operators write it: standard base64 of 16, 24 or 32 bytes. Source: memberlist security.go.
+
+/** Reads one key; the error never repeats the text. */
+export function parseKey(text: string): Result<Secret, string> {
+  const trimmed = text.trim();
+  const decoded = bytesFromBase64(trimmed);
+  if (!decoded.ok || trimmed === "") {
+    return fail(
+      `the gossip key is not base64 (${trimmed.length} characters); make one with "consul keygen" or "serf keygen"`,
+    );
+  }
+  const bytes = decoded.value;
+  if (bytes.length !== 16 && bytes.length !== 24 && bytes.length !== 32) {
+    return fail(`the gossip key has ${bytes.length} bytes; key size must be 16, 24 or 32 bytes`);
+  }
+  return ok(new Secret(bytes));
+}
+
+/**
+ * Reads a key file: one key a line, the first is the primary one; blank lines and `#` comments are skipped. Or what was
+ * copied with a key in it: the setting of a config, an agent's keyring, the output of `consul keyring -list`.
+ */
+export function parseKeyFile(text: string): Result<Secret[], string> {
+  const lines = text.split(/\r?\n/).map((line) => line.trim());
+  const filled = lines.flatMap((line, index) =>
+    line === "" || line.startsWith("#") ? [] : [{ line, number: index + 1 }],
+  );
+  const copied = filled.every(({ line }) => /^[\w+/=-]+$/.test(line)) ? [] : keysIn(text);
+  const keys: Secret[] = [];
+  for (const { line, number } of copied.length > 0 ? copied.map((line) => ({ line, number: 1 })) : filled) {
+    const key = parseKey(line);
+    if (!key.ok) return fail(`line ${number}: ${key.error}`);
+    keys.push(key.value);
+  }
+  return keys.length > 0 ? ok(keys) : fail("the key file holds no key; write one base64 key a line");
+}
+
+/** All that has the form of a key, each once. */
+export function keysIn(text: string): string[] {
+  return [...new Set(text.match(GOSSIP_KEY))];
 }

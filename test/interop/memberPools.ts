@@ -3,7 +3,7 @@ import { LiveMember } from "../../engine/host/liveMember.ts";
 import { Secret } from "../../engine/base/secret.ts";
 import { NodeAead } from "../../engine/host/aead.ts";
 import { serfAgent } from "../../engine/serf/config.ts";
-import type { SerfOptions } from "../../engine/serf/options.ts";
+import type { SerfOptions } from "../../engine/serf/node.ts";
 import { lan } from "../../engine/swim/config.ts";
 import { Keyring } from "../../engine/wire/keyring.ts";
 import { eventually, findAgent, startSerf, type RunningAgent } from "../agents/agents.ts";

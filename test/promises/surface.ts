@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import * as v from "valibot";
 import { poolFamilies } from "../../engine/metrics/poolFamilies.ts";
-import { MeteredPool } from "../../engine/metrics/meteredPool.ts";
+import { MeteredPool } from "../../engine/metrics/poolMeter.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import type { User } from "./user.ts";
 

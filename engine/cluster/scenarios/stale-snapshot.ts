@@ -1,6 +1,5 @@
 /** A host moves to another pool under a new name, but still has its old snapshot on disk. */
-import type { SerfSnapshot } from "../../serf/recorder.ts";
-import { EMPTY_SNAPSHOT } from "../../serf/snapshot.ts";
+import { EMPTY_SNAPSHOT, type SerfSnapshot } from "../../serf/snapshot.ts";
 import { formatAddress } from "../../base/address.ts";
 import type { Agent } from "../agent.ts";
 import type { ClusterScenario } from "./scenario.ts";

@@ -2,7 +2,7 @@
 import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { visible } from "../../base/visible.ts";
-import { parseDatacenters } from "../../cluster/datacenters.ts";
+import { parseDatacenters } from "../../cluster/topology.ts";
 import type { ClusterPool } from "../../cluster/clusterPool.ts";
 import { SPEED } from "../../cluster/pacer.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";

@@ -10,7 +10,7 @@ import { visible } from "../../base/visible.ts";
 import { NOMAD_PORTS } from "../../consul/nomad.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../lanes/joinCheck.ts";
 import { readJoinSide, withoutLogins, type JoinAccess } from "../joinSide.ts";
-import { ringOption } from "./rosterOptions.ts";
+import { ringOption } from "./options.ts";
 import { talk } from "./talk.ts";
 
 interface CheckJoinOptions {

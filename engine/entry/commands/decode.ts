@@ -8,8 +8,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { NodeAead } from "../../host/aead.ts";
 import { decodeToJson, type DescribedMessage, type Description } from "../../wire/describe.ts";
 import type { WireError } from "../../wire/error.ts";
-import { parseKeyFile } from "../../wire/key.ts";
-import { Keyring } from "../../wire/keyring.ts";
+import { Keyring, parseKeyFile } from "../../wire/keyring.ts";
 import { readStream } from "../readStream.ts";
 import { decodeText } from "../decodeText.ts";
 

@@ -4,7 +4,7 @@ import { untilStopped } from "../untilStopped.ts";
 import { runDashboard, type DashboardOptions } from "./dashboard.ts";
 import type { ObserveOptions } from "./observe.ts";
 import { observePools } from "./observePools.ts";
-import { poolOptions } from "./poolOptions.ts";
+import { poolOptions } from "./options.ts";
 
 export function addPoolCommands(program: Command): void {
   poolOptions(program.command("observe"))

@@ -1,12 +1,14 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
+import { jsonText } from "../../base/json.ts";
 import { visible } from "../../base/visible.ts";
 import { agentFacts } from "../../consul/members.ts";
 import { sidesOfMet } from "../../evidence/metSides.ts";
 import { rosterOfView } from "../../firewall/roster.ts";
-import { memberRow, type FindingRow, type MemberId, type MemberRow, type PoolView } from "../../view/view.ts";
+import { listed } from "../../lanes/words.ts";
+import type { PoolEvent } from "../../view/event.ts";
 import { roleOf } from "../../view/role.ts";
+import { memberRow, type FindingRow, type MemberId, type MemberRow, type PoolView } from "../../view/view.ts";
 import { preflightReport } from "../preflight.ts";
-import { toldIncarnation } from "./toldIncarnation.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
@@ -105,4 +107,43 @@ export function poolText(view: PoolView): string {
 function shownMembers(view: PoolView): MemberRow[] {
   const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   return rows.filter(({ state }) => state !== "reaped").sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/**
+ * One event as one line of output, the same for live pools and recordings. `pool` names the pool if there are several.
+ * `finding`: what a `mixFound` is about, as the view has it.
+ */
+export function eventText(
+  event: PoolEvent,
+  output: "json" | "text",
+  pool = "",
+  finding?: NamedFinding,
+): string {
+  const time = new Date(event.atMs).toISOString();
+  const { kind } = event;
+  const [member, by, detail] = [visible(event.member), visible(event.by), visible(event.detail)];
+  if (output === "json")
+    return jsonText({
+      version: 1,
+      ...(pool === "" ? {} : { pool: visible(pool) }),
+      event: { time, kind, member, by, incarnation: toldIncarnation(event), detail },
+      ...(finding === undefined ? {} : { finding }),
+    });
+  const where = pool === "" ? "" : `${visible(pool)}  `;
+  if (finding !== undefined) return `${time}  ${where}${kind}  ${findingText(finding)}`;
+  // Without a member or a witness, the detail is a whole sentence.
+  if (member === "" || by === "")
+    return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
+  return `${time}  ${where}${kind}  ${member}  by ${by}${detail === "" ? "" : ` (${detail})`}`;
+}
+
+function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {
+  const since = new Date(sinceMs).toISOString();
+  const who = members.length === 0 ? "" : ` (${listed(members)}, since ${since})`;
+  return visible(`${certainty}: ${sentence}${who}  First safe step: ${firstStep}`);
+}
+
+/** An agent's API does not tell incarnations and gives 0; living members begin with 1. Source: memberlist, setAlive. */
+function toldIncarnation({ incarnation }: { readonly incarnation: number }): number | null {
+  return incarnation === 0 ? null : incarnation;
 }

@@ -1,13 +1,11 @@
 /** The options of `firewall` and `force-leave`. */
-import { apiOptions } from "./apiOptions.ts";
-import { cidrOption } from "./cidrOption.ts";
+import { apiOptions, bothSidesOptions, cidrOption, rosterOptions } from "./options.ts";
 import { Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
 import { LEAVE_STYLES } from "../../unmix/leaveStyles.ts";
 import { firewall, type FirewallOptions } from "./firewall.ts";
 import { unmixVerify, type VerifyOptions } from "./unmixVerify.ts";
 import { addUnmixRunbook } from "./runbookCommandLine.ts";
-import { bothSidesOptions, rosterOptions } from "./rosterOptions.ts";
 import { forceLeave, type ForceLeaveOptions } from "./forceLeave.ts";
 
 export function addRemedyCommands(program: Command): void {

@@ -4,12 +4,12 @@
  * recording that is cut off.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import type { Assertion } from "../../recording/assertion.ts";
-import { parseAssertion } from "../../recording/assertion.ts";
+import { jsonText } from "../../base/json.ts";
+import { parseAssertion, type Assertion } from "../../recording/assertion.ts";
 import { Replay } from "../../recording/replay.ts";
-import { countsLine } from "./countsLine.ts";
+import { MEMBER_STATES, type PoolView } from "../../view/view.ts";
 import { openRecording } from "../recordings.ts";
-import { eventText } from "./eventText.ts";
+import { eventText } from "./poolOutput.ts";
 import { talk } from "./talk.ts";
 
 export interface ReplayOptions {
@@ -100,4 +100,18 @@ async function play(
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
+}
+
+/** The end of a recording in one line: the number of members in each state. */
+function countsLine({ columns, count, atMs, findings }: PoolView, output: "json" | "text"): string {
+  const counts = MEMBER_STATES.map((state, code) => ({
+    state,
+    members: columns.state.subarray(0, count).filter((each) => each === code).length,
+  })).filter(({ members }) => members > 0);
+  const time = new Date(atMs).toISOString();
+  if (output === "json") {
+    const states = Object.fromEntries(counts.map(({ state, members }) => [state, members]));
+    return jsonText({ version: 1, end: { time, states, findings: findings.length } });
+  }
+  return `${time}  end  ${counts.map(({ state, members }) => `${members} ${state}`).join(", ")}`;
 }

@@ -1,12 +1,10 @@
 /** The options of `unmix plan`, `next`, `status` and `say`. */
-import { cidrOption } from "./cidrOption.ts";
+import { apiOptions, cidrOption, rosterOptions } from "./options.ts";
 import { Argument, Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
 import type { MixKind } from "../../lanes/finding.ts";
 import { ACTS } from "../../rehearse/unmix/whatIf.ts";
 import type { Said } from "../../unmix/journal.ts";
-import { apiOptions } from "./apiOptions.ts";
-import { rosterOptions } from "./rosterOptions.ts";
 import type { ReadOptions } from "./runbookSource.ts";
 import { unmixNext, unmixSay, unmixStatus, type SayOptions } from "./unmixNext.ts";
 import { unmixPlan, type PlanOptions } from "./unmixPlan.ts";

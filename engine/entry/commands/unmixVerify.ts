@@ -3,25 +3,36 @@
  * 0 no pair reaches each other over UDP and no list that was read hears the other side (or nothing was to be sent), 1
  * not shown to hold, 2 wrong use.
  */
-import type { Split } from "../../firewall/sides.ts";
-import type { Plane } from "../../view/view.ts";
-import type { IsolationPlan, RoundResult } from "../../unmix/isolation.ts";
-import { isolationMarkdown, reportIsolation } from "../../unmix/isolationReport.ts";
-import { runIsolation } from "../../unmix/runIsolation.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { namesText } from "../../firewall/refusal.ts";
+import { rosterOfView } from "../../firewall/roster.ts";
+import { splitMembers, type Split } from "../../firewall/sides.ts";
 import type { ShadowPool } from "../../host/shadowPool.ts";
-import type { PoolSource } from "../../observer/source.ts";
 import { readScale } from "../../observer/budget.ts";
+import type { PoolSource } from "../../observer/source.ts";
+import { readLists, type SidedList } from "../../unmix/agentLists.ts";
 import type { ListsSay } from "../../unmix/brokenCuts.ts";
+import { caseSplit } from "../../unmix/case.ts";
+import { planIsolation, type IsolationPlan, type RoundResult } from "../../unmix/isolation.ts";
+import { isolationMarkdown, reportIsolation } from "../../unmix/isolationReport.ts";
+import { hasRollbackTimer, rowsOf } from "../../unmix/isolationRows.ts";
+import type { Journal } from "../../unmix/journal.ts";
 import { listsSay, tellsFromMs } from "../../unmix/listsSay.ts";
+import { observeView } from "../../unmix/observation.ts";
+import { boardOf, currentStep, isolated, observe } from "../../unmix/runbook.ts";
+import { runbookMarkdown } from "../../unmix/runbookText.ts";
+import { casePlan } from "../../unmix/runbookView.ts";
+import { runIsolation } from "../../unmix/runIsolation.ts";
 import { waitText } from "../../unmix/windows.ts";
-import { untilSeen } from "../untilSeen.ts";
+import type { Plane } from "../../view/view.ts";
 import { attachShadow } from "../attach.ts";
-import { readJournal } from "../runbookFolder.ts";
-import { questionOfPool, questionOfRunbook, type IsolationQuestion } from "./isolationQuestion.ts";
 import { attachRequest } from "../attachRequest.ts";
-import { recordIsolation } from "./recordIsolation.ts";
-import { talk } from "./talk.ts";
 import { problemText } from "../problemText.ts";
+import { readJournal, writeFolder } from "../runbookFolder.ts";
+import { untilSeen } from "../untilSeen.ts";
+import { readSides, type SideOptions } from "./rosterSource.ts";
+import { nothingRead } from "./runbookSource.ts";
+import { talk } from "./talk.ts";
 
 /** Explains why a side is empty: half a minute after a cut, a pool has forgotten the other side. */
 const FORGOTTEN =
@@ -148,4 +159,74 @@ async function record(
     `recorded in ${folder}${isVoid ? " as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed" : ""}`,
   );
   return true;
+}
+
+// Whom to ask whether a cut holds: the members of a runbook, or those that a live pool lists.
+
+export interface IsolationQuestion {
+  readonly plan: IsolationPlan;
+  readonly split: Split;
+  /** What the members' lists say now; the ids are those of `split`. */
+  readonly lists: () => SidedList[];
+  /** Members that are not asked because nobody knows their side; "" if there are none. */
+  readonly undecided: string;
+}
+
+/**
+ * The question for a runbook. It still knows where everybody is, while a pool behind a cut forgets. Only allowed while
+ * the cut is the open step: later the pools are apart, and a ping between them would carry gossip across.
+ */
+function questionOfRunbook(
+  journal: Journal,
+  pools: readonly PoolSource[],
+): Result<IsolationQuestion, string> {
+  const step = currentStep(journal);
+  if (step?.id !== "isolate" && step?.id !== "cutRpc")
+    return fail(
+      `the runbook is at "${step?.title ?? "the end"}". Verify isolation only when it asks for it: pings between the two sides can merge the pools again`,
+    );
+  return ok({
+    plan: casePlan(journal),
+    split: caseSplit(journal.case),
+    undecided: "",
+    lists: () => pools.flatMap((pool) => [...observeView(pool.snapshot(), journal.case).lists]),
+  });
+}
+
+/** The question for a live pool whose sides the user named. */
+function questionOfPool(pool: PoolSource, sides: SideOptions): Result<IsolationQuestion, string> {
+  const roster = rosterOfView(pool.snapshot());
+  const rule = readSides(roster, sides);
+  if (!rule.ok) return fail(rule.error.text);
+  const split = splitMembers(roster.members, rule.value);
+  const undecided = [...split.unassigned, ...split.contested];
+  return ok({
+    plan: planIsolation(split),
+    split,
+    lists: () => readLists(pool.snapshot()),
+    undecided: undecided.length === 0 ? "" : namesText(undecided),
+  });
+}
+
+/**
+ * Notes the result of a verification in a runbook's journal, if it covers everybody.
+ * Unless `isConfirmed`, a rollback timer may still run, and then blocked pairs prove nothing.
+ */
+async function recordIsolation(
+  folder: string,
+  results: readonly RoundResult[],
+  isConfirmed: boolean,
+  nowMs: number,
+): Promise<Result<Journal, string>> {
+  const known = await readJournal(folder);
+  if (!known.ok) return known;
+  const rows = rowsOf(known.value, results);
+  if (!rows.ok) return rows;
+  const seen = nothingRead(nowMs);
+  // Observe only if the rows alone decide the step: `seen` is empty, and would discard what the agents showed before.
+  const noted = isolated(known.value, rows.value, isConfirmed || !hasRollbackTimer(known.value.case), nowMs);
+  const board = boardOf(noted, seen, nowMs);
+  const journal = board.check.isDone || board.alarm !== "" ? observe(noted, seen, nowMs) : noted;
+  await writeFolder(folder, journal, runbookMarkdown(journal, boardOf(journal, seen, nowMs), [], nowMs), []);
+  return ok(journal);
 }

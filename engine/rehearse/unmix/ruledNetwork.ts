@@ -4,9 +4,8 @@
  * names, so only packets of the dialing end can be dropped, as on real hosts.
  */
 import type { Random } from "../../base/random.ts";
-import { droppedBy } from "../../firewall/verdict.ts";
+import { droppedBy, type Policy } from "../../firewall/policy.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import type { Policy } from "../../firewall/policy.ts";
 import { Network, type Fate, type Link, type NetworkEnd } from "../../simulator/network.ts";
 
 /** A member's side and address. Its `zone` in the world is its number. */

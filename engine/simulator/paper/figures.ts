@@ -1,8 +1,15 @@
 /** The figures of `lanekeeper sim paper`: a table that we measure, and what the papers publish about it. */
-import { disseminationOf, logFit } from "./dissemination.ts";
+import {
+  detectionOf,
+  disseminationOf,
+  expectedDrawn,
+  expectedInTurn,
+  falselyDeclared,
+  loadOf,
+  logFit,
+  meanFirstProbe,
+} from "./measure.ts";
 import { lifeguardGrid, type Play } from "./lifeguard.ts";
-import { detectionOf, falselyDeclared, loadOf } from "./measure.ts";
-import { expectedDrawn, expectedInTurn, meanFirstProbe } from "./probing.ts";
 import type { Protocol } from "./protocols.ts";
 import type { Table } from "./table.ts";
 

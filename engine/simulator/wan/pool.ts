@@ -1,6 +1,5 @@
 /** One pool spread over regions: its traffic at rest, and how soon its members know that one is gone. */
-import type { SwimConfig } from "../../swim/config.ts";
-import { pushPullScaleMs } from "../../swim/scaling.ts";
+import { pushPullScaleMs, type SwimConfig } from "../../swim/config.ts";
 import { addressOf, SwimPool } from "../swimPool.ts";
 import { connectRegions, REGIONS } from "./regions.ts";
 

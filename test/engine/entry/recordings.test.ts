@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runReplay } from "../../../engine/entry/commands/replay.ts";
 import { record, redactRecording } from "../../../engine/entry/recordings.ts";
-import { WatchedSource } from "../../../engine/recording/watched.ts";
+import { WatchedSource } from "../../../engine/recording/tape.ts";
 import { Replay } from "../../../engine/recording/replay.ts";
 import { readWhole } from "./readWhole.ts";
 import { sampleTape, SECRETS, START_MS } from "../recording/sampleTape.ts";

@@ -5,8 +5,7 @@ import type { Roster, RosterMember } from "../../../engine/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../../engine/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY, trafficText } from "../../../engine/firewall/ports.ts";
 import { assign, datacenterSides, membersAgainstRest } from "../../../engine/firewall/sides.ts";
-import type { Policy, PolicyOptions } from "../../../engine/firewall/policy.ts";
-import { droppedBy } from "../../../engine/firewall/verdict.ts";
+import { droppedBy, type Policy, type PolicyOptions } from "../../../engine/firewall/policy.ts";
 import { roster, member, mixedRoster, someRoster, someIp } from "./rosters.ts";
 
 const SIDES = datacenterSides("dc1", "dc2");

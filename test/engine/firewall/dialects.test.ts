@@ -13,8 +13,7 @@ import { buildPolicy, CAREFUL } from "../../../engine/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY } from "../../../engine/firewall/ports.ts";
 import { setReadme } from "../../../engine/unmix/setReadme.ts";
 import { datacenterSides } from "../../../engine/firewall/sides.ts";
-import type { Policy, PolicyOptions } from "../../../engine/firewall/policy.ts";
-import { droppedBy, type Packet } from "../../../engine/firewall/verdict.ts";
+import { droppedBy, type Packet, type Policy, type PolicyOptions } from "../../../engine/firewall/policy.ts";
 import { roster, member, mixedRoster, someRoster, someIp } from "./rosters.ts";
 import { iptablesJudge, kubernetesJudge, nftablesJudge, printedBy, type Judge } from "./readRules.ts";
 

@@ -5,7 +5,7 @@
 import * as v from "valibot";
 import { parseAllDocuments } from "yaml";
 import { cidrContains, parseCidr, type Cidr } from "../../../engine/base/address.ts";
-import type { Packet } from "../../../engine/firewall/verdict.ts";
+import type { Packet } from "../../../engine/firewall/policy.ts";
 
 /** A packet on its way; `to` matters to a router only. */
 export type Judge = (packet: Omit<Packet, "at"> & { readonly to?: string }) => boolean;

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { tlsProblem } from "../../../engine/host/tlsProblem.ts";
+import { tlsProblem } from "../../../engine/host/http.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-tls-"));
 afterAll(() => rmSync(folder, { recursive: true }));

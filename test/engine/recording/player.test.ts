@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { applyDelta } from "../../../engine/view/applyDelta.ts";
 import { memberRow, type PoolView } from "../../../engine/view/view.ts";
-import { EventMarks } from "../../../engine/recording/eventMarks.ts";
+import { EventMarks } from "../../../engine/recording/pastEvents.ts";
 import { Player } from "../../../engine/recording/player.ts";
 import { TapeIndex, type LineSource } from "../../../engine/recording/tapeIndex.ts";
 import type { TapeEntry } from "../../../engine/recording/tape.ts";

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
 import { expect, it } from "vitest";
-import { plainWords } from "../../../engine/recording/redactText.ts";
+import { plainWords } from "../../../engine/recording/redact.ts";
 import { VOCABULARY } from "../../../engine/recording/vocabulary.ts";
 
 /** The layers that write sentences into a view or an event. */

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeSerfMessage, type SerfMessage } from "../../../engine/serf/messages.ts";
-import { RING_SLOTS } from "../../../engine/serf/lamportRing.ts";
+import { RING_SLOTS } from "../../../engine/serf/lamport.ts";
 import { encodeSerfPushPull } from "../../../engine/serf/pushPullMessage.ts";
 import { sealStream } from "../../../engine/wire/stream.ts";
 import { SmallPool } from "./smallPool.ts";

@@ -1,8 +1,7 @@
 /** Each state of a member and each thing that can happen to it. */
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../../engine/base/random.ts";
-import { IntentBuffer, RECENT_INTENTS_MAX } from "../../../engine/serf/intentBuffer.ts";
-import { SerfMembers } from "../../../engine/serf/members.ts";
+import { IntentBuffer, RECENT_INTENTS_MAX, SerfMembers } from "../../../engine/serf/members.ts";
 import type { Identity } from "../../../engine/swim/identities.ts";
 
 const timeouts = {

@@ -6,8 +6,7 @@ import type { Input, Outbox, StreamId } from "../../../engine/base/machine.ts";
 import { SeededRandom } from "../../../engine/base/random.ts";
 import { serfAgent, type SerfConfig } from "../../../engine/serf/config.ts";
 import type { SerfCommand, SerfEvent } from "../../../engine/serf/events.ts";
-import { SerfNode } from "../../../engine/serf/node.ts";
-import type { SerfOptions } from "../../../engine/serf/options.ts";
+import { SerfNode, type SerfOptions } from "../../../engine/serf/node.ts";
 
 const LATENCY_MS = 1;
 

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { lan, wan } from "../../../engine/swim/config.ts";
-import { suspicionTimeoutMs } from "../../../engine/swim/scaling.ts";
+import { lan, suspicionTimeoutMs, wan } from "../../../engine/swim/config.ts";
 import { timingsOf } from "../../../engine/view/timings.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 

@@ -3,10 +3,9 @@ import { expect, it } from "vitest";
 import { Secret } from "../../../engine/base/secret.ts";
 import { NodeAead } from "../../../engine/host/aead.ts";
 import { joinCompound, splitCompound } from "../../../engine/wire/compound.ts";
-import { crc32 } from "../../../engine/wire/crc32.ts";
+import { crc32 } from "../../../engine/wire/packet.ts";
 import { open, seal, sealedSize } from "../../../engine/wire/encryption.ts";
-import { parseKey, parseKeyFile } from "../../../engine/wire/key.ts";
-import { Keyring } from "../../../engine/wire/keyring.ts";
+import { Keyring, parseKey, parseKeyFile } from "../../../engine/wire/keyring.ts";
 import { labelHeader, stripLabel } from "../../../engine/wire/label.ts";
 
 const aead = new NodeAead();

@@ -1,7 +1,7 @@
 /** msgpack as Go's peers speak it: widths, bounds, nesting. */
 import { expect, it } from "vitest";
 import { hexFromBytes } from "../../../engine/base/bytes.ts";
-import { MsgpackReader, NESTING_MAX } from "../../../engine/wire/msgpack.ts";
+import { internText, MsgpackReader, NESTING_MAX } from "../../../engine/wire/msgpack.ts";
 import { MsgpackWriter } from "../../../engine/wire/msgpackWriter.ts";
 
 const hex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text.replaceAll(" ", ""), "hex"));
@@ -120,4 +120,19 @@ it("skips every kind of value to the byte", () => {
       left: 0,
     });
   }
+});
+
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+it("tells names apart that share a place in the cache, however many there are", () => {
+  const names = Array.from({ length: 40_000 }, (_, i) => `node-${i}`);
+  const read = (): string[] => names.map((name) => internText(bytesOf(`<${name}>`), 1, bytesOf(name).length));
+  expect(read()).toEqual(names);
+  expect(read()).toEqual(names);
+});
+
+it("keeps apart a text and bytes that are none, though both have one character a byte", () => {
+  expect(internText(Uint8Array.of(0x80), 0, 1)).toBe("\udc80");
+  expect(internText(bytesOf("é"), 0, 2)).toBe("é");
+  expect(internText(bytesOf("x".repeat(100)), 0, 100)).toBe("x".repeat(100));
 });

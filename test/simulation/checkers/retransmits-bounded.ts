@@ -5,7 +5,7 @@
  * Source: SWIM §4.1; memberlist queue.go.
  */
 import type { SwimEvent } from "../../../engine/swim/events.ts";
-import { retransmitLimit } from "../../../engine/swim/scaling.ts";
+import { retransmitLimit } from "../../../engine/swim/config.ts";
 import type { PacketMessage } from "../../../engine/wire/messages.ts";
 import { openPacket } from "../../../engine/wire/packet.ts";
 import { seconds, type Checker, type SwimWorldNode } from "./checker.ts";

@@ -1,7 +1,6 @@
 /** A pool as `observe` prints it. */
 import { expect, it } from "vitest";
-import { eventText } from "../../../../engine/entry/commands/eventText.ts";
-import { poolJson, poolText } from "../../../../engine/entry/commands/poolOutput.ts";
+import { eventText, poolJson, poolText } from "../../../../engine/entry/commands/poolOutput.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
 it("says which members are servers, and what they run", () => {

@@ -8,7 +8,7 @@ import type { ReadOptions } from "../../../../engine/entry/commands/runbookSourc
 import type { Journal } from "../../../../engine/unmix/journal.ts";
 import { unmixNext, unmixSay, unmixStatus } from "../../../../engine/entry/commands/unmixNext.ts";
 import { unmixPlan, type PlanOptions } from "../../../../engine/entry/commands/unmixPlan.ts";
-import { parseJournal } from "../../../../engine/entry/journalFile.ts";
+import { parseJournal } from "../../../../engine/entry/runbookFolder.ts";
 
 const NAMES = ["srv-1", "web-1", "srv-9", "edge-1"] as const;
 let root = "";

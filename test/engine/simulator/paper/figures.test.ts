@@ -1,10 +1,17 @@
 /** Our engine behaves as the papers on SWIM say. Runs small groups; LK_FULL=1 runs the large ones. */
 import { expect, it } from "vitest";
-import { disseminationOf, logFit } from "../../../../engine/simulator/paper/dissemination.ts";
+import {
+  detectionOf,
+  disseminationOf,
+  expectedDrawn,
+  expectedInTurn,
+  falselyDeclared,
+  loadOf,
+  logFit,
+  meanFirstProbe,
+} from "../../../../engine/simulator/paper/measure.ts";
 import { runCell } from "../../../../engine/simulator/experiment.ts";
 import { lifeguardGrid, type Play } from "../../../../engine/simulator/paper/lifeguard.ts";
-import { detectionOf, falselyDeclared, loadOf } from "../../../../engine/simulator/paper/measure.ts";
-import { expectedDrawn, expectedInTurn, meanFirstProbe } from "../../../../engine/simulator/paper/probing.ts";
 import type { Protocol } from "../../../../engine/simulator/paper/protocols.ts";
 import { csv, printed } from "../../../../engine/simulator/paper/table.ts";
 

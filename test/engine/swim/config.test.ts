@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pushPullScaleMs, retransmitLimit, suspicionTimeoutMs } from "../../../engine/swim/scaling.ts";
+import { pushPullScaleMs, retransmitLimit, suspicionTimeoutMs } from "../../../engine/swim/config.ts";
 
 it.each([
   [1, 4],

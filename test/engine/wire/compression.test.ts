@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { compress, decompress } from "../../../engine/wire/compression.ts";
-import { snappyDecompress } from "../../../engine/wire/snappy.ts";
+import { compress, decompress, snappyDecompress } from "../../../engine/wire/compression.ts";
 
 const TEXT = "one pool, two pools, one pool, two pools, no pool";
 /** What the reference implementation makes of it. */

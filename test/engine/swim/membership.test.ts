@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { HeardBefore } from "../../../engine/swim/heardBefore.ts";
+import { HeardBefore } from "../../../engine/swim/membership.ts";
 
 it("never claims a rumour that it has not heard, whatever the order of the numbers", () => {
   const numbers = fc.array(fc.integer({ min: 1, max: 40_000 }), { maxLength: 60 });

@@ -1,12 +1,78 @@
-/**
- * Applies network faults to a member that runs on sockets, with the same `simulator/network.ts` as in virtual time.
- * Streams are checked when they are dialed: a cut in either direction keeps them from opening, because TCP needs both.
- * Packets from real agents are checked when they arrive.
- */
+/** Faults of one machine, each a wrapper around it: stopped, with a slow clock, or behind a faulty network. */
 import type { Address } from "../base/address.ts";
 import type { Input, Machine, Outbox, StreamId } from "../base/machine.ts";
-import type { Instant } from "../base/time.ts";
+import { NEVER, type Instant } from "../base/time.ts";
 import type { Fate, Network, NetworkEnd } from "../simulator/network.ts";
+
+/** Datagrams that wait for a stopped machine; a socket's buffer of 208 KiB holds about as many small packets. */
+const WAITING_MAX = 256;
+
+/** A machine that can be stopped as by SIGSTOP: no timer fires, and input waits, up to a limit as in a socket buffer. */
+export class Pausable<C, E> implements Machine<C, E> {
+  private isPaused = false;
+  private readonly waiting: Input<C>[] = [];
+
+  constructor(private readonly inner: Machine<C, E>) {}
+
+  get deadline(): Instant {
+    if (this.isPaused) return NEVER;
+    return this.waiting.length > 0 ? 0 : this.inner.deadline;
+  }
+
+  /** After `false`, the caller must step the machine with `deadline`. */
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+  }
+
+  step(now: Instant, input: Input<C>, out: Outbox<E>): void {
+    if (this.isPaused) return this.wait(input);
+    if (this.waiting.length > 0)
+      for (const waited of this.waiting.splice(0)) this.inner.step(now, waited, out);
+    this.inner.step(now, input, out);
+  }
+
+  /** Stream input waits without a limit, because the kernel keeps what arrives over TCP. */
+  private wait(input: Input<C>): void {
+    if (input.kind === "deadline") return;
+    if (input.kind !== "datagram" || this.waiting.length < WAITING_MAX) this.waiting.push(input);
+  }
+}
+
+/** Gives a machine its own clock. If it runs slower than the stage's, its periods, timeouts and round trips stretch. */
+export class OwnClock<C, E> implements Machine<C, E> {
+  /** Seconds that pass inside in each second outside. */
+  private rate = 1;
+  /** The same moment on the stage's clock and on this one. */
+  private outside: Instant = 0;
+  private inside: Instant = 0;
+
+  constructor(private readonly inner: Machine<C, E>) {}
+
+  get deadline(): Instant {
+    return this.outside + (this.inner.deadline - this.inside) / this.rate;
+  }
+
+  /** Changes the rate from `now` on. Lost time stays lost, because a monotonic clock never jumps. */
+  setRate(now: Instant, rate: number): void {
+    this.inside = this.insideAt(now);
+    this.outside = now;
+    this.rate = rate;
+  }
+
+  step(now: Instant, input: Input<C>, out: Outbox<E>): void {
+    // A deadline that is due outside is due inside too, despite rounding.
+    const isDue = this.deadline <= now;
+    this.inner.step(
+      isDue ? Math.max(this.inner.deadline, this.insideAt(now)) : this.insideAt(now),
+      input,
+      out,
+    );
+  }
+
+  private insideAt(now: Instant): Instant {
+    return this.inside + (now - this.outside) * this.rate;
+  }
+}
 
 export interface GateSurroundings {
   readonly network: Network;
@@ -15,6 +81,11 @@ export interface GateSurroundings {
   later(ms: number, action: () => void): void;
 }
 
+/**
+ * Applies network faults to a member that runs on sockets, with the same `simulator/network.ts` as in virtual time.
+ * Streams are checked when they are dialed: a cut in either direction keeps them from opening, because TCP needs both.
+ * Packets from real agents are checked when they arrive.
+ */
 export class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   private out: Outbox<E> | undefined;
   /** Counts streams that a cut kept from opening. Their ids are negative, because the host never heard of them. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { parseJournal } from "../../../engine/entry/journalFile.ts";
+import { parseJournal } from "../../../engine/entry/runbookFolder.ts";
 
 it("any text is a journal or refused with a reason", () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.json({ maxDepth: 4 }));
