@@ -24,11 +24,12 @@ const { text, isIn } = marked(
       member("a1", "10.1.0.1", { dc: "dc1", token: "TOKEN", url: "https://ops:WORD@10.1.0.1/x" }),
       member("b1", "10.2.0.1", { dc: "dc2", acl_token: "TOKEN", gossip: "KEY", note: "password=WORD" }),
     ],
+    login: "ops:WORD@",
     error: "rpc error making call: token=TOKEN at https://ops:WORD@10.1.0.9 with key KEY",
   }),
   1,
 );
-const { members, error } = JSON.parse(text) as { members: unknown; error: string };
+const { members, login, error } = JSON.parse(text) as { members: unknown; login: string; error: string };
 
 const commands = new Commands();
 const folder = mkdtempSync(path.join(tmpdir(), "lk-live-"));
@@ -42,7 +43,7 @@ beforeAll(async () => {
   agent.listen(0, `${LOOPBACK}.7.1`);
   await once(agent, "listening");
   const { address, port } = agent.address() as AddressInfo;
-  api = `http://${address}:${port}`;
+  api = `http://${login}${address}:${port}`;
 });
 afterAll(() => {
   agent.close();

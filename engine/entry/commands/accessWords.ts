@@ -88,7 +88,7 @@ function wordsOf<Name extends keyof Access>(options: Readonly<Record<Name, strin
     .join(" ");
 }
 
-function withoutLogin(url: string): string {
+export function withoutLogin(url: string): string {
   const bare = splitLogin(url);
   return bare.ok ? bare.value.text : "";
 }

@@ -2,6 +2,7 @@
 import { MetricsBoard, parseMetricsPlace } from "../metricsBoard.ts";
 import type { Result } from "../../base/result.ts";
 import { MergeAlarm, parseWebhook } from "../mergeAlarm.ts";
+import { withoutLogin } from "./accessWords.ts";
 import { NamedPools } from "./namedPools.ts";
 import { observe, type ObserveOptions } from "./observe.ts";
 import { talk } from "./talk.ts";
@@ -74,6 +75,6 @@ function webhookOf({ webhook }: ObserveOptions): Result<URL, string> | undefined
 
 /** The API's address, if the command line has one; else `http` or `rpc`. */
 function apiName({ http, rpc }: ObserveOptions): string {
-  const given = http ?? rpc;
-  return typeof given === "string" ? given : http === undefined ? "rpc" : "http";
+  if (http !== undefined) return http === true ? "http" : withoutLogin(http);
+  return typeof rpc === "string" ? rpc : "rpc";
 }
