@@ -51,6 +51,7 @@ describe.skipIf(isSkipped)("on agents of memberlist before 0.3.0", () => {
     for (const host of HOSTS) {
       await iptables(host, "-A", "INPUT", "-m", "state", "--state", "ESTABLISHED,RELATED", "-j", "ACCEPT");
     }
+    await pools.everywhere(HOSTS, "all alive again", (host) => pools.alive(host, HOSTS));
     // Both ends use every pair of ports before the drop comes, like pools that have been mixed for months.
     await pools.stays(HOSTS, "all alive", (host) => pools.alive(host, HOSTS), 6_000);
     for (const host of HOSTS) await iptables(host, "-A", "INPUT", "-s", foreignSubnet(host), "-j", "DROP");

@@ -47,10 +47,10 @@ function write(name: string, text: string): void {
   writeFileSync(file, text);
 }
 
-/** An agent of dc2 that joins dc1, with the comment at its place. */
+/** An agent that joins dc1, with the comment at its place. Each has its own datacenter: copies within one are one finding. */
 function config(comment: string, host: number): string {
   if (comment.startsWith(";"))
-    return `[Service]\n${comment}\nExecStart=/usr/bin/consul agent -datacenter=dc2 -bind=10.2.0.${host} -rejoin -retry-join=10.1.0.10\n`;
+    return `[Service]\n${comment}\nExecStart=/usr/bin/consul agent -datacenter=site${host} -bind=10.2.0.${host} -rejoin -retry-join=10.1.0.10\n`;
   const join = 'retry_join = ["10.1.0.10"]';
   const places: readonly (readonly [form: string, text: string])[] = [
     ["-disable-next-line", `${comment}\n${join}`],
@@ -58,5 +58,5 @@ function config(comment: string, host: number): string {
     ["-enable", `# lanekeeper-disable lan-join-other-datacenter\n${comment}\n${join}`],
   ];
   const [, placed] = places.find(([form]) => comment.includes(form)) ?? ["", `${comment}\n${join}`];
-  return `datacenter = "dc2"\nbind_addr = "10.2.0.${host}"\n${placed}\nrejoin_after_leave = true\n`;
+  return `datacenter = "site${host}"\nbind_addr = "10.2.0.${host}"\n${placed}\nrejoin_after_leave = true\n`;
 }

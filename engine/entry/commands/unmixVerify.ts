@@ -97,7 +97,7 @@ async function verify(
   if (undecided !== "") talk(0, `not asked, because they have no side: ${undecided}`);
   if (plan.rounds.length === 0) return talk(1, `one side has no member that can be asked${FORGOTTEN}`);
   const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
-  if (!options.send) return talk(0, `would ask ${size}; repeat with --send to do so`);
+  if (!options.send) return talk(0, `would send ${size}; repeat with --send to do so`);
   talk(0, `asking ${size}`);
   const startedMs = Date.now();
   const results = await askAll(asking, plan);

@@ -11,7 +11,7 @@ const read = (value: string): GossipKey | undefined =>
 it.each([
   ["AAAAAAAAAAAAAAAAAAAAAA==", undefined],
   ["LfS0OlMy/2cmoU3bP+6oKVCQrAH8KRtdhXVnDHfmTKU=", undefined],
-  ["AAAAAAAAAAAAAA==", "decodes to 10 bytes; a key has 16, 24 or 32"],
+  ["AAAAAAAAAAAAAA==", "has 10 bytes instead of 16, 24, or 32. Create a new one"],
   ["not base64!", "has characters that standard base64 does not have"],
 ])("%s: %s", (text, problem) => {
   expect(read(text)).toMatchObject({ kind: "literal", problem });
