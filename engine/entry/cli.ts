@@ -44,7 +44,7 @@ export async function main(program: string): Promise<void> {
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
     .showHelpAfterError("(--help lists all options)")
-    .configureHelp({ optionDescription });
+    .configureHelp({ optionTerm, optionDescription });
   for (const [, add] of needed(process.argv[2] ?? "")) await add(command, program);
   addExamples(command);
   await command.parseAsync().catch((error: unknown) => {
@@ -69,6 +69,11 @@ function needed(first: string): typeof COMMANDS {
   if (first === "-V" || first === "--version") return [];
   const called = COMMANDS.filter(([names]) => names.split(" ").includes(first));
   return called.length > 0 && !ABOUT_ALL.includes(first) ? called : COMMANDS;
+}
+
+/** A second long name is the option's former one. */
+function optionTerm({ flags }: Option): string {
+  return flags.replace(/^(--[\w-]+), --[\w-]+/, "$1");
 }
 
 /** Commander's own, without "(default: false)" and "(default: [])", which every flag and list would have. */

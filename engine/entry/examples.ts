@@ -5,7 +5,7 @@ import type { Command } from "commander";
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   observe: [
     "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
-    "lanekeeper observe --http https://10.1.0.4:8501 --token-file token.txt --once --output json",
+    "lanekeeper observe --http https://10.1.0.4:8501 --token-file token.txt --once --format json",
     "lanekeeper observe 10.1.0.4:8301 10.2.0.4:8301 --metrics 9461",
   ],
   dashboard: [
@@ -17,7 +17,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper check-join http://127.0.0.1:8500 10.1.0.4:8301 && consul join 10.1.0.4",
     "lanekeeper check-join 10.1.0.4:8302 10.2.0.4:8302 --plane wan --key-file key.txt",
   ],
-  decode: ["lanekeeper decode packet.bin --key-file key.txt", "lanekeeper decode --stream --output text -"],
+  decode: ["lanekeeper decode packet.bin --key-file key.txt", "lanekeeper decode --stream --format text -"],
   diagnose: [
     "lanekeeper diagnose here.txt there.txt",
     "lanekeeper diagnose --lane dc1 --lane dc2 -",
@@ -32,13 +32,13 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper replay pool.lkrec --speed 10",
     'lanekeeper replay pool.lkrec --assert "finally state:failed = 0"',
   ],
-  redact: ["lanekeeper redact pool.lkrec --out to-give-away.lkrec"],
-  rehearse: ["lanekeeper rehearse .", "lanekeeper rehearse consul.d --output json"],
+  redact: ["lanekeeper redact pool.lkrec --output to-give-away.lkrec"],
+  rehearse: ["lanekeeper rehearse .", "lanekeeper rehearse consul.d --format json"],
   rules: ["lanekeeper rules", "lanekeeper rules lan-join-other-datacenter"],
-  firewall: ["lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --dialect nftables --output rules"],
+  firewall: ["lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --format nftables --output rules"],
   "force-leave": [
     "lanekeeper force-leave --a dc1 --b dc2 --from 10.1.0.4:8301",
-    "lanekeeper force-leave --filter 'state:failed dc:dc2' --from 10.1.0.4:8301 --style http",
+    "lanekeeper force-leave --filter 'state:failed dc:dc2' --from 10.1.0.4:8301 --format http",
   ],
   "unmix plan": ["lanekeeper unmix plan --a dc1 --b dc2 --from 10.1.0.4:8301 --output unmix"],
   "unmix next": ["lanekeeper unmix next unmix --from 10.1.0.4:8301 --cidr 10.0.0.0/8"],

@@ -121,7 +121,7 @@ export const OUTPUT_SCHEMA = {
   $defs: {
     lint: about("lint --format json", record({ version, findings: list(lintFinding) })),
     observe: about(
-      "observe --output json: the first line, and the only one with --once",
+      "observe --format json: the first line, and the only one with --once",
       record({
         version,
         pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
@@ -132,7 +132,7 @@ export const OUTPUT_SCHEMA = {
       }),
     ),
     event: about(
-      "observe, replay and cluster start --output json: each line that follows",
+      "observe, replay and cluster start --format json: each line that follows",
       record(
         {
           version,
@@ -144,7 +144,7 @@ export const OUTPUT_SCHEMA = {
       ),
     ),
     finding: about(
-      "observe --output json with several pools: a line when two of them are one",
+      "observe --format json with several pools: a line when two of them are one",
       record({
         version,
         finding: record({ ...findingFields, toBeCertain: text }),
@@ -171,7 +171,7 @@ export const OUTPUT_SCHEMA = {
       }),
     ),
     diagnose: about(
-      "diagnose --output json",
+      "diagnose --format json",
       record(
         {
           version,
@@ -204,7 +204,7 @@ export const OUTPUT_SCHEMA = {
       ),
     ),
     explain: about(
-      "explain --output json",
+      "explain --format json",
       record({
         version,
         together: about(
@@ -218,11 +218,11 @@ export const OUTPUT_SCHEMA = {
       }),
     ),
     rehearse: about(
-      "rehearse --output json; `fixed` is the same after the quick fixes, where there are any",
+      "rehearse --format json; `fixed` is the same after the quick fixes, where there are any",
       record({ version, ...rehearsed, fixed: { type: ["object", "null"] } }),
     ),
     decode: about(
-      "decode --output json: the payload, or why it does not decode",
+      "decode --format json: the payload, or why it does not decode",
       record({ version, framing: list({}), messages: list(record({ type: text })), error: {} }, [
         "framing",
         "messages",

@@ -1,5 +1,6 @@
 /** Prints explanations as text for a terminal and as Markdown for an editor: what matters first, routine lines last. */
 import { markdownText } from "../base/markdown.ts";
+import { headline, PIPE, wrapped, type Terminal } from "../base/terminal.ts";
 import { visible } from "../base/visible.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING, type Explanation } from "./explanation.ts";
@@ -59,12 +60,15 @@ interface Marks {
   readonly foreign: (text: string) => string;
 }
 
-const TEXT: Marks = {
-  heading: (text) => text.toUpperCase(),
-  line: (text) => `> ${text}`,
-  item: (name, text) => `  ${name.padEnd(7)} ${text}`,
-  foreign: visible,
-};
+function terminalMarks(terminal: Terminal): Marks {
+  return {
+    heading: (text) => headline(text.toUpperCase(), terminal),
+    line: (text) => wrapped("> ", text, terminal),
+    item: (name, text) => wrapped(`  ${name.padEnd(7)} `, text, terminal),
+    foreign: visible,
+  };
+}
+
 const MARKDOWN: Marks = {
   heading: (text) => `## ${text}`,
   line: (text) => `### ${text}\n`,
@@ -73,8 +77,8 @@ const MARKDOWN: Marks = {
 };
 
 /** With `all`, also lists routine lines, every unknown one, and the upstream source of each line. */
-export function explainText(text: ExplainedText, all = false): string {
-  return report(text, TEXT, all);
+export function explainText(text: ExplainedText, all = false, terminal = PIPE): string {
+  return report(text, terminalMarks(terminal), all);
 }
 
 export function explainMarkdown(text: ExplainedText): string {

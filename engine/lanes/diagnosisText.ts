@@ -1,6 +1,8 @@
 /** Writes a diagnosis as text for a terminal or as Markdown for an editor. Only the markup differs. */
 import { markdownSentence } from "../base/markdown.ts";
+import { headline, PIPE, wrapped, type Terminal } from "../base/terminal.ts";
 import { visible } from "../base/visible.ts";
+import type { FindingRow } from "../view/view.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { isMix, type Finding } from "./finding.ts";
 import { askAll, shellWord } from "./gaps.ts";
@@ -13,18 +15,21 @@ interface Marks {
   readonly title: (text: string) => string;
   readonly item: (text: string) => string;
   /** A line with its name in front, such as `Evidence`. */
-  readonly row: (name: string, text: string) => string;
+  readonly row: (name: string, text: string, isCommand: boolean) => string;
   readonly command: (text: string) => string;
   readonly foreign: (text: string) => string;
 }
 
-const TEXT: Marks = {
-  title: (text) => text,
-  item: (text) => `  - ${text}`,
-  row: (name, text) => `  ${name.padEnd(8)}  ${text}`,
-  command: (text) => `    ${visible(text)}`,
-  foreign: visible,
-};
+function terminalMarks(terminal: Terminal): Marks {
+  return {
+    title: (text) => headline(text, terminal),
+    item: (text) => wrapped("  - ", text, terminal),
+    row: (name, text, isCommand) => wrapped(`  ${name.padEnd(8)}  `, text, isCommand ? PIPE : terminal),
+    command: (text) => `    ${visible(text)}`,
+    foreign: visible,
+  };
+}
+
 const MARKDOWN: Marks = {
   title: (text) => `## ${text}`,
   item: (text) => `- ${text}`,
@@ -49,6 +54,15 @@ const KIND_WORDS: Readonly<Record<Finding["kind"], string>> = {
   raftStranger: "A Raft peer that isn't a member",
 };
 
+export function findingTitle({
+  kind,
+  certainty,
+  sentence,
+}: Pick<FindingRow, "kind" | "certainty" | "sentence">): string {
+  const words: Readonly<Partial<Record<string, string>>> = KIND_WORDS;
+  return `${words[kind] ?? kind} (${certainty}): ${sentence}`;
+}
+
 const VERDICT_WORDS: Readonly<Record<Exclude<Verdict, "mix">, string>> = {
   problem: "No merged pools seen in this text, but the problem above does not go away by itself.",
   apart: "Separate, as far as this text shows: no merged pools seen.",
@@ -56,8 +70,8 @@ const VERDICT_WORDS: Readonly<Record<Exclude<Verdict, "mix">, string>> = {
 };
 
 /** `files` are the words that gave the texts on the command line; with them, the next commands are ready to paste. */
-export function diagnosisText(diagnosis: Diagnosis, files: readonly string[] = []): string {
-  return `${lines(diagnosis, TEXT, files).join("\n")}\n`;
+export function diagnosisText(diagnosis: Diagnosis, files: readonly string[] = [], terminal = PIPE): string {
+  return `${lines(diagnosis, terminalMarks(terminal), files).join("\n")}\n`;
 }
 
 export function diagnosisMarkdown(diagnosis: Diagnosis): string {
@@ -65,9 +79,9 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
 }
 
 /** What the lines of a log show together, for a reader of single lines; "" if that is nothing. */
-export function findingsText({ findings }: Diagnosis): string {
+export function findingsText({ findings }: Diagnosis, terminal = PIPE): string {
   return findings
-    .flatMap((finding) => findingLines({ ...finding, toBeCertain: "" }, undefined, TEXT))
+    .flatMap((finding) => findingLines({ ...finding, toBeCertain: "" }, undefined, terminalMarks(terminal)))
     .map((line) => `${line}\n`)
     .join("");
 }
@@ -166,9 +180,11 @@ function findingLines(
     ...evidence.map((text) => ["Evidence", text] as const),
   ];
   return [
-    marks.title(`${KIND_WORDS[kind]} (${certainty}): ${marks.foreign(sentence)}`),
+    marks.title(findingTitle({ kind, certainty, sentence: marks.foreign(sentence) })),
     "",
-    ...rows.map(([name, text]) => marks.row(name, marks.foreign(text))),
+    ...rows.map(([name, text]) =>
+      marks.row(name, marks.foreign(text), text === next?.confirm || text === next?.plan),
+    ),
     "",
   ];
 }

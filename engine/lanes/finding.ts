@@ -1,6 +1,6 @@
 /** What a detection returns: a sentence, how certain it is and why, and the first safe step. */
 import type { SeenMember } from "../evidence/evidence.ts";
-import { MIX_KINDS } from "../view/view.ts";
+import { MIX_KINDS, type MixKind } from "../view/view.ts";
 import type { FirstStep } from "./steps.ts";
 
 export { isMix, type MixKind } from "../view/view.ts";
@@ -18,6 +18,16 @@ export const FINDING_KINDS = [
   /** A voter of Raft that is no member. */
   "raftStranger",
 ] as const;
+
+/** As people type them. JSON, metrics and stored runbooks have the letters. */
+export const KIND_NAMES: Readonly<Record<MixKind, string>> = {
+  P: "pools",
+  R: "raft",
+  W: "federation",
+  M: "lan-wan",
+  H: "one-sided",
+  B: "bridge",
+};
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;

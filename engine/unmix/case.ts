@@ -14,7 +14,7 @@ import {
   unreadRows,
 } from "../firewall/refusal.ts";
 import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
-import type { Certainty, MixKind } from "../lanes/finding.ts";
+import { KIND_NAMES, type Certainty, type MixKind } from "../lanes/finding.ts";
 import { RING_WAY } from "../lanes/steps.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { Plane, PoolKind } from "../view/view.ts";
@@ -103,7 +103,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
 export function refusedKind(roster: Roster, rule: SidesRule, kind: MixKind = "R"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
   if (shared === undefined || kind === "R" || kind === "M" || mingled(roster) !== undefined) return undefined;
-  return `${sharedRaftText(shared, rule)}: a runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=R\`, for merged pools and Raft.`;
+  return `${sharedRaftText(shared, rule)}: a runbook with \`--kind=${KIND_NAMES[kind]}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
 }
 
 /** The roster of a case, for the modules that generate commands. */

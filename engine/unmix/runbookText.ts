@@ -1,8 +1,11 @@
 /** Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and said. */
 import { utcText } from "../base/calendar.ts";
 import { markdownSentence, markdownText } from "../base/markdown.ts";
+import { headline, PIPE, wrapped } from "../base/terminal.ts";
+import { visible } from "../base/visible.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Certainty, MixKind } from "../lanes/finding.ts";
+import { capital } from "../lanes/words.ts";
 import type { Journal } from "./journal.ts";
 import type { Board, BoardStep } from "./runbook.ts";
 import type { ActionCommands, Step } from "./step.ts";
@@ -51,22 +54,25 @@ export function stepText(
   board: Board,
   commands: readonly ActionCommands[],
   nowMs: number,
+  terminal = PIPE,
 ): string {
   const { current, check, alarm, steps } = board;
   if (current === undefined) return "Done: all steps are done. The two pools are separate.\n";
   const at = steps.findIndex(({ step }) => step === current) + 1;
+  const row = (name: string, text: string): string =>
+    wrapped(`  ${name.padEnd(11)}`, visible(text), terminal);
   return `${[
-    `Step ${at} of ${steps.length}: ${current.title}`,
-    ...(alarm === "" ? [] : [`ALARM: ${lineText(alarm, 1_000)}`]),
-    `  do         ${current.who}`,
-    `  done when  ${current.doneWhen}`,
-    `  now        ${progressText(board, nowMs)}`,
-    ...check.missing.map((each) => `  missing    ${lineText(each, 1_000)}`),
-    ...takesLines(journal, board).map((text) => `  takes      ${text}`),
-    `  why        ${current.why}`,
-    `  if not     ${current.otherwise}`,
-    `  to undo    ${current.goBack}`,
-    ...commands.flatMap(plainCommands),
+    headline(`Step ${at} of ${steps.length}: ${current.title}`, terminal),
+    ...(alarm === "" ? [] : [headline(visible(`ALARM: ${lineText(alarm, 1_000)}`), terminal)]),
+    row("do", current.who),
+    row("done when", current.doneWhen),
+    row("now", progressText(board, nowMs)),
+    ...check.missing.map((each) => row("missing", lineText(each, 1_000))),
+    ...takesLines(journal, board).map((text) => row("takes", text)),
+    row("why", current.why),
+    row("if not", current.otherwise),
+    row("to undo", current.goBack),
+    ...commands.flatMap(plainCommands).flatMap((text) => text.split("\n").map(visible)),
   ].join("\n")}\n`;
 }
 
@@ -91,7 +97,7 @@ function header({ case: runbookCase }: Journal): string[] {
   return [
     `# Unmix runbook ${runbookCase.id}`,
     "",
-    `Kind **${kind}**, ${KIND_TITLES[kind]} (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${sides}.`,
+    `**${capital(KIND_TITLES[kind])}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${sides}.`,
     "",
     "Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.",
     "",

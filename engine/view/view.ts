@@ -153,8 +153,10 @@ export interface PoolProblem {
 export const MIX_KINDS = ["P", "R", "W", "M", "H", "B"] as const;
 export type MixKind = (typeof MIX_KINDS)[number];
 
-export function isMix({ kind }: { readonly kind: string }): boolean {
-  return MIX_KINDS.some((mix) => mix === kind);
+export function isMix<Found extends { readonly kind: string }>(
+  finding: Found,
+): finding is Found & { readonly kind: MixKind } {
+  return MIX_KINDS.some((mix) => mix === finding.kind);
 }
 
 /** A finding about the pool, and how certain it is. Made by `lanes/` and `observer/`. */

@@ -16,8 +16,9 @@ it("still offers all that a release offered; UPDATE=1 adds what is new, before a
   const text = readFileSync(OFFERED, "utf8");
   const before = text.split("\n").filter((line) => LISTED.test(line));
   const missing = before.filter((line) => !now.has(line));
-  const kept = await Promise.all(missing.map((line) => isKeptQuietly(line)));
-  expect(missing.filter((_line, at) => kept[at] === false)).toEqual([]);
+  const gone: string[] = [];
+  for (const line of missing) if (!(await isKeptQuietly(line))) gone.push(line);
+  expect(gone).toEqual([]);
   if (process.env["UPDATE"] !== "1") return;
   const rest = text.split("\n").filter((line) => !LISTED.test(line));
   writeFileSync(OFFERED, [...[...new Set([...before, ...now])].sort(), ...rest].join("\n"));
@@ -30,7 +31,15 @@ async function isKeptQuietly(line: string): Promise<boolean> {
     return (await user.run(`lanekeeper rules ${code} && lanekeeper rules ${id}`)).code === 0;
   if (kind !== "lanekeeper") return false;
   // Nobody has the last option, so the command does nothing but name the first word that it doesn't know.
-  const { err } = await user.run(`${line} --no-such-option`);
-  const withValue = await user.run(`${line} value --no-such-option`);
-  return [err, withValue.err].some((text) => text.includes("'--no-such-option'"));
+  const required = REQUIRED[line.replace(/ -.*/, "")] ?? "";
+  const { err } = await user.run(`${line} ${line.includes("=") ? "" : "value"} ${required} --no-such-option`);
+  // An option that refuses this value exists.
+  return err.includes("'--no-such-option'") || err.includes("argument 'value' is invalid");
 }
+
+/** A missing option is reported before an unknown one. */
+const REQUIRED: Readonly<Record<string, string>> = {
+  "lanekeeper firewall": "--a a --b b",
+  "lanekeeper sim paper": "--figure lifeguard",
+  "lanekeeper unmix plan": "--a a --b b -o plan",
+};

@@ -44,7 +44,7 @@ function addStart(cluster: Command): void {
     .option("--seed <number>", "random seed for simulated time", "1")
     .option("--speed <times>", "speed of simulated time, 0.1 to 1000", "1")
     .addOption(
-      new Option("--output <format>", "format of the printed events")
+      new Option("--format, --output <format>", "format of the printed events")
         .choices(["text", "json"])
         .default("text"),
     )
@@ -162,7 +162,9 @@ function addExport(cluster: Command): void {
   shape(cluster.command("export"))
     .description("export the cluster as real Consul or Serf agents; starts none")
     .addOption(
-      new Option("--format <format>", "for what").choices(["compose", "kubernetes"]).makeOptionMandatory(),
+      new Option("--format <format>", "output format")
+        .choices(["compose", "kubernetes"])
+        .makeOptionMandatory(),
     )
     .option("-o, --output <file>", "output file (default: print it)")
     .action(async (options: StartOptions & { format: "compose" | "kubernetes"; output?: string }) => {

@@ -28,7 +28,9 @@ function printCompletion(program: Command, shell: string): number {
 
 export function completions(command: Command, above = ""): Completion[] {
   const commands = command.commands.map((each) => each.name());
-  const options = command.options.flatMap(({ long }) => long ?? []);
+  const options = command.options.flatMap(({ flags, hidden }) =>
+    hidden ? [] : (/--[\w-]+/.exec(flags)?.[0] ?? []),
+  );
   return [
     { command: above, words: [...commands, ...options, "--help"] },
     ...command.commands.flatMap((each) => completions(each, `${above} ${each.name()}`.trim())),

@@ -19,6 +19,7 @@ import type { Verdict } from "../../lanes/verdict.ts";
 import { readDebugFolders, readGiven } from "../debugArchive.ts";
 import { readStartFiles } from "../startFiles.ts";
 import { openText, UnreadableText } from "../readText.ts";
+import { terminalOf } from "./talk.ts";
 
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
@@ -59,7 +60,10 @@ export async function runDiagnose(
   stdout.write(
     output === "json"
       ? `${jsonText(resultJson(diagnosis ?? diagnoseRead([], lanes.value), start, starts.value.files))}\n`
-      : inOrder(diagnosis === undefined ? "" : diagnosisText(diagnosis, starts.value.others), start),
+      : inOrder(
+          diagnosis === undefined ? "" : diagnosisText(diagnosis, starts.value.others, terminalOf(stdout)),
+          start,
+        ),
   );
   return worst([diagnosis?.verdict, start?.verdict]);
 }

@@ -14,6 +14,7 @@ import { diagnoseRead, type Diagnosis, type ReadText } from "../../lanes/diagnos
 import { PasteStream, readPaste } from "../../evidence/parse/paste.ts";
 import { diagnosisText, findingsText } from "../../lanes/diagnosisText.ts";
 import { FIRST } from "../../lanes/steps.ts";
+import { terminalOf } from "./talk.ts";
 
 export interface ExplainStreams {
   readonly stdin: Readable;
@@ -49,14 +50,15 @@ export async function runExplain(
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
     explained.unknown === explained.messages && together.read.lists + together.read.raftConfigurations > 0;
+  const terminal = terminalOf(stdout);
   if (isList && output === "text") {
-    stdout.write(diagnosisText(together));
+    stdout.write(diagnosisText(together, [], terminal));
     return 0;
   }
   stdout.write(
     output === "json"
       ? `${jsonText(explainJson(explained, together))}\n`
-      : `${findingsText(together)}${explainText(explained, all)}`,
+      : `${findingsText(together, terminal)}${explainText(explained, all, terminal)}`,
   );
   return explained.unknown === 0 ? 0 : 1;
 }

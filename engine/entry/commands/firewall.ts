@@ -10,7 +10,7 @@ import { buildPolicy, CAREFUL } from "../../firewall/buildPolicy.ts";
 import { setReadme } from "../../unmix/setReadme.ts";
 import type { Policy } from "../../firewall/policy.ts";
 import { readConfigRoster } from "./configSource.ts";
-import { readRoster, readSides, type RosterOptions, type SideOptions } from "./rosterSource.ts";
+import { readRoster, readSides, sourcesOf, type RosterOptions, type SideOptions } from "./rosterSource.ts";
 import type { Product } from "../../lint/model/agent.ts";
 import { VERSION } from "../version.ts";
 import { talk, type CommandProblem } from "./talk.ts";
@@ -55,8 +55,8 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
     return wrong(`--widen needs two prefix lengths such as 24,64, not "${options.widen ?? ""}"`);
   if (!/^\d{1,5}$/.test(options.confirmWithin))
     return wrong("--confirm-within needs a number of seconds; 0 turns the rollback off");
-  const { from } = options;
-  const isConfigs = from !== undefined && (await isFolder(from));
+  const [from, ...others] = sourcesOf(options);
+  const isConfigs = from !== undefined && others.length === 0 && (await isFolder(from));
   const source = await (isConfigs ? readConfigRoster({ ...options, from }) : readRoster(options));
   if (!source.ok) return wrong(source.error);
   const { roster, observerIps } = source.value;

@@ -11,8 +11,9 @@ export class NamedPools {
     this.pools.set(pool.name, pool);
     return others.flatMap((other) => {
       const finding = onePool(other, pool);
-      if (finding === undefined || this.told.has(finding.sentence)) return [];
-      this.told.add(finding.sentence);
+      const key = JSON.stringify([other.name, pool.name].sort());
+      if (finding === undefined || this.told.has(key)) return [];
+      this.told.add(key);
       return [finding];
     });
   }

@@ -7,7 +7,7 @@ import { hostname } from "node:os";
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { visible } from "../../base/visible.ts";
-import { isMix } from "../../lanes/finding.ts";
+import { isMix, KIND_NAMES } from "../../lanes/finding.ts";
 import type { PoolSource } from "../../observer/source.ts";
 import type { MeteredPool } from "../../metrics/poolMeter.ts";
 import { WatchedSource } from "../../recording/tape.ts";
@@ -19,11 +19,11 @@ import { attachRequest, type PoolAccess } from "../attachRequest.ts";
 import { record, type RunningRecording } from "../recordings.ts";
 import type { MergeAlarm } from "../mergeAlarm.ts";
 import { PoolWords } from "./accessWords.ts";
-import { eventText, findingLines, namedFinding, poolJson, poolText } from "./poolOutput.ts";
+import { eventText, findingLines, namedFinding, poolJson, poolText, verdictLines } from "./poolOutput.ts";
 import type { NamedPools } from "./namedPools.ts";
 import { problemText } from "../problemText.ts";
-import { metSideWords } from "./sideWords.ts";
-import { talk } from "./talk.ts";
+import { datacenterWords, metSideWords } from "./sideWords.ts";
+import { talk, terminalOf } from "./talk.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
@@ -101,15 +101,12 @@ export async function observe(
   try {
     const view = pool.snapshot();
     for (const problem of view.problems) talk(0, problemText(problem));
-    print(
-      options.output === "json"
-        ? jsonText(poolJson(view))
-        : [...titleLines(watch), poolText(view), ...findingLines(view.findings)].join("\n"),
-    );
+    const words = new PoolWords(place, options);
+    print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
     watch.alarm?.look(view, Date.now());
     const isOne = compare(view, options, watch);
     if (options.once === true) return isOne || view.findings.some(isMix) ? MIXED : 0;
-    await follow(pool, options, stopped, { ...watch, words: new PoolWords(place, options) });
+    await follow(pool, options, stopped, { ...watch, words });
     return 0;
   } finally {
     recording.value?.stop();
@@ -187,8 +184,9 @@ async function follow(
   watch: Watch,
 ): Promise<void> {
   pool.takeEvents();
-  let { revision } = pool.snapshot();
-  let toldWayOut = "";
+  const first = pool.snapshot();
+  let { revision } = first;
+  let toldWayOut = wayOutOf(first, watch);
   pool.onChange(() => {
     const delta = pool.takeDelta();
     if (delta !== undefined)
@@ -216,27 +214,37 @@ async function follow(
   await stopped;
 }
 
-/** The command that takes two pools apart that have met, with both sides; "" if none did. */
+/** The command that starts the runbook, with both sides; "" if they are not known. */
 function wayOutOf(view: PoolView, { words }: Watch): string {
-  const sides = metSideWords(view);
-  const met = view.findings
-    .map((finding) => namedFinding(view, finding))
-    .find((each) => each.sides !== undefined);
-  return sides === undefined || met === undefined
-    ? ""
-    : `  to take them apart, step by step: lanekeeper unmix plan ${words?.reading(view) ?? "--from HOST:PORT"} ${sides} --kind ${met.kind} -o unmix`;
+  const met = view.findings.filter(isMix).find((finding) => namedFinding(view, finding).sides !== undefined);
+  const sides = met === undefined ? datacenterWords(view) : metSideWords(view);
+  if (sides === undefined) return "";
+  const kind = met === undefined ? "" : ` --kind ${KIND_NAMES[met.kind]}`;
+  return visible(
+    `  Then      lanekeeper unmix plan ${words?.reading(view) ?? "--from HOST:PORT"} ${sides}${kind} -o unmix`,
+  );
 }
 
 /** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
 function compare(view: PoolView, { output }: ObserveOptions, { title, named }: Watch): boolean {
   const findings = named?.take({ name: title, view }) ?? [];
   if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
-  else if (findings.length > 0) print(findingLines(findings).join("\n"));
+  else if (findings.length > 0) print(findingLines(findings, terminalOf(process.stdout)).join("\n"));
   return findings.length > 0;
 }
 
-function titleLines({ title }: Watch): string[] {
-  return title === "" ? [] : [visible(title)];
+/** The answer follows the table, because a terminal shows the end of a long text. */
+function firstText(view: PoolView, watch: Watch): string {
+  const terminal = terminalOf(process.stdout);
+  const wayOut = wayOutOf(view, watch);
+  return [
+    ...(watch.title === "" ? [] : [visible(watch.title)]),
+    poolText(view),
+    // A pool that looks fine by itself may still be the same as the next one.
+    ...(watch.named === undefined ? verdictLines(view, terminal) : []),
+    ...findingLines(view.findings, terminal),
+    ...(wayOut === "" ? [] : [wayOut]),
+  ].join("\n");
 }
 
 function print(line: string): void {

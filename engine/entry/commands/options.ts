@@ -2,6 +2,14 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseCidr } from "../../base/address.ts";
 
+/**
+ * `--format`; the first of `formats` is the default. Of two long names the help shows the first (`cli.ts`), and the value is
+ * stored under the second, which stays for scripts.
+ */
+export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
+  return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
+}
+
 /** Options to reach a live pool, by gossip or through an API. */
 export function poolOptions(command: Command): Command {
   return apiOptions(command)
@@ -54,10 +62,8 @@ export function apiOptions(command: Command): Command {
     .option("--auth-file <file>", "file with the auth key for --rpc (default: SERF_RPC_AUTH)");
 }
 
-// Options of all commands that read a roster.
-
-const FROM = "--from <source>";
-const SOURCES = "file with pasted member lists, - for standard input, or HOST:PORT of a live member";
+const FROM = "--from <source...>";
+const SOURCES = "files with pasted member lists, - for standard input, or HOST:PORT of a live member";
 
 export function ringOption(): Option {
   return new Option("--ring", "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only");
@@ -73,10 +79,7 @@ export function rosterOptions(command: Command, more?: string): Command {
 /** The same for a command that is used when a cut is in place. */
 export function bothSidesOptions(command: Command): Command {
   return readingOptions(
-    command.option(
-      "--from <source...>",
-      `${SOURCES}; when firewall rules separate the sides, give one member of each`,
-    ),
+    command.option(FROM, `${SOURCES}; when firewall rules separate the sides, give one member of each`),
   );
 }
 

@@ -4,7 +4,7 @@ import { untilStopped } from "../untilStopped.ts";
 import { runDashboard, type DashboardOptions } from "./dashboard.ts";
 import type { ObserveOptions } from "./observe.ts";
 import { observePools } from "./observePools.ts";
-import { poolOptions } from "./options.ts";
+import { formatOption, poolOptions } from "./options.ts";
 
 export function addPoolCommands(program: Command): void {
   poolOptions(program.command("observe"))
@@ -32,7 +32,7 @@ export function addPoolCommands(program: Command): void {
       "--webhook [url]",
       "call this address with JSON when a pool has merged with another one (default: LANEKEEPER_WEBHOOK)",
     )
-    .addOption(new Option("--output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .action(async (places: string[], options: ObserveOptions) => {
       process.exitCode = await untilStopped((stopped) => observePools(places, options, stopped));
     });

@@ -1,19 +1,31 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
 import { jsonText } from "../../base/json.ts";
+import { headline, PIPE, wrapped } from "../../base/terminal.ts";
 import { visible } from "../../base/visible.ts";
 import { agentFacts } from "../../consul/members.ts";
 import { sidesOfMet } from "../../evidence/metSides.ts";
 import { rosterOfView } from "../../firewall/roster.ts";
-import { listed } from "../../lanes/words.ts";
+import { findingTitle } from "../../lanes/diagnosisText.ts";
+import { capital, counted, listed } from "../../lanes/words.ts";
+import { isPartialView } from "../../view/cut.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { roleOf } from "../../view/role.ts";
-import { memberRow, type FindingRow, type MemberId, type MemberRow, type PoolView } from "../../view/view.ts";
+import {
+  isMix,
+  memberRow,
+  type FindingRow,
+  type MemberId,
+  type MemberRow,
+  type PoolView,
+} from "../../view/view.ts";
 import { preflightReport } from "../preflight.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
 
-type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep">;
+type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
+  readonly toBeCertain?: string;
+};
 
 /** A finding with the names of its members. */
 export type NamedFinding = Omit<FindingRow, "members"> & {
@@ -69,12 +81,28 @@ function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
 }
 
 /** The findings, to be printed below the table; no lines if there are none. */
-export function findingLines(findings: readonly ToldFinding[]): string[] {
-  return findings.flatMap(({ kind, certainty, sentence, firstStep }) => [
+export function findingLines(findings: readonly ToldFinding[], terminal = PIPE): string[] {
+  return findings.flatMap(({ firstStep, toBeCertain = "", ...finding }) => [
     "",
-    visible(`${certainty} (${kind}): ${sentence}`),
-    visible(`  first safe step: ${firstStep}`),
+    headline(visible(findingTitle(finding)), terminal),
+    wrapped("  Do first  ", visible(firstStep), terminal),
+    ...(toBeCertain === "" ? [] : [wrapped("  Confirm   ", visible(`${capital(toBeCertain)}.`), terminal)]),
   ]);
+}
+
+/** The answer for a pool in which no merge was found; no lines if one was. */
+export function verdictLines(view: PoolView, terminal = PIPE): string[] {
+  if (view.findings.some(isMix)) return [];
+  const states = shownMembers(view).map(({ state }) => state);
+  const counts = [...new Set(states)]
+    .sort()
+    .map((state) => `${states.filter((each) => each === state).length} ${state}`);
+  const asked = view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const verdict =
+    isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
+      ? "Can't tell whether pools have merged, because members may be missing from this list."
+      : `No merged pools seen (${counted(asked, "member")} asked).`;
+  return ["", headline(`${verdict} Members: ${counts.join(", ")}.`, terminal)];
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member tells them. */

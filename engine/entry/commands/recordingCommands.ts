@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import { redactRecording } from "../recordings.ts";
+import { formatOption } from "./options.ts";
 import { runReplay, type ReplayOptions } from "./replay.ts";
 import { untilStopped } from "../untilStopped.ts";
 import { talk } from "./talk.ts";
@@ -19,7 +20,7 @@ export function addRecordingCommands(program: Command): void {
       [],
     )
     .option("--allow-cut", "evaluate --assert even if the recording is incomplete")
-    .addOption(new Option("--output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .action(async (file: string, options: ReplayOptions) => {
       process.exitCode = await untilStopped((stopped) => runReplay(file, options, stopped));
     });
@@ -27,9 +28,10 @@ export function addRecordingCommands(program: Command): void {
     .command("redact")
     .argument("<file>", "recording to read (*.lkrec)")
     .description("copy a recording with pseudonyms for names, addresses and tags")
-    .option("-o, --out <file>", "output file (default: NAME.redacted.lkrec, next to the recording)")
-    .action((file: string, { out }: { out?: string }) => {
-      const to = out ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
+    .option("-o, --output <file>", "output file (default: NAME.redacted.lkrec, next to the recording)")
+    .addOption(new Option("--out <file>").hideHelp())
+    .action((file: string, { output, out }: { output?: string; out?: string }) => {
+      const to = output ?? out ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
       const written = redactRecording(file, to);
       if (!written.ok) process.exitCode = talk(2, written.error);
       else {

@@ -27,7 +27,7 @@ function addFirewall(program: Command): void {
     )
     .requiredOption("--b <side>", "side B, in the same way")
     .addOption(
-      new Option("--dialect <dialect>", "format of the rules")
+      new Option("--format, --dialect <format>", "format of the rules")
         .choices(DIALECTS.map(({ id }) => id))
         .default("nftables"),
     )
@@ -79,7 +79,7 @@ function addForceLeave(program: Command): void {
       "instead of naming sides: force-leave the members that match, such as 'state:failed dc:dc2'",
     )
     .addOption(
-      new Option("--style <style>", "style of the commands (default: fits the product)").choices([
+      new Option("--format, --style <format>", "format of the commands (default: fits the product)").choices([
         ...LEAVE_STYLES,
       ]),
     )

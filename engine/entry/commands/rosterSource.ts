@@ -4,8 +4,7 @@ import { readFile, stat } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { cidrContains, formatCidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { NO_EVIDENCE, type Evidence } from "../../evidence/evidence.ts";
-import { readPaste } from "../../evidence/parse/paste.ts";
+import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../evidence/evidence.ts";
 import {
   rosterOfEvidence,
   rosterOfView,
@@ -23,14 +22,16 @@ import type { Plane, PoolKind, PoolView } from "../../view/view.ts";
 import { attachPool } from "../attach.ts";
 import type { ApiFlags } from "../apiAccess.ts";
 import { attachRequest } from "../attachRequest.ts";
+import { readGiven } from "../debugArchive.ts";
 import { decodeText } from "../decodeText.ts";
 import { readStream } from "../readStream.ts";
+import { openText } from "../readText.ts";
 import { talk, type CommandProblem } from "./talk.ts";
 import { problemText } from "../problemText.ts";
 
 export interface RosterOptions extends ApiFlags {
-  /** A file, `-`, or HOST:PORT; undefined if an API is asked. */
-  readonly from?: string;
+  /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
+  readonly from?: string | readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
   /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
@@ -58,25 +59,27 @@ export interface RosterSource {
   readonly observerIps: readonly string[];
 }
 
+export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly string[] {
+  return [from].flat();
+}
+
+/** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */
 export async function readRoster(options: RosterOptions): Promise<Result<RosterSource, string>> {
-  const { from, ...access } = options;
+  const sources = sourcesOf(options);
   const isApiAsked = options.http !== undefined || options.rpc !== undefined;
-  if (isApiAsked === (from !== undefined))
+  if (isApiAsked === sources.length > 0)
     return fail("name one source: --from, or --http or --rpc to ask an agent's API");
-  if (from === undefined) return readLive(undefined, access);
-  if (from !== "-" && !existsSync(from)) {
-    // Else a mistyped name of a file would be looked up as a host's.
-    if (/[/\\]|\.(?:txt|json|log|out|md|ya?ml)$/i.test(from)) return fail(`there is no file ${from}`);
-    return readLive(from, access);
-  }
-  if (from !== "-" && (await stat(from)).isDirectory())
-    return fail(
-      `${from} is a folder. Give HOST:PORT of a running member, or a file with the output of \`consul members\` or \`serf members\``,
-    );
-  const text = await readText(from).catch((cause: unknown) => cause);
-  if (typeof text !== "string") return fail(`cannot read ${from}: ${cause(text)}`);
-  const name = from === "-" ? "standard input" : from;
-  const { evidence } = readPaste(text, name);
+  const places = sources.filter((from) => from !== "-" && !existsSync(from));
+  // Else a mistyped name of a file would be looked up as a host's.
+  const mistyped = places.find((from) => /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from));
+  if (mistyped !== undefined) return fail(`there is no file ${mistyped}`);
+  if (places.length === sources.length) return readLive(places.at(-1), options);
+  if (places.length > 0)
+    return fail(`there is no file ${listed(places)}. Give either files or a live member`);
+  const read = await readFiles(sources);
+  if (!read.ok) return read;
+  const evidence = read.value;
+  const name = listed(sources.map(sourceName));
   const found = rosterOfEvidence(evidence, name, options.plane);
   if (found === undefined) {
     const plane = options.plane === undefined ? "" : ` of the ${options.plane.toUpperCase()} pool`;
@@ -88,6 +91,27 @@ export async function readRoster(options: RosterOptions): Promise<Result<RosterS
   if (!kind.ok) return fail(`${name} ${kind.error}`);
   const roster = { ...found.roster, kind: kind.value };
   return ok({ ...found, roster, evidence, view: undefined, observerIps: ownAddresses() });
+}
+
+async function readFiles(files: readonly string[]): Promise<Result<Evidence, string>> {
+  const parts: Evidence[] = [];
+  for (const file of files) {
+    if (file !== "-" && (await stat(file)).isDirectory())
+      return fail(
+        `${file} is a folder. Give HOST:PORT of a running member, or a file with the output of \`consul members\` or \`serf members\``,
+      );
+    try {
+      const bytes = file === "-" ? process.stdin : await openText(file);
+      parts.push((await readGiven(sourceName(file), bytes)).evidence);
+    } catch (error) {
+      return fail(`cannot read ${file}: ${cause(error)}`);
+    }
+  }
+  return ok(joinEvidence(parts));
+}
+
+function sourceName(file: string): string {
+  return file === "-" ? "standard input" : file;
 }
 
 /** A list does not tell a ring's members from Serf agents, and what is right for one harms the other. */

@@ -1,16 +1,14 @@
 /** The options of `unmix plan`, `next`, `status` and `say`. */
-import { apiOptions, cidrOption, rosterOptions } from "./options.ts";
-import { Argument, Option, type Command } from "commander";
+import { apiOptions, cidrOption, formatOption, rosterOptions } from "./options.ts";
+import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
-import type { MixKind } from "../../lanes/finding.ts";
+import { KIND_NAMES } from "../../lanes/finding.ts";
 import { ACTS } from "../../rehearse/unmix/whatIf.ts";
 import type { Said } from "../../unmix/journal.ts";
 import type { ReadOptions } from "./runbookSource.ts";
 import { unmixNext, unmixSay, unmixStatus, type SayOptions } from "./unmixNext.ts";
 import { unmixPlan, type PlanOptions } from "./unmixPlan.ts";
 import { unmixRehearse, type RehearseUnmixOptions } from "./unmixRehearse.ts";
-
-const KINDS: readonly MixKind[] = ["P", "R", "W", "M", "H", "B"];
 
 export function addUnmixRunbook(unmix: Command): void {
   addRehearse(unmix);
@@ -54,7 +52,7 @@ export function addUnmixRunbook(unmix: Command): void {
 }
 
 function dialectOption(): Option {
-  return new Option("--dialect <dialect>", "format of the firewall rules")
+  return new Option("--firewall, --dialect <format>", "format of the firewall rules")
     .choices(DIALECTS.map(({ id }) => id))
     .default("nftables");
 }
@@ -62,8 +60,13 @@ function dialectOption(): Option {
 function kindOption(): Option {
   return new Option(
     "--kind <kind>",
-    "what has merged, if you know better: P only the pools, R the pools and Raft, W an unwanted federation, M a LAN and a WAN pool, H one side lists the other, B one agent is in two pools",
-  ).choices([...KINDS]);
+    "what has merged, if you know better: pools (but not Raft), raft (too), federation (unwanted), lan-wan (a LAN and a WAN pool), one-sided (only one side lists the other), or bridge (one agent is in two pools)",
+  ).argParser((word) => {
+    const [kind] = Object.entries(KIND_NAMES).find((letterAndName) => letterAndName.includes(word)) ?? [];
+    if (kind === undefined)
+      throw new InvalidArgumentError(`Choose one of ${Object.values(KIND_NAMES).join(", ")}.`);
+    return kind;
+  });
 }
 
 function addRehearse(unmix: Command): void {
@@ -104,7 +107,7 @@ function addRehearse(unmix: Command): void {
     )
     .option("--order <acts>", `play these steps in this order instead, with commas: ${ACTS.join(", ")}`)
     .option("--seed <number>", "random seed; the same one gives the same run", "1")
-    .addOption(new Option("--output <output>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .action(async (folder: string | undefined, options: RehearseUnmixOptions) => {
       process.exitCode = await unmixRehearse(folder, options);
     });

@@ -7,6 +7,7 @@ import { csv, printed, type Table } from "../../simulator/paper/table.ts";
 import { runCell } from "../../simulator/experiment.ts";
 import { ExperimentThreads } from "../experimentThreads.ts";
 import { compareLayouts, SERVERS_A_DATACENTER, tableOf } from "../../simulator/wan/wan.ts";
+import { formatOption } from "./options.ts";
 
 type Format = "text" | "csv";
 
@@ -125,9 +126,7 @@ export function runWan(options: WanOptions, { stdout, stderr }: SimulationStream
 }
 
 function outputOption(command: Command): Command {
-  return command.addOption(
-    new Option("--output <format>", "output format").choices(["text", "csv"]).default("text"),
-  );
+  return command.addOption(formatOption(["text", "csv"]));
 }
 
 function withPublished({ published }: Figure, table: Table): string {

@@ -1,9 +1,10 @@
 /** The options of `decode`, `diagnose`, `collect` and `explain`. */
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { COLLECT_SCRIPT } from "./collect.ts";
 import { runDecode, type DecodeArguments } from "./decode.ts";
 import { runDiagnose, type DiagnoseOptions } from "./diagnose.ts";
 import { runExplain, type ExplainOptions } from "./explain.ts";
+import { formatOption } from "./options.ts";
 
 export function addTextCommands(program: Command): void {
   program
@@ -13,7 +14,7 @@ export function addTextCommands(program: Command): void {
     .option("--stream", "the file has one direction of a TCP connection instead of a datagram", false)
     .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
     .option("--label <label>", "memberlist label of the pool")
-    .addOption(new Option("--output <format>", "output format").choices(["json", "text"]).default("json"))
+    .addOption(formatOption(["json", "text"]))
     .action(async (file: string, options: Omit<DecodeArguments, "file">) => {
       process.exitCode = await runDecode({ file, ...options });
     });
@@ -31,7 +32,7 @@ export function addTextCommands(program: Command): void {
       (lane: string, lanes: readonly string[]) => [...lanes, lane],
       [],
     )
-    .addOption(new Option("--output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .action(async (files: string[], options: DiagnoseOptions) => {
       process.exitCode = await runDiagnose(files, options);
     });
@@ -50,7 +51,7 @@ export function addTextCommands(program: Command): void {
       "a log line, an error message, or a log file of up to 8 GB (default: standard input)",
     )
     .description("explain log lines of Consul, Serf, Nomad or memberlist, and what to do")
-    .addOption(new Option("--output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .option(
       "--all",
       "also list routine lines, every unknown line, and the upstream source of each line",

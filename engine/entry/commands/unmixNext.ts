@@ -20,7 +20,7 @@ import {
   type ReadOptions,
 } from "./runbookSource.ts";
 import { goOnText } from "./goOn.ts";
-import { talk } from "./talk.ts";
+import { talk, terminalOf } from "./talk.ts";
 
 /** Shows the commands that are allowed now, and notes that people may have run them. */
 export async function unmixNext(folder: string, options: ReadOptions): Promise<number> {
@@ -67,7 +67,7 @@ export async function unmixSay(folder: string, what: Said["what"], { member }: S
   if (member !== undefined && found.length !== 1)
     return talk(
       2,
-      `${found.length === 0 ? "nobody" : "more than one member"} is called "${member}" in this runbook`,
+      `${found.length === 0 ? "no member" : "more than one member"} is called "${member}" in this runbook`,
     );
   const id = found[0]?.id;
   const nowMs = Date.now();
@@ -115,7 +115,7 @@ async function show(
     document,
     commands.flatMap(({ files }) => files),
   );
-  const text = stepText(journal, board, commands, nowMs) + goOnText(folder, journal, board);
-  process.stdout.write(text.split("\n").map(visible).join("\n"));
+  const next = goOnText(folder, journal, board).split("\n").map(visible).join("\n");
+  process.stdout.write(stepText(journal, board, commands, nowMs, terminalOf(process.stdout)) + next);
   return board.alarm === "" ? 0 : 1;
 }

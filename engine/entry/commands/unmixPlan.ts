@@ -7,14 +7,15 @@ import path from "node:path";
 import { logged, openJournal, withOffer, type Journal } from "../../unmix/journal.ts";
 import { ruleSetOf, type CaseRuleSet } from "../../unmix/ruleSet.ts";
 import { boardOf } from "../../unmix/runbook.ts";
-import { runbookMarkdown, stepText } from "../../unmix/runbookText.ts";
+import { KIND_TITLES, runbookMarkdown, stepText } from "../../unmix/runbookText.ts";
 import { actionKey } from "../../unmix/step.ts";
 import { JOURNAL_FILE, writeFolder } from "../runbookFolder.ts";
 import { readBy } from "./accessWords.ts";
 import { readCase, type CaseSourceOptions } from "./caseSource.ts";
 import { goOnText } from "./goOn.ts";
+import { sourcesOf } from "./rosterSource.ts";
 import { nothingRead } from "./runbookSource.ts";
-import { talk } from "./talk.ts";
+import { talk, terminalOf } from "./talk.ts";
 
 export interface PlanOptions extends CaseSourceOptions {
   readonly output: string;
@@ -26,7 +27,7 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
     return talk(2, `${output} already has a runbook. Lanekeeper never overwrites one; name another folder`);
   const opened = await readCase(options, nowMs);
   if (!opened.ok) return talk(opened.error.code, opened.error.text);
-  const { from } = options;
+  const from = sourcesOf(options).at(-1);
   const isLive = from !== undefined && from !== "-" && !existsSync(from);
   let journal: Journal = { ...openJournal(opened.value, nowMs), readBy: readBy(options, isLive) };
   const set = isCut(journal, nowMs) ? ruleSetOf(opened.value, "gossip") : undefined;
@@ -37,10 +38,12 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   if (opened.value.certainty !== "certain" && options.kind === undefined)
     talk(
       0,
-      `note: this kind of merge (${opened.value.kind}) is ${opened.value.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
+      `note: this kind of merge (${KIND_TITLES[opened.value.kind]}) is ${opened.value.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
     );
   for (const warning of set?.value.policy.warnings ?? []) talk(0, `note: ${warning}`);
-  process.stdout.write(stepText(journal, board, [], nowMs) + goOnText(output, journal, board));
+  process.stdout.write(
+    stepText(journal, board, [], nowMs, terminalOf(process.stdout)) + goOnText(output, journal, board),
+  );
   return talk(0, `wrote ${output}; runbook.md in it records every step`);
 }
 

@@ -1,6 +1,7 @@
 /** The arguments of `lanekeeper lint` and `lanekeeper rules`. */
 import { Option, type Command } from "commander";
 import { runLint } from "../commands/lint.ts";
+import { formatOption } from "../commands/options.ts";
 import type { LintArguments } from "./arguments.ts";
 import type { RehearseOptions } from "../commands/rehearse.ts";
 import { runRules } from "../commands/rules.ts";
@@ -69,7 +70,7 @@ function addRehearseCommand(program: Command): void {
     .argument("[places...]", "folders and files with agent configs", ["."])
     .description("simulate a deployment of agent configs and report pools that would merge")
     .option("--config <file>", "lanekeeper.yaml to use (default: the nearest one)")
-    .addOption(new Option("--output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(formatOption())
     .action(async (places: string[], options: RehearseOptions) => {
       // The simulator takes longer to load than a file takes to lint.
       const { runRehearse } = await import("../commands/rehearse.ts");

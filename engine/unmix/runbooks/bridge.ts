@@ -16,7 +16,7 @@ export const bridge: Runbook = {
       who: "On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.",
       doneWhen: "it is stopped and does not start by itself.",
       otherwise:
-        "If you can't stop it, block its address on every member, as in the runbook for merged pools (`--kind=P`).",
+        "If you can't stop it, block its address on every member, as in the runbook for merged pools (`--kind=pools`).",
       goBack: "Start it again.",
     }),
     leaveStep({ id: "forceLeave", title: "Force-leave it in each pool", on: () => ["a", "b"], isLast: true }),

@@ -16,7 +16,7 @@ export const half: Runbook = {
       who: "Correct the config of the side that lists the other. Check serf_lan_allowed_cidrs and serf_wan_allowed_cidrs on both sides, encrypt_verify_incoming, and retry_join_wan. Restart the agents one by one.",
       doneWhen: "every agent of that side runs with the corrected setting.",
       otherwise:
-        "Until then, keep firewall rules between the sides, as in the runbook for merged pools (`--kind=P`).",
+        "Until then, keep firewall rules between the sides, as in the runbook for merged pools (`--kind=pools`).",
       goBack: "Restore the old setting.",
     }),
     leaveStep({

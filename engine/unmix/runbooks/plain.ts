@@ -32,7 +32,7 @@ const forceLeave: Step = leaveStep({
 /** If both sides share a Raft, a cut takes the leader from one of them. So Raft must be read before. */
 const plainEvidence: Step = {
   ...evidence,
-  otherwise: `${evidence.otherwise} If Raft has servers of both sides, start a runbook for merged pools and Raft (\`--kind=R\`) instead.`,
+  otherwise: `${evidence.otherwise} If Raft has servers of both sides, start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`,
   check: (context) => {
     const check = evidence.check(context);
     if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
@@ -41,7 +41,7 @@ const plainEvidence: Step = {
 };
 
 const RAFT_IS_MERGED =
-  "Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (`--kind=R`) instead.";
+  "Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (`--kind=raft`) instead.";
 
 /** A later reading may still show a shared Raft. After the cut, the rules stay and a runbook of kind R has to follow. */
 function mergedRelapse(context: Context): Relapse | undefined {
@@ -55,7 +55,7 @@ function mergedRelapse(context: Context): Relapse | undefined {
     ? {
         backTo: undefined,
         reason:
-          "Raft has servers of both sides. Start a runbook for merged pools and Raft (`--kind=R`) before you do anything else.",
+          "Raft has servers of both sides. Start a runbook for merged pools and Raft (`--kind=raft`) before you do anything else.",
       }
     : undefined;
 }
@@ -67,7 +67,7 @@ export const raftPeers: Step = {
   who: "Run `consul operator raft list-peers -stale`, or `nomad operator raft list-peers -stale`, on every server of both sides.",
   doneWhen: "no server's configuration names a server of the other side.",
   otherwise:
-    "Raft is merged. Start a runbook for merged pools and Raft (`--kind=R`). Don't block anything more.",
+    "Raft is merged. Start a runbook for merged pools and Raft (`--kind=raft`). Don't block anything more.",
   goBack: "Nothing was changed.",
   check: (context) => {
     if (!hasRaft(context.journal.case.poolKind) || serversOf(context).length === 0)

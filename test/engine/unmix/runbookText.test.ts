@@ -37,7 +37,7 @@ describe("the record", () => {
       return made.ok ? [made.value] : [];
     });
     const text = runbookMarkdown(journal, board, commands, NOW + 2_000);
-    expect(text).toContain("Kind **P**, merged pools, Raft separate (certain)");
+    expect(text).toContain("**Merged pools, Raft separate** (certain)");
     expect(text).toContain("- dc2 is alive in the list of dc1");
     expect(text).toContain("- [x] **1. Remove what rejoins the pools**, done 2026-11-25 07:00:02Z");
     expect(text).toContain("- [ ] **4. Isolate**, now");

@@ -1,6 +1,6 @@
 /** A pool as `observe` prints it. */
 import { expect, it } from "vitest";
-import { eventText, poolJson, poolText } from "../../../../engine/entry/commands/poolOutput.ts";
+import { eventText, poolJson, poolText, verdictLines } from "../../../../engine/entry/commands/poolOutput.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
 it("says which members are servers, and what they run", () => {
@@ -59,4 +59,13 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
       firstStep: "Don't apply firewall rules yet.",
     },
   });
+});
+
+it("gives an all-clear only for a whole list without a merge", () => {
+  const pool = { ...samplePool(4), findings: [], problems: [] };
+  expect(verdictLines(pool).join("")).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
+  const vantages = pool.vantages.map((vantage) => ({ ...vantage, partial: "ACLs hide members" }));
+  expect(verdictLines({ ...pool, vantages }).join("")).toMatch(/^Can't tell/);
+  const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
+  expect(verdictLines({ ...pool, problems }).join("")).toMatch(/^Can't tell/);
 });

@@ -125,7 +125,9 @@ describe("unmix plan", () => {
       "undo.sh",
     ]);
     expect(stdout).toContain("Step 1 of 10: Remove what rejoins the pools");
-    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("Kind **P**");
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
+      "**Merged pools, Raft separate**",
+    );
     expect(statSync(path.join(folder, "journal.json")).mode & 0o777).toBe(0o600);
   });
 
@@ -301,7 +303,7 @@ describe("unmix say", () => {
     await plan();
     expect(await unmixSay(folder, "down", {})).toBe(2);
     expect(await unmixSay(folder, "down", { member: "nobody" })).toBe(2);
-    expect(stderr).toContain('nobody is called "nobody"');
+    expect(stderr).toContain('no member is called "nobody"');
     expect(await unmixSay(folder, "down", { member: "edge-1" })).toBe(0);
     expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("down (edge-1)");
   });

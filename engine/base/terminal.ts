@@ -1,0 +1,36 @@
+/** Text that fits a terminal. In a pipe or file, each statement stays one plain line, for `grep`. */
+
+export interface Terminal {
+  readonly colours: boolean;
+  /** Columns; undefined for a pipe or file. */
+  readonly width?: number | undefined;
+}
+
+export const PIPE: Terminal = { colours: false };
+
+/** With fewer columns left for the text, the terminal wraps it by itself. */
+const COLUMNS_MIN = 40;
+/** A word and the blanks before it. A command in backticks is one word, so that it can be copied. */
+const WORD = / *(?:`[^`]*`|[^ ])+/g;
+
+/** `text` behind `label`, continued below its first word. Not for commands: a line break would end them. */
+export function wrapped(label: string, text: string, { width }: Terminal): string {
+  const columns = (width ?? 0) - label.length;
+  if (columns < COLUMNS_MIN) return `${label}${text}`;
+  const rows: string[] = [];
+  let row = "";
+  for (const [word] of text.matchAll(WORD)) {
+    if (row === "" || row.length + word.length <= columns) row += word;
+    else {
+      rows.push(row);
+      row = word.trimStart();
+    }
+  }
+  return `${label}${[...rows, row].join(`\n${" ".repeat(label.length)}`)}`;
+}
+
+/** The line that has the answer. */
+export function headline(text: string, terminal: Terminal): string {
+  const rows = wrapped("", text, terminal);
+  return terminal.colours ? `\u001b[1m${rows}\u001b[0m` : rows;
+}

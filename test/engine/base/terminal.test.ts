@@ -1,0 +1,23 @@
+/** Text for a terminal and for a pipe. */
+import { expect, it } from "vitest";
+import { headline, PIPE, wrapped } from "../../../engine/base/terminal.ts";
+
+const STEP =
+  "Save the state first, and then run `consul operator raft list-peers -stale` on a server of each side.";
+
+it("continues a row below its text, and keeps a command in one piece", () => {
+  expect(wrapped("  Do  ", STEP, { colours: false, width: 50 }).split("\n")).toEqual([
+    "  Do  Save the state first, and then run",
+    "      `consul operator raft list-peers -stale` on",
+    "      a server of each side.",
+  ]);
+});
+
+it("changes nothing for a pipe, or for a terminal that is too narrow", () => {
+  expect(headline(STEP, PIPE)).toBe(STEP);
+  expect(wrapped("  Do  ", STEP, { colours: false, width: 30 })).toBe(`  Do  ${STEP}`);
+});
+
+it("emphasizes the answer where colors are wanted", () => {
+  expect(headline("Merged", { colours: true })).toBe("\u001b[1mMerged\u001b[0m");
+});
