@@ -10,7 +10,17 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { buildSync } from "esbuild";
 import { format, resolveConfig } from "prettier";
 
-const PROGRAMS = ["codec", "lint", "activation", "simulator", "cluster", "lag", "dashboard", "text"];
+const PROGRAMS = [
+  "codec",
+  "lint",
+  "startup",
+  "activation",
+  "simulator",
+  "cluster",
+  "lag",
+  "dashboard",
+  "text",
+];
 const PAGE = "test/bench/RESULTS.md";
 const [BEGIN, END] = ["<!-- rows -->", "<!-- end of rows -->"];
 const OUT = "out/bench";

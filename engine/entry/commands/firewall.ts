@@ -9,7 +9,6 @@ import { DIALECTS, dialectOf } from "../../firewall/dialects/index.ts";
 import { buildPolicy, CAREFUL } from "../../firewall/buildPolicy.ts";
 import { setReadme } from "../../unmix/setReadme.ts";
 import type { Policy } from "../../firewall/policy.ts";
-import { readConfigRoster } from "./configSource.ts";
 import { readRoster, readSides, sourcesOf, type RosterOptions, type SideOptions } from "./rosterSource.ts";
 import type { Product } from "../../lint/model/agent.ts";
 import { VERSION } from "../version.ts";
@@ -57,7 +56,9 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
     return wrong("--confirm-within needs a number of seconds; 0 turns the rollback off");
   const [from, ...others] = sourcesOf(options);
   const isConfigs = from !== undefined && others.length === 0 && (await isFolder(from));
-  const source = await (isConfigs ? readConfigRoster({ ...options, from }) : readRoster(options));
+  const source = await (isConfigs
+    ? (await import("./configSource.ts")).readConfigRoster({ ...options, from })
+    : readRoster(options));
   if (!source.ok) return wrong(source.error);
   const { roster, observerIps } = source.value;
   const sides = readSides(roster, options);

@@ -1,9 +1,8 @@
 /** The options of `observe` and `dashboard`. */
 import { Option, type Command } from "commander";
 import { untilStopped } from "../untilStopped.ts";
-import { runDashboard, type DashboardOptions } from "./dashboard.ts";
+import type { DashboardOptions } from "./dashboard.ts";
 import type { ObserveOptions } from "./observe.ts";
-import { observePools } from "./observePools.ts";
 import { formatOption, poolOptions } from "./options.ts";
 
 export function addPoolCommands(program: Command): void {
@@ -34,6 +33,7 @@ export function addPoolCommands(program: Command): void {
     )
     .addOption(formatOption())
     .action(async (places: string[], options: ObserveOptions) => {
+      const { observePools } = await import("./observePools.ts");
       process.exitCode = await untilStopped((stopped) => observePools(places, options, stopped));
     });
 
@@ -43,6 +43,7 @@ export function addPoolCommands(program: Command): void {
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
     .action(async (place: string | undefined, options: DashboardOptions) => {
+      const { runDashboard } = await import("./dashboard.ts");
       process.exitCode = await untilStopped((stopped) => runDashboard(place, options, stopped));
     });
 }

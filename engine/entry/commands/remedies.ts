@@ -3,10 +3,10 @@ import { apiOptions, bothSidesOptions, cidrOption, rosterOptions } from "./optio
 import { Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
 import { LEAVE_STYLES } from "../../unmix/leaveStyles.ts";
-import { firewall, type FirewallOptions } from "./firewall.ts";
-import { unmixVerify, type VerifyOptions } from "./unmixVerify.ts";
+import type { FirewallOptions } from "./firewall.ts";
+import type { VerifyOptions } from "./unmixVerify.ts";
 import { addUnmixRunbook } from "./runbookCommandLine.ts";
-import { forceLeave, type ForceLeaveOptions } from "./forceLeave.ts";
+import type { ForceLeaveOptions } from "./forceLeave.ts";
 
 export function addRemedyCommands(program: Command): void {
   const unmix = program
@@ -65,6 +65,7 @@ function addFirewall(program: Command): void {
       "60",
     )
     .action(async (options: FirewallOptions) => {
+      const { firewall } = await import("./firewall.ts");
       process.exitCode = await firewall(options);
     });
 }
@@ -87,6 +88,7 @@ function addForceLeave(program: Command): void {
     .option("--batch-size <number>", "members to force-leave before each pause", "5")
     .option("--pause <seconds>", "length of each pause, in seconds", "10")
     .action(async (options: ForceLeaveOptions) => {
+      const { forceLeave } = await import("./forceLeave.ts");
       process.exitCode = await forceLeave(options);
     });
 }
@@ -127,6 +129,7 @@ function addUnmixVerify(unmix: Command): void {
       false,
     )
     .action(async (options: VerifyOptions) => {
+      const { unmixVerify } = await import("./unmixVerify.ts");
       process.exitCode = await unmixVerify(options);
     });
 }

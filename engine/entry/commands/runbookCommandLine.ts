@@ -6,9 +6,9 @@ import { KIND_NAMES } from "../../lanes/finding.ts";
 import { ACTS } from "../../rehearse/unmix/whatIf.ts";
 import type { Said } from "../../unmix/journal.ts";
 import type { ReadOptions } from "./runbookSource.ts";
-import { unmixNext, unmixSay, unmixStatus, type SayOptions } from "./unmixNext.ts";
-import { unmixPlan, type PlanOptions } from "./unmixPlan.ts";
-import { unmixRehearse, type RehearseUnmixOptions } from "./unmixRehearse.ts";
+import type { SayOptions } from "./unmixNext.ts";
+import type { PlanOptions } from "./unmixPlan.ts";
+import type { RehearseUnmixOptions } from "./unmixRehearse.ts";
 
 export function addUnmixRunbook(unmix: Command): void {
   addRehearse(unmix);
@@ -23,16 +23,19 @@ export function addUnmixRunbook(unmix: Command): void {
     .addOption(dialectOption())
     .addOption(kindOption())
     .action(async (options: PlanOptions) => {
+      const { unmixPlan } = await import("./unmixPlan.ts");
       process.exitCode = await unmixPlan(options);
     });
   readOptions(unmix.command("next"))
     .description("read the pool again and show the current step with its commands")
     .action(async (folder: string, options: ReadOptions) => {
+      const { unmixNext } = await import("./unmixNext.ts");
       process.exitCode = await unmixNext(folder, options);
     });
   readOptions(unmix.command("status"))
     .description("read the pool again and show the progress of the runbook, without commands")
     .action(async (folder: string, options: ReadOptions) => {
+      const { unmixStatus } = await import("./unmixNext.ts");
       process.exitCode = await unmixStatus(folder, options);
     });
   unmix
@@ -47,6 +50,7 @@ export function addUnmixRunbook(unmix: Command): void {
     )
     .option("--member <name>", "with down: name of the member")
     .action(async (folder: string, what: Said["what"], options: SayOptions) => {
+      const { unmixSay } = await import("./unmixNext.ts");
       process.exitCode = await unmixSay(folder, what, options);
     });
 }
@@ -109,6 +113,7 @@ function addRehearse(unmix: Command): void {
     .option("--seed <number>", "random seed; the same one gives the same run", "1")
     .addOption(formatOption())
     .action(async (folder: string | undefined, options: RehearseUnmixOptions) => {
+      const { unmixRehearse } = await import("./unmixRehearse.ts");
       process.exitCode = await unmixRehearse(folder, options);
     });
 }

@@ -1,9 +1,9 @@
 /** The options of `decode`, `diagnose`, `collect` and `explain`. */
 import type { Command } from "commander";
 import { COLLECT_SCRIPT } from "./collect.ts";
-import { runDecode, type DecodeArguments } from "./decode.ts";
-import { runDiagnose, type DiagnoseOptions } from "./diagnose.ts";
-import { runExplain, type ExplainOptions } from "./explain.ts";
+import type { DecodeArguments } from "./decode.ts";
+import type { DiagnoseOptions } from "./diagnose.ts";
+import type { ExplainOptions } from "./explain.ts";
 import { formatOption } from "./options.ts";
 
 export function addTextCommands(program: Command): void {
@@ -16,6 +16,7 @@ export function addTextCommands(program: Command): void {
     .option("--label <label>", "memberlist label of the pool")
     .addOption(formatOption(["json", "text"]))
     .action(async (file: string, options: Omit<DecodeArguments, "file">) => {
+      const { runDecode } = await import("./decode.ts");
       process.exitCode = await runDecode({ file, ...options });
     });
 
@@ -34,6 +35,7 @@ export function addTextCommands(program: Command): void {
     )
     .addOption(formatOption())
     .action(async (files: string[], options: DiagnoseOptions) => {
+      const { runDiagnose } = await import("./diagnose.ts");
       process.exitCode = await runDiagnose(files, options);
     });
 
@@ -58,6 +60,7 @@ export function addTextCommands(program: Command): void {
       false,
     )
     .action(async (words: string[], options: ExplainOptions) => {
+      const { runExplain } = await import("./explain.ts");
       process.exitCode = await runExplain(words, options);
     });
 }

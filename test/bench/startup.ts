@@ -1,0 +1,47 @@
+/** Row P1: what a person waits for when a command starts, as whole processes. Needs a fresh `dist/`. */
+import { spawnSync } from "node:child_process";
+import { findAgent } from "../agents/agents.ts";
+import { report } from "./rows.ts";
+import { median } from "./statistics.ts";
+
+const RUNS = 15;
+const CONFIG = "test/vscode/demo/accident/west.hcl";
+const LIST = "test/fixtures/outputs/P-serf.txt";
+const NODE = [process.execPath, "-e", "0"];
+
+compare("lint one file", ["lint", CONFIG], "node -e 0", NODE, 1.5);
+compare("diagnose one list", ["diagnose", LIST], "node -e 0", NODE, 1.3);
+compare("--version", ["--version"], "node -e 0", NODE, 1.3);
+const consul = findAgent("consul");
+if (consul !== undefined)
+  compare("lint one file", ["lint", CONFIG], "consul validate", [consul, "validate", CONFIG], 2);
+
+/** The two take turns, so that other load on the machine slows both. */
+function compare(
+  what: string,
+  words: readonly string[],
+  peerName: string,
+  peer: readonly string[],
+  goal: number,
+): void {
+  const runs = Array.from({ length: RUNS }, () => ({
+    ownMs: timeOf([process.execPath, "dist/lanekeeper.mjs", ...words]),
+    peerMs: timeOf(peer),
+  }));
+  const ratio = median(runs.map(({ ownMs, peerMs }) => ownMs / peerMs));
+  report({
+    id: "P1",
+    what: `${what}, whole process`,
+    measured: `${median(runs.map(({ ownMs }) => ownMs)).toFixed(0)} ms`,
+    beside: `${ratio.toFixed(1)} times \`${peerName}\``,
+    goal: `${goal} times`,
+    met: ratio <= goal,
+  });
+}
+
+/** Without the environment: NODE_EXTRA_CA_CERTS alone can take Node longer than a command, which flatters the ratio. */
+function timeOf([program = "", ...words]: readonly string[]): number {
+  const startMs = performance.now();
+  spawnSync(program, words, { env: {}, stdio: "ignore" });
+  return performance.now() - startMs;
+}
