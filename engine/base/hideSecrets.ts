@@ -5,7 +5,8 @@ export const HIDDEN = "•••";
 /** Words in the name of a setting, flag, variable or header whose value is secret. */
 const SECRET_WORD =
   "token|secret|passw|passphrase|passcode|(?<![a-z])(?:pass|pwd?)(?![a-z])|encrypt|credential|authorization|cookie|" +
-  "(?:api|access|private|auth|account|gossip|serf|master|shared|signing)[_-]?key|(?:rpc|http|basic)[_-]?auth|(?<![a-z])auth(?![\\w-])|sas[_-]?url";
+  "(?:api|access|private|auth|account|gossip|serf|master|shared|signing|routing|service|license)[_-]?key|(?:rpc|http|basic)[_-]?auth|(?<![a-z])auth(?![\\w-])|sas[_-]?url|(?:consul|nomad|vault)_license";
+const SECRET_NAME = String.raw`(?<name>(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]{1,100})`;
 
 /** Names with such a word whose value tells no secret: a file, a switch, a name, a count. */
 const OPEN_NAME =
@@ -26,7 +27,7 @@ const OPEN_VALUES: readonly RegExp[] = [
 
 /** A name with such a word, what stands between it and the value, and the value; quotes belong to the value. */
 const NAMED = new RegExp(
-  String.raw`(?<![\w.-])(?=[\w.-]{0,60}?(?:${SECRET_WORD}))(?<name>[\w.-]{1,100})` +
+  String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>\\?["']?[ \t]{0,20}(?::=|=>|[=:])[ \t]{0,20}|(?<=(?<![\w.-])-[\w.-]{1,100})["']?,?[ \t]{1,20}|(?<=^[ \t]*[\w.-]{1,100})[ \t]{1,20}(?=["']))` +
     String.raw`(?<value>\[[^\][{}]{0,4000}\]|\\"[^"\\]{0,4000}\\"|"(?:[^"\\\n]|\\.){0,4000}"|'[^'\n]{0,4000}'|["'][^"'\n]{1,4000}|(?:(?:Bearer|Basic|Digest|Token)[ \t]+)?[^\s"',;&)}\]]{1,4000})`,
   "gim",
@@ -34,7 +35,7 @@ const NAMED = new RegExp(
 
 /** The same where the value has a line or an entry of its own: `name: API_TOKEN`, `value: …`, or `password: |`. */
 const APART = new RegExp(
-  String.raw`(?<![\w.-])(?=[\w.-]{0,60}?(?:${SECRET_WORD}))(?<name>[\w.-]{1,100})` +
+  String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>["']?(?:,?\s{1,60}["']?value|[ \t]{0,20}\{[^{}]{0,400}?\bdefault)["']?[ \t]{0,20}[:=][ \t]{0,20}|["']?[ \t]{0,20}[:=][ \t]{0,20}(?:[|>][+-]?)?[ \t]{0,20}\n[ \t]{1,60}(?:-[ \t]{1,20})?(?![\w.-]{1,100}["']?[ \t]{0,20}[:=]))` +
     String.raw`(?<value>"[^"\n]{0,4000}"|'[^'\n]{0,4000}'|[^\s"',}\]]{1,4000})`,
   "gi",
@@ -57,7 +58,6 @@ const FORMS: readonly RegExp[] = [
   /(?<![A-Za-z0-9+/])(?:[A-Za-z0-9+/]{58}0[K=]|[A-Za-z0-9+/]{32}Cg==)(?![A-Za-z0-9+/=])/g,
   /(?<![\w-])eyJ[\w-]{10,4000}\.[\w-]{10,4000}\.[\w-]{10,4000}/g,
   /(?<![\w.])(?:hv[sb]\.|s\.(?=\w{24}\b))[\w-]{20,300}/g,
-  /(?<=hooks\.slack\.com\/services\/)[\w/]{1,200}/g,
   /(?<=\b(?:recovery|unseal|encryption|gossip|private|access|secret) key(?: \d{1,2})?:\s{1,20})\S{1,400}/gi,
   /(?<!\w)(?:AKIA|ASIA)[A-Z0-9]{16}(?!\w)/g,
   /(?<!\w)(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-)[\w-]{16,300}/g,
@@ -69,9 +69,50 @@ const FORMS: readonly RegExp[] = [
   new RegExp(String.raw`(?<=^[ \t]*(?:-[ \t]+)?["']?)${UUID}(?=["']?[ \t\r]*$)`, "gim"),
 ];
 
-/** `user:password@` in a URL, and what `curl -u` and `sshpass -p` take. */
-const USER_INFO =
-  /(?<=:\/\/[^\s/@:"']{0,200}:)[^\s/@"']{1,400}(?=@)|(?<=\s(?:-u|--user)[ =]?["']?[\w.@-]{1,100}:)[^\s"']{1,400}|(?<=sshpass\s{1,5}-p\s?)[^\s]{1,400}/g;
+/** A quote as HTML has it, or JSON within JSON. */
+const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;)`;
+
+/** Secrets that their place gives away: what stands before one, and what it may look like. */
+const PLACES: readonly RegExp[] = [
+  // In addresses. A password may have `@`, and a key of S3 `/`; a number behind the colon is a port.
+  [String.raw`://[^\s/@:"'[]{0,200}:`, String.raw`(?:[^\s/"']{1,400}|(?!\d{1,5}/)[\w/+=%]{1,400})(?=@)`],
+  ["://", String.raw`[\w-]{20,300}(?=@)`],
+  [String.raw`\b\w{1,100}:`, String.raw`[^\s"']{1,400}(?=@(?:tcp|unix)\()`],
+  [String.raw`[?&](?:key|sig|[\w-]{0,20}signature)=`, String.raw`[^\s"'&]{1,1000}`],
+  [String.raw`%(?:3F|26)${SECRET_NAME}%3D`, String.raw`(?:(?!%26)[^\s"'&]){1,1000}`],
+  [
+    String.raw`hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot`,
+    String.raw`[^\s"']{1,400}`,
+  ],
+  // Before Consul 1.4, the id of a token was its secret.
+  ["/v1/acl/(?:info|clone|destroy)/", String.raw`[^\s"'?]{1,400}`],
+  // In commands.
+  [String.raw`\s(?:-u|--user)[ =]?["']?[\w.@-]{1,100}:|sshpass\s{1,5}-p\s?["']?`, String.raw`[^\s"']{1,400}`],
+  [
+    String.raw`\b(?:set-agent-token(?: +-\S{1,200}){0,9} +\w{1,40}|vault login|operator unseal) +["']?`,
+    String.raw`(?!-)[^\s"']{1,400}`,
+  ],
+  [
+    String.raw`\b(?:env|setx|setenv|set -\w{1,3}) +(?=[a-z]{1,40}_)${SECRET_NAME} +["']?`,
+    String.raw`[^\s"']{8,400}`,
+  ],
+  // In headers and printed records.
+  [String.raw`\bcookie: ?`, String.raw`[^\n"']{1,4000}`],
+  [String.raw`\bbearer +`, String.raw`[\w.~+/=-]{20,4000}`],
+  [String.raw`\bsecret id {0,40}[=:] {0,40}`, String.raw`\S{1,400}`],
+  // In programs and markup.
+  [
+    String.raw`(?:env\w{0,20}\(|\[)["']${SECRET_NAME}["'](?:(?<=\(.{3,102}),|\] ?=) ?["']`,
+    String.raw`[^\n"']{1,4000}`,
+  ],
+  [`<${SECRET_NAME}>`, String.raw`[^\n<]{1,4000}(?=</)`],
+  [`${ESCAPED_QUOTE}${SECRET_NAME}${ESCAPED_QUOTE} ?: ?${ESCAPED_QUOTE}`, String.raw`[^\n\\"&]{1,4000}`],
+  // A plain value of YAML or of an environment file ends with its line.
+  [
+    String.raw`^[ \t]{0,60}(?:export )?${SECRET_NAME}(?:: |=)`,
+    String.raw`(?![|>[{])[^\s"']{1,4000}(?<![,;\\])$`,
+  ],
+].map(([before, value]) => new RegExp(`(?<before>${before})(?<value>${value})`, "gim"));
 
 /** Consul's `acl { tokens { agent = "…" } }`: the names in it are ordinary words. */
 const TOKENS_BLOCK = /(?<![\w.-])tokens["']?\s{0,20}[=:]?\s{0,20}\{[^{}]{0,2000}/gi;
@@ -79,15 +120,14 @@ const BLOCK_VALUE = /(?<=[=:]\s{0,20}["'])[^"'\n]{1,400}/g;
 
 /** A list behind such a name, one plain value a line. */
 const LIST = new RegExp(
-  String.raw`(?<![\w.-])(?=[\w.-]{0,60}?(?:${SECRET_WORD}))(?<name>[\w.-]{1,100})["']?[ \t]{0,20}:[ \t]{0,20}(?:\n[ \t]{0,60}-[ \t]{1,20}[^\s:][^\n:]{0,4000}){2,200}`,
+  String.raw`(?<![\w.-])${SECRET_NAME}["']?[ \t]{0,20}:[ \t]{0,20}(?:\n[ \t]{0,60}-[ \t]{1,20}[^\s:][^\n:]{0,4000}){2,200}`,
   "gi",
 );
 const LIST_VALUE = /(?<=\n[ \t]{0,60}-[ \t]{1,20}["']?)[^\s"'][^\n"']{0,4000}/g;
 
 /** The text with `•••` for whatever could be a gossip key, a token, a password or a credential. */
 export function hideSecrets(text: string): string {
-  let shown = text
-    .replace(USER_INFO, HIDDEN)
+  let shown = PLACES.reduce((rest, place) => rest.replace(place, withoutPlaced), text)
     .replace(TOKENS_BLOCK, (block) =>
       block.replace(BLOCK_VALUE, (value) => (isOpenValue(value) ? value : HIDDEN)),
     )
@@ -96,6 +136,11 @@ export function hideSecrets(text: string): string {
     );
   for (const form of FORMS) shown = shown.replace(form, HIDDEN);
   return shown.replace(APART, withoutValue).replace(NAMED, withoutValue);
+}
+
+function withoutPlaced(all: string, ...rest: readonly unknown[]): string {
+  const { before, name, value } = rest.at(-1) as { before: string; name?: string; value: string };
+  return name !== undefined && isOpen(name, value) ? all : `${before}${HIDDEN}`;
 }
 
 function withoutValue(all: string, ...rest: readonly unknown[]): string {

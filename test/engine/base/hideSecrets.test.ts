@@ -37,6 +37,27 @@ const PLACES = [
   "password = $SECRET",
   "secret_access_key = /SECRET/9Zk+a",
   "tokens:\n  - a-first-one\n  - SECRET",
+  "postgres://ops:p@SECRET@db:5432/orders",
+  "ops:SECRET@tcp(db:3306)/orders",
+  "https://files.example.net/a?sv=2020&sig=SECRET",
+  "https://files.example.net/a?X-Amz-Signature=SECRET&X-Amz-Expires=60",
+  "redirect=/v1/kv/a%3Ftoken%3DSECRET%26dc%3Ddc1",
+  'Post "https://api.telegram.org/bot1234:SECRET/sendMessage"',
+  "GET /v1/acl/info/SECRET",
+  "consul acl set-agent-token -http-addr=127.0.0.1:8500 agent SECRET",
+  "vault login SECRET",
+  "ENV NOMAD_TOKEN SECRET",
+  "setx CONSUL_HTTP_TOKEN SECRET",
+  "Cookie: theme=dark; session=SECRET",
+  "Secret ID    = SECRET",
+  'os.Setenv("CONSUL_HTTP_TOKEN", "SECRET")',
+  'environ["CONSUL_HTTP_TOKEN"] = "SECRET"',
+  "<password>SECRET</password>",
+  "&quot;token&quot;: &quot;SECRET&quot;",
+  String.raw`{\\\"token\\\":\\\"SECRET\\\"}`,
+  "password: ab;SECRET",
+  "routing_key: SECRET",
+  "CONSUL_LICENSE=SECRET",
 ];
 
 describe("a secret is hidden", () => {
@@ -52,6 +73,11 @@ describe("a secret is hidden", () => {
       }),
       { seed: 1, numRuns: 500 },
     );
+  });
+
+  it("in an address of S3, whose keys have slashes, and as the only word of a login", () => {
+    expect(hideSecrets("s3://loki:k3Jd/9Zk+aQ@eu-west-1/chunks")).toBe("s3://loki:•••@eu-west-1/chunks");
+    expect(hideSecrets(`https://${TOKEN}@git.example.net/ops`)).toBe("https://•••@git.example.net/ops");
   });
 
   it("where a message repeats it without its name, or cuts it short", () => {
@@ -77,6 +103,10 @@ describe("a secret is hidden", () => {
 
 it.each([
   "consul-1  10.1.0.10:8300  9f1c2e3a-1111-4222-8333-444455556666  leader  true",
+  "http://10.1.0.10:8500/v1/kv/ops@example",
+  "ssh://git@git.example.net/ops",
+  "consul members -token <token> -detailed",
+  "ENV CONSUL_HTTP_TOKEN_FILE /run/secrets/token",
   "encrypt_verify_incoming = true",
   "encrypt_key_file = /etc/serf/key",
   "secretName: consul-gossip",
