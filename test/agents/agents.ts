@@ -21,9 +21,12 @@ const PLACES: Readonly<Record<AgentProgram, readonly string[]>> = {
   nomad: [".vscode-test/agents/nomad/bin/nomad", "/usr/bin/nomad"],
 };
 
-/** Where a program is, or undefined when it is not on this machine. */
+/** Where a program is, or undefined when it is not on this machine. CONSUL, SERF and NOMAD name another build. */
 export function findAgent(program: AgentProgram): string | undefined {
-  return PLACES[program].map((place) => path.resolve(place)).find((place) => existsSync(place));
+  const named = process.env[program.toUpperCase()];
+  return (named === undefined ? PLACES[program] : [named])
+    .map((place) => path.resolve(place))
+    .find((place) => existsSync(place));
 }
 
 /**

@@ -1,0 +1,25 @@
+/** The packed extension in the oldest VS Code that it declares, and in the newest, which needs a newer Node. */
+import { execFile } from "node:child_process";
+import path from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { skip } from "../agents/agents.ts";
+import { otherNode } from "../agents/otherNode.ts";
+import { canBoot } from "../vscode/workbench.ts";
+
+const FILES = ["test/e2e/vsix.test.ts", "test/e2e/observe.test.ts"];
+
+it.skipIf(skip("vscode", canBoot(), "chromium is not installed")).for([
+  { version: "4.90.3", findNode: () => ({ binary: process.execPath }) },
+  { version: "4.139.1", findNode: otherNode },
+])("lints, explains and observes in code-server $version", async ({ version, findNode }, context) => {
+  const node = findNode();
+  if ("reason" in node) return context.skip(node.reason);
+  const PATH = [path.dirname(node.binary), process.env["PATH"]].join(path.delimiter);
+  const { stdout } = await promisify(execFile)(
+    node.binary,
+    ["node_modules/vitest/vitest.mjs", "run", "--maxWorkers=1", ...FILES],
+    { env: { ...process.env, PATH, CODE_SERVER: version, NO_COLOR: "1" } },
+  );
+  expect(stdout).toMatch(/Test Files +2 passed/);
+});
