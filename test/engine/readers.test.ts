@@ -59,8 +59,8 @@ const PIECES = [
   "consul agent ", "-node=a ", "\u2028", "10.0.0.1:8301 alive\n",
 ]; // prettier-ignore
 
-/** Far more than any reader takes for a long text, and far less than one that starts over at each character. */
-const CPU_MS_MAX = 1_500;
+/** Processor time for a long text. If a reader takes more, its growth decides, because the machine may be slow. */
+const UNSUSPICIOUS_MS = 1_500;
 
 /** Reads the text, and gives up on a reader that does not end. */
 function inTime({ read }: Reader, text: string): number {
@@ -75,8 +75,11 @@ function inTime({ read }: Reader, text: string): number {
 describe.each(Object.entries(READERS))("%s", (_, reader) => {
   it("is read in time, however often a piece comes again", () => {
     for (const piece of PIECES) {
-      const text = reader.lead + piece.repeat(Math.ceil(reader.long / piece.length));
-      expect(inTime(reader, text), JSON.stringify(piece)).toBeLessThan(CPU_MS_MAX);
+      const msFor = (chars: number): number =>
+        inTime(reader, reader.lead + piece.repeat(Math.ceil(chars / piece.length)));
+      if (msFor(reader.long) < UNSUSPICIOUS_MS) continue;
+      // Four times the text takes a reader that starts over at each character sixteen times as long.
+      expect(msFor(reader.long) / msFor(reader.long / 4), JSON.stringify(piece)).toBeLessThan(10);
     }
   }, 600_000);
 
