@@ -1,58 +1,13 @@
 /** Who may import whom: the layer table of CONTRIBUTING.md, as a check. */
+import { readFileSync } from "node:fs";
 
-const MAY_IMPORT = {
-  base: [],
-  view: ["base"],
-  wire: ["base"],
-  swim: ["base", "wire"],
-  serf: ["base", "wire", "swim"],
-  consul: ["base", "serf"],
-  evidence: ["base", "view", "serf", "consul"],
-  lanes: ["base", "view", "consul", "evidence"],
-  observer: ["base", "view", "wire", "swim", "serf", "consul", "evidence", "lanes"],
-  recording: ["base", "view", "lanes", "observer"],
-  metrics: ["base", "view", "lanes"],
-  simulator: ["base", "wire", "swim", "serf", "consul"],
-  lint: ["base", "view", "consul", "lanes", "firewall"],
-  explain: ["base", "view", "consul", "evidence", "lanes"],
-  firewall: ["base", "view", "consul", "evidence", "lanes"],
-  unmix: ["base", "view", "swim", "consul", "evidence", "lanes", "firewall"],
-  rehearse: [
-    "base",
-    "view",
-    "wire",
-    "swim",
-    "serf",
-    "consul",
-    "lanes",
-    "lint",
-    "simulator",
-    "firewall",
-    "unmix",
-  ],
-  host: ["base", "view", "wire", "swim", "serf", "consul", "observer", "simulator"],
-  // Plays its guided scenarios in virtual time, and on sockets under the simulator's network of faults.
-  cluster: ["base", "view", "wire", "swim", "serf", "consul", "observer", "simulator", "host"],
-  entry: [
-    "base",
-    "view",
-    "wire",
-    "consul",
-    "evidence",
-    "lanes",
-    "observer",
-    "recording",
-    "metrics",
-    "simulator",
-    "lint",
-    "explain",
-    "firewall",
-    "unmix",
-    "rehearse",
-    "host",
-    "cluster",
-  ],
-};
+const ROW = /^\| `engine\/(\w+)` *\|.*\| ([a-z, ]+?) *\|$/gm;
+const MAY_IMPORT = Object.fromEntries(
+  [...readFileSync("CONTRIBUTING.md", "utf8").matchAll(ROW)].map(([, layer, below]) => [
+    layer,
+    below === "all" ? ["\\w+"] : ["base", ...below.split(", ")],
+  ]),
+);
 
 const IMPURE = "host|cluster|entry";
 const rule = (name, from, to) => ({ name, severity: "error", from, to });
@@ -74,6 +29,11 @@ const layerRules = Object.entries(MAY_IMPORT).map(([layer, below]) => {
 export default {
   forbidden: [
     ...layerRules,
+    rule(
+      "layer-is-in-the-table",
+      path("^engine/\\w+/", `^engine/(${Object.keys(MAY_IMPORT).join("|")})/`),
+      {},
+    ),
     rule("pure-means-no-node", path("^engine/", `^engine/(${IMPURE})/`), { dependencyTypes: ["core"] }),
     rule(
       "packages-only-where-named",
