@@ -6,7 +6,7 @@ import { formatAddress } from "../base/address.ts";
 import { now } from "../host/clock.ts";
 import type { WireNote } from "../host/overheard.ts";
 import { ownTable } from "../host/ownTable.ts";
-import { PoolFeed } from "../host/poolFeed.ts";
+import { FedPool, PoolFeed } from "../host/poolFeed.ts";
 import { WireTap } from "../host/wireTap.ts";
 import { Observer } from "../observer/observer.ts";
 import { vitalsOf } from "../observer/vitalsMeter.ts";
@@ -14,9 +14,7 @@ import type { PoolSource } from "../observer/source.ts";
 import type { SerfEvent } from "../serf/events.ts";
 import type { SwimEvent } from "../swim/events.ts";
 import type { MemberProbe, ProbeAnswer } from "../view/probe.ts";
-import type { ViewDelta } from "../view/delta.ts";
-import type { PoolEvent } from "../view/event.ts";
-import type { PoolInfo, PoolView, Traffic } from "../view/view.ts";
+import type { PoolInfo, Traffic } from "../view/view.ts";
 import type { Vitals } from "../view/vitals.ts";
 import type { WireAnswer, WireWish } from "../view/wireMessages.ts";
 import type { PacketSecurity } from "../wire/packet.ts";
@@ -35,9 +33,9 @@ const READ_WITHIN_MS_A_MEMBER = 0.1;
 /** Table rows that one reading takes; the rest follows in the next. */
 const ROWS_AT_ONCE = 4_000;
 
-export class ClusterPool implements PoolSource {
+export class ClusterPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
-  private readonly feed: PoolFeed;
+  protected readonly feed: PoolFeed;
   private readonly members = new Map<string, RunningNode>();
   private readonly tap: WireTap;
   private isTapped = false;
@@ -57,6 +55,7 @@ export class ClusterPool implements PoolSource {
     private readonly stage: Stage,
     security: PacketSecurity,
   ) {
+    super();
     this.observer = new Observer(info);
     this.feed = new PoolFeed(
       this.observer.ledger,
@@ -102,7 +101,7 @@ export class ClusterPool implements PoolSource {
       message,
       advice: "Undo the fault to see its view again.",
     });
-    this.feed.tell();
+    this.feed.notify();
   }
 
   /** The members have come together: from now on what they believe is read. */
@@ -128,7 +127,7 @@ export class ClusterPool implements PoolSource {
       case "coordinateHeard":
         if (!this.isFirst(member)) return;
         this.observer.heardPong(this.stage.wallMs, event.name, event.rttMs, event.coordinate);
-        return this.feed.tell();
+        return this.feed.notify();
       case "swim":
         return this.heardSwim(member, event.event);
       default:
@@ -140,7 +139,7 @@ export class ClusterPool implements PoolSource {
   noteFault(detail: string): void {
     const atMs = this.stage.wallMs;
     this.observer.ledger.note({ atMs, kind: "fault", member: "", by: "", incarnation: 0, detail });
-    this.feed.tell();
+    this.feed.notify();
   }
 
   /** Lets a member of this pool ping another one; undefined if the helper does not run here. */
@@ -166,23 +165,7 @@ export class ClusterPool implements PoolSource {
     return this.tap.answer(wish);
   }
 
-  snapshot(): PoolView {
-    return this.feed.snapshot();
-  }
-
-  takeDelta(): ViewDelta | undefined {
-    return this.feed.takeDelta();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    return this.feed.takeEvents();
-  }
-
-  onChange(listener: () => void): void {
-    this.feed.onChange(listener);
-  }
-
-  /** Whoever looks goes; the cluster lives on. */
+  /** Stops observing. The cluster keeps running. */
   detach(): Promise<void> {
     this.feed.onChange(() => undefined);
     return Promise.resolve();
@@ -196,7 +179,7 @@ export class ClusterPool implements PoolSource {
       this.stale.delete(member);
       rows += this.readOne(member);
     }
-    this.feed.tell();
+    this.feed.notify();
   }
 
   private listenTo(member: RunningNode): void {

@@ -4,13 +4,11 @@ import type { Instant } from "../base/time.ts";
 import type { AgentReading } from "../observer/agentReading.ts";
 import { Observer } from "../observer/observer.ts";
 import type { PoolSource } from "../observer/source.ts";
-import type { ViewDelta } from "../view/delta.ts";
-import type { PoolEvent } from "../view/event.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../view/agentMetrics.ts";
 import type { ProbeAnswer } from "../view/probe.ts";
-import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView, type Traffic } from "../view/view.ts";
+import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type Traffic } from "../view/view.ts";
 import { now, wallMs } from "./clock.ts";
-import { PoolFeed } from "./poolFeed.ts";
+import { FedPool, PoolFeed } from "./poolFeed.ts";
 
 /** The API of a Consul, Nomad or Serf agent. */
 export interface ApiAgent {
@@ -38,9 +36,9 @@ export interface ApiPoolOptions {
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
 
-export class ApiPool implements PoolSource {
+export class ApiPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
-  private readonly feed: PoolFeed;
+  protected readonly feed: PoolFeed;
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private answers = 0;
@@ -50,6 +48,7 @@ export class ApiPool implements PoolSource {
     private readonly agent: ApiAgent,
     private readonly options: ApiPoolOptions,
   ) {
+    super();
     this.observer = new Observer(options.info, options.membersMax);
     this.feed = new PoolFeed(this.observer.ledger, () => this.traffic());
   }
@@ -59,22 +58,6 @@ export class ApiPool implements PoolSource {
     const problem = await this.ask();
     this.askLater();
     return problem;
-  }
-
-  snapshot(): PoolView {
-    return this.feed.snapshot();
-  }
-
-  takeDelta(): ViewDelta | undefined {
-    return this.feed.takeDelta();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    return this.feed.takeEvents();
-  }
-
-  onChange(listener: () => void): void {
-    this.feed.onChange(listener);
   }
 
   /** An agent's API offers no way to ping a member. */
@@ -113,7 +96,7 @@ export class ApiPool implements PoolSource {
       this.failures += 1;
       this.observer.vantageFailed(wallMs(), this.agent.vantage, reading.error);
     }
-    this.feed.tell();
+    this.feed.notify();
     return reading.ok ? undefined : reading.error;
   }
 

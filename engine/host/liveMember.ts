@@ -1,7 +1,4 @@
-/**
- * A member of a live Serf or Consul pool, for applications: the membership list as data, as events, and as an
- * iterator. It runs a `SerfNode` on sockets and can be used without knowing the protocol.
- */
+/** A member of a live Serf or Consul pool: a `SerfNode` on sockets. */
 import type { Address } from "../base/address.ts";
 import type { Secret } from "../base/secret.ts";
 import type { SerfCommand, SerfEvent, QueryParams } from "../serf/events.ts";
@@ -11,7 +8,6 @@ import type { MemberRecord } from "../serf/internalMessages.ts";
 import { SerfNode, type SerfOptions } from "../serf/node.ts";
 import { Driver, type Received, type Sent } from "./driver.ts";
 import { systemRandom } from "./entropy.ts";
-import { EventStream } from "./eventStream.ts";
 import { Overheard, type WireListener } from "./overheard.ts";
 
 export type JoinOutcome = Extract<SerfEvent, { kind: "joinFinished" }>;
@@ -61,13 +57,6 @@ export class LiveMember {
   onEvent(listener: (event: SerfEvent) => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
-  }
-
-  /** All events from now on, for `for await`; leaving the loop ends it. A slow reader misses the oldest events. */
-  events(): EventStream<SerfEvent> {
-    const stream: EventStream<SerfEvent> = new EventStream(() => stop());
-    const stop = this.onEvent((event) => stream.push(event));
-    return stream;
   }
 
   command(command: SerfCommand): void {

@@ -17,7 +17,6 @@ import type { SerfEvent } from "../serf/events.ts";
 import type { UserEvent } from "../serf/messages.ts";
 import { lan } from "../swim/config.ts";
 import type { SwimEvent } from "../swim/events.ts";
-import type { ViewDelta } from "../view/delta.ts";
 import type { PoolEvent } from "../view/event.ts";
 import type { PoolInfo, PoolProblem, PoolView, Traffic } from "../view/view.ts";
 import type { Vitals } from "../view/vitals.ts";
@@ -26,7 +25,7 @@ import type { Keyring } from "../wire/keyring.ts";
 import { epochMs, now, wallMs } from "./clock.ts";
 import { LiveMember } from "./liveMember.ts";
 import { ownTable } from "./ownTable.ts";
-import { PoolFeed } from "./poolFeed.ts";
+import { FedPool, PoolFeed } from "./poolFeed.ts";
 import { WireTap } from "./wireTap.ts";
 
 export interface MemberPoolOptions {
@@ -49,10 +48,10 @@ const LEAVE_MS_MAX = 20_000;
 /** Changes within this time, ms, are read together. */
 const READ_WITHIN_MS = 100;
 
-export class MemberPool implements PoolSource {
+export class MemberPool extends FedPool implements PoolSource {
   readonly member: LiveMember;
   private readonly observer: Observer;
-  private readonly feed: PoolFeed;
+  protected readonly feed: PoolFeed;
   private readonly addresses: Set<string>;
   private readonly tap: WireTap;
   private reading: NodeJS.Timeout | undefined;
@@ -62,6 +61,7 @@ export class MemberPool implements PoolSource {
   private isDetached = false;
 
   constructor(private readonly options: MemberPoolOptions) {
+    super();
     const { info, wish, seed, keyring, label, ranges, seen } = options;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.observer = new Observer(info, options.membersMax);
@@ -114,22 +114,6 @@ export class MemberPool implements PoolSource {
     return this.tap.answer(wish);
   }
 
-  snapshot(): PoolView {
-    return this.feed.snapshot();
-  }
-
-  takeDelta(): ViewDelta | undefined {
-    return this.feed.takeDelta();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    return this.feed.takeEvents();
-  }
-
-  onChange(listener: () => void): void {
-    this.feed.onChange(listener);
-  }
-
   /** Leaves gracefully; the pool shows us as left. */
   async detach(): Promise<void> {
     if (this.isDetached) return;
@@ -154,10 +138,10 @@ export class MemberPool implements PoolSource {
       case "memberReaped":
         this.observer.heardLeave(wallMs(), this.options.wish.name, { node: event.name, prune: true });
         this.addresses.delete(formatAddress(event.member));
-        return this.feed.tell();
+        return this.feed.notify();
       case "coordinateHeard":
         this.observer.heardPong(wallMs(), event.name, event.rttMs, event.coordinate);
-        return this.feed.tell();
+        return this.feed.notify();
       case "mergeRefused":
         return this.withdraw(event.refusal.reason);
       case "nameVoteFinished":
@@ -181,7 +165,7 @@ export class MemberPool implements PoolSource {
     this.observer.heardGossip(wallMs(), this.options.wish.name, { kind: "suspect", node, from, incarnation });
     if (event.kind === "suspicionConfirmed")
       this.note("memberSuspected", node, from, incarnation, "confirms");
-    this.feed.tell();
+    this.feed.notify();
   }
 
   private note(
@@ -192,7 +176,7 @@ export class MemberPool implements PoolSource {
     detail: string,
   ): void {
     this.observer.ledger.note({ atMs: wallMs(), kind, member, by, incarnation, detail });
-    this.feed.tell();
+    this.feed.notify();
   }
 
   /** Another member has our name, and the pool's vote gave the name to it. Our node has already gone silent. */
@@ -203,7 +187,7 @@ export class MemberPool implements PoolSource {
       { kind: "quarantined", message, advice: "Stop observing, and join under another name." },
     ]);
     this.goneNow();
-    this.feed.tell();
+    this.feed.notify();
   }
 
   /** Strangers are joining, perhaps a whole other pool: we stop exchanging state, pass nothing on, and leave. */
@@ -214,7 +198,7 @@ export class MemberPool implements PoolSource {
     const advice = "Stop observing, then observe as a guest to see how it came in.";
     this.observer.setPoolProblems([{ kind: "quarantined", message, advice }]);
     this.member.command({ kind: "withdraw" });
-    this.feed.tell();
+    this.feed.notify();
   }
 
   private readSoon(): void {
@@ -228,7 +212,7 @@ export class MemberPool implements PoolSource {
     const table = ownTable(this.member.node);
     if (table === undefined) return;
     this.observer.heardState(wallMs(), formatAddress(this.options.wish.address), table.rows, table.serf);
-    this.feed.tell();
+    this.feed.notify();
   }
 
   private vitals(): Vitals {

@@ -13,7 +13,7 @@ export class PoolFeed {
   private vitalsAt = -Infinity;
   private listener: () => void = () => undefined;
   /** The listener was called, and has taken nothing since. */
-  private isToldOf = false;
+  private isNotified = false;
 
   constructor(
     private readonly ledger: Ledger,
@@ -24,13 +24,13 @@ export class PoolFeed {
   ) {}
 
   snapshot(): PoolView {
-    this.isToldOf = false;
+    this.isNotified = false;
     this.count();
     return this.ledger.snapshot(this.clock.wallMs());
   }
 
   takeDelta(): ViewDelta | undefined {
-    this.isToldOf = false;
+    this.isNotified = false;
     if (!this.ledger.hasNews) return undefined;
     this.count();
     return this.ledger.takeDelta(this.clock.wallMs());
@@ -50,13 +50,34 @@ export class PoolFeed {
   onChange(listener: () => void): void {
     this.listener = listener;
     // News from before this listener is reported with the next change.
-    this.isToldOf = false;
+    this.isNotified = false;
   }
 
   /** Calls the listener if there is news, but only once until the news is taken. */
-  tell(): void {
-    if (this.isToldOf || !(this.ledger.hasNews || this.ledger.hasEvents)) return;
-    this.isToldOf = true;
+  notify(): void {
+    if (this.isNotified || !(this.ledger.hasNews || this.ledger.hasEvents)) return;
+    this.isNotified = true;
     this.listener();
+  }
+}
+
+/** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
+export abstract class FedPool {
+  protected abstract readonly feed: PoolFeed;
+
+  snapshot(): PoolView {
+    return this.feed.snapshot();
+  }
+
+  takeDelta(): ViewDelta | undefined {
+    return this.feed.takeDelta();
+  }
+
+  takeEvents(): readonly PoolEvent[] {
+    return this.feed.takeEvents();
+  }
+
+  onChange(listener: () => void): void {
+    this.feed.onChange(listener);
   }
 }

@@ -1,10 +1,8 @@
 /** A live pool watched as a guest: a `Guest` machine runs on sockets, and an `Observer` folds its events into a view. */
 import { parseCidr, type Address, type Cidr } from "../base/address.ts";
 import { EMPTY_BYTES } from "../base/bytes.ts";
-import type { PoolEvent } from "../view/event.ts";
-import type { ViewDelta } from "../view/delta.ts";
 import type { MemberProbe, ProbeAnswer } from "../view/probe.ts";
-import type { PoolInfo, PoolProblem, PoolView, Traffic } from "../view/view.ts";
+import type { PoolInfo, PoolProblem, Traffic } from "../view/view.ts";
 import type { WireAnswer, WireWish } from "../view/wireMessages.ts";
 import type { PacketSecurity } from "../wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../observer/budget.ts";
@@ -18,7 +16,7 @@ import { epochMs, now, wallMs } from "./clock.ts";
 import { Driver } from "./driver.ts";
 import { systemRandom } from "./entropy.ts";
 import { Overheard, type WireNote } from "./overheard.ts";
-import { PoolFeed } from "./poolFeed.ts";
+import { FedPool, PoolFeed } from "./poolFeed.ts";
 import { SeedName } from "./resolve.ts";
 import { WireTap } from "./wireTap.ts";
 import { WireTrace } from "./wireTrace.ts";
@@ -47,9 +45,9 @@ const TIMEOUTS = {
   wan: { pingTimeoutMs: 4_000, streamTimeoutMs: 30_000 },
 } as const;
 
-export class ShadowPool implements PoolSource {
+export class ShadowPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
-  private readonly feed: PoolFeed;
+  protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
   private readonly door: GuestDoor;
   private readonly budget: GuestBudget;
@@ -64,6 +62,7 @@ export class ShadowPool implements PoolSource {
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
 
   constructor(private readonly options: ShadowOptions) {
+    super();
     const { info, seed, seedName, security, confirmed } = options;
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName = seedName === undefined ? undefined : new SeedName(seedName, seed, move);
@@ -117,22 +116,6 @@ export class ShadowPool implements PoolSource {
     return this.tap.answer(wish);
   }
 
-  snapshot(): PoolView {
-    return this.feed.snapshot();
-  }
-
-  takeDelta(): ViewDelta | undefined {
-    return this.feed.takeDelta();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    return this.feed.takeEvents();
-  }
-
-  onChange(listener: () => void): void {
-    this.feed.onChange(listener);
-  }
-
   detach(): Promise<void> {
     this.driver.command({ kind: "stop" });
     for (const answer of this.probes.values())
@@ -153,7 +136,7 @@ export class ShadowPool implements PoolSource {
       this.probes.get(event.probeId)?.(event.answer);
       this.probes.delete(event.probeId);
     }
-    this.feed.tell();
+    this.feed.notify();
   }
 
   private asked(address: string, problem: PoolProblem | undefined): void {

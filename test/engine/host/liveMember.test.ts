@@ -1,4 +1,4 @@
-/** A member on real sockets, as an application uses it: data, events, an iterator, questions. */
+/** A member on real sockets, as an application uses it: data, events, questions. */
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
 import { bytesFromText, textFromBytes } from "../../../engine/base/bytes.ts";
@@ -22,7 +22,10 @@ describe.each([["IPv4", `${LOOPBACK}.91.1`], ...(hasIpv6 ? [["IPv6", "::1"] as c
   (_, ip) => {
     it("two members see each other come, ask each other, and see each other go", async () => {
       const [a, b] = [await started("a", ip), await started("b", ip)];
-      const seen = a.events();
+      const kinds: string[] = [];
+      a.onEvent((event) => {
+        if ("member" in event) kinds.push(`${event.kind} ${event.name}`);
+      });
       expect(await b.join([a.node.options.address])).toMatchObject({ reached: 1 });
       await eventually("both to list both", () =>
         Promise.resolve([a, b].every((member) => member.members().length === 2)),
@@ -41,11 +44,7 @@ describe.each([["IPv4", `${LOOPBACK}.91.1`], ...(hasIpv6 ? [["IPv6", "::1"] as c
         [...answers.responses].map(([from, text]) => [from, textFromBytes(text)]),
       ]).toEqual([["b"], [["b", "ü"]]]);
       await b.leave();
-      const kinds: string[] = [];
-      for await (const event of seen) {
-        if ("member" in event) kinds.push(`${event.kind} ${event.name}`);
-        if (event.kind === "memberLeft") break;
-      }
+      await eventually("a to see b leave", () => Promise.resolve(kinds.includes("memberLeft b")));
       expect(kinds).toEqual(["memberJoined b", "memberLeft b"]);
       expect(a.members().map(({ name, status }) => `${name} ${status}`)).toEqual(["a alive", "b left"]);
     });
