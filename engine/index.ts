@@ -7,7 +7,7 @@ export { visible } from "./base/visible.ts";
 export { parseDatacenters } from "./cluster/topology.ts";
 export { parseApiUrl } from "./consul/apiUrl.ts";
 export { NOMAD_PORTS } from "./consul/nomad.ts";
-export { isScript, type Dialect, type RuleFile } from "./firewall/dialect.ts";
+export type { Dialect, RuleFile } from "./firewall/dialect.ts";
 export { rosterOfView, type Roster, type RosterMember } from "./firewall/roster.ts";
 export {
   assign,

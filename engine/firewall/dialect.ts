@@ -26,6 +26,8 @@ export interface Dialect {
   readonly id: DialectId;
   readonly title: string;
   readonly group: "Host" | "Router" | "Cloud" | "Kubernetes" | "Agent configuration";
+  /** It renders a script with a rollback timer, and an undo script. If not, the header says how to undo it. */
+  readonly isScript: boolean;
   /** Our tests apply it to real clusters, exactly as generated. The header of any other dialect says that nobody did. */
   readonly isMeasured: boolean;
   /** Whether it can drop some addresses and let all others pass. If not, it renders the nearest thing that it can do. */
@@ -34,9 +36,4 @@ export interface Dialect {
   readonly card: string;
   /** The first file is the one to show. */
   render(policy: Policy): readonly RuleFile[];
-}
-
-/** Whether it renders a script with a rollback timer, and an undo script. If not, the header says how to undo it. */
-export function isScript({ group }: Pick<Dialect, "group">): boolean {
-  return group === "Host" || group === "Router";
 }

@@ -4,7 +4,7 @@
  */
 import { unreachable } from "../base/assert.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import { isScript, type Dialect } from "../firewall/dialect.ts";
+import type { Dialect } from "../firewall/dialect.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { leaveCommands } from "./leaveCommands.ts";
 import { recoverCommands } from "./recoverCommands.ts";
@@ -44,7 +44,7 @@ function cutCommands(journal: Journal, ports: CutPorts): Result<ActionCommands, 
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
   const { dialect, policy, files } = set.value;
-  const isRun = isScript(dialect);
+  const isRun = dialect.isScript;
   const hasRpc = cutsRpc(journal.case, ports);
   const portsText = hasRpc ? "with the servers' RPC port" : "gossip ports only";
   return ok({

@@ -1,6 +1,5 @@
 /** Converts the results of a verification to rows with the case's ids, as a journal keeps them, and back for reports. */
 import { fail, ok, type Result } from "../base/result.ts";
-import { isScript } from "../firewall/dialect.ts";
 import { dialectOf } from "../firewall/dialects/index.ts";
 import type { RosterMember } from "../firewall/roster.ts";
 import { namesText } from "../firewall/refusal.ts";
@@ -51,7 +50,7 @@ export function pairsOf({ members }: RunbookCase, rows: readonly IsolationRow[])
 /** Whether the rules of this case undo themselves unless they are confirmed. */
 export function hasRollbackTimer({ dialect }: RunbookCase): boolean {
   const found = dialectOf(dialect);
-  return found !== undefined && isScript(found);
+  return found?.isScript === true;
 }
 
 function isAcross({ case: { members } }: Journal, helper: number, target: number): boolean {

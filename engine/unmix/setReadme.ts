@@ -1,5 +1,5 @@
 /** The README that is saved with a rule set. */
-import { isScript, type Dialect } from "../firewall/dialect.ts";
+import type { Dialect } from "../firewall/dialect.ts";
 import { markdownText } from "../base/markdown.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { trafficText } from "../firewall/ports.ts";
@@ -14,7 +14,7 @@ export function setReadme(policy: Policy, dialect: Dialect): string {
     "",
     `Keeps **${markdownText(a.name)}** (side A) and **${markdownText(b.name)}** (side B) of the pool ${markdownText(pool)} from gossiping with each other. Firewall format: ${dialect.title}${dialect.isMeasured ? "" : ", **not tested**"}. Revision \`${revision}\`.`,
     "",
-    ...(isScript(dialect)
+    ...(dialect.isScript
       ? steps(dialect, policy.confirmWithinSeconds)
       : ["The header of the file says where it belongs and what it can't do."]),
     "",

@@ -4,7 +4,6 @@
  */
 import * as vscode from "vscode";
 import {
-  isScript,
   type Dialect,
   type RosterMember,
   type Policy,
@@ -84,7 +83,7 @@ export class RuleSets implements vscode.Disposable {
       policyId: policy.id,
       revision: policy.revision,
       dialect: dialect.title,
-      hasTimer: isScript(dialect) && policy.confirmWithinSeconds > 0,
+      hasTimer: dialect.isScript && policy.confirmWithinSeconds > 0,
       statements: policy.statements.length,
       members: { a: policy.a.members, b: policy.b.members },
       files,

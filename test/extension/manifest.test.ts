@@ -4,6 +4,7 @@ import path from "node:path";
 import picomatch from "picomatch";
 import * as v from "valibot";
 import { expect, it } from "vitest";
+import { DIALECTS } from "../../engine/firewall/dialects/index.ts";
 import * as contributions from "../../extension/contributions.ts";
 import { PAGES } from "../../webview/protocol.ts";
 
@@ -201,4 +202,9 @@ it("packs every picture that the walkthrough shows", () => {
     ).toBe(true);
     expect(readFileSync(media.svg, "utf8")).toContain("var(--vscode-");
   }
+});
+
+it("offers every firewall format in the settings", () => {
+  const choices = JSON.stringify(DIALECTS.map(({ id }) => id));
+  expect(JSON.stringify(JSON.parse(readFileSync("package.json", "utf8")))).toContain(`"enum":${choices}`);
 });

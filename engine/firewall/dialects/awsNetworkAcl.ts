@@ -15,6 +15,7 @@ export const awsNetworkAcl: Dialect = {
   id: "aws-network-acl",
   title: "AWS network ACL (Terraform)",
   group: "Cloud",
+  isScript: false,
   isMeasured: false,
   canDeny: true,
   card: "denies · stateless · IPv4 and IPv6 · between subnets only · few rules",

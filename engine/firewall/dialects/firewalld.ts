@@ -13,6 +13,7 @@ export const firewalld: Dialect = {
   id: "firewalld",
   title: "firewalld",
   group: "Host",
+  isScript: true,
   isMeasured: true,
   canDeny: true,
   card: "denies · IPv4 and IPv6 · rule by rule, not atomic · undo",

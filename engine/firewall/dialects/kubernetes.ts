@@ -12,6 +12,7 @@ export const kubernetes: Dialect = {
   id: "kubernetes-networkpolicy",
   title: "Kubernetes NetworkPolicy",
   group: "Kubernetes",
+  isScript: false,
   isMeasured: false,
   canDeny: false,
   card: "can't deny: allows all but the other side · needs a label on the pods · IPv4 and IPv6",

@@ -13,6 +13,7 @@ export const ufw: Dialect = {
   id: "ufw",
   title: "ufw",
   group: "Host",
+  isScript: true,
   isMeasured: true,
   canDeny: true,
   card: "denies · IPv4 and IPv6 · reloads ufw · undo · dry run",
