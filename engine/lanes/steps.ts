@@ -76,6 +76,8 @@ export const FIRST = {
     "Don't apply firewall rules, because these servers belong together. Run `consul snapshot save` on each of them, and keep the server that has your data. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same `bootstrap_expect` as the rest, and the kept server in `retry_join`.",
   keepOneNomadRaft:
     "Don't apply firewall rules, because these servers belong together. Run `nomad operator snapshot save` on each of them, and keep the server that has your jobs. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same `bootstrap_expect` as the rest, and the kept server in `server_join`.",
+  findSender:
+    "Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.",
   removeJoin:
     "Remove that address from the join list of the agent that asks (retry_join, start_join, `-join`). If both belong together, give them one gossip key and one datacenter name instead. No firewall rules are needed.",
   removeRingJoin:

@@ -34,8 +34,9 @@ export const CAUSES: readonly Cause[] = [
     id: "remote-plain",
     words: /encryption is configured but remote state is not encrypted/i,
     example: "Encryption is configured but remote state is not encrypted",
-    means: "This agent has a gossip key, and the other agent has none.",
-    todo: "If the other agent belongs to this pool, give it the key. If not, find out why it knows this address.",
+    means:
+      "This agent has a gossip key, and the connection wasn't encrypted. It came from an agent without the key, or from a health check or scraper.",
+    todo: "Find out which program connects. Give it the key only if it is an agent of this pool.",
     todoInRing: FIND_SENDER,
     source: "memberlist net.go, readStream",
   },

@@ -3,10 +3,10 @@ import { parseIp } from "../../base/address.ts";
 import type { SeenMember } from "../../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../finding.ts";
 import { isInLane, type Lane } from "../lane.ts";
-import { hasRaft, sureness, type Pool, type Pools } from "../pools.ts";
+import { sureness, type Pool, type Pools } from "../pools.ts";
 import { RUN, type FirstStep } from "../steps.ts";
 import { capital, counted, namedAll } from "../words.ts";
-import { ipOf } from "./raftState.ts";
+import { ipOf, isCutSafe } from "./raftState.ts";
 import { plainMembersOf } from "./plainMember.ts";
 
 export function* declaredLanes(pools: Pools): Generator<Finding> {
@@ -36,6 +36,8 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
   const isFederation = pool.plane === "wan" && !(pool.product === "nomad" && couldMerge);
   const kind = isFederation ? "W" : raft === "merged" || (couldMerge && raft !== "apart") ? "R" : "P";
   const isUnread = kind === "R" && raft !== "merged";
+  const sides = pools.lanes.map((lane) => pool.members.filter((member) => isInLane(lane, member)));
+  const isRaftOpen = raft === "unread" && !isCutSafe(sides, pools.evidence.raft);
   const readRaft = pool.product === "nomad" ? RUN.nomadRaftBothSides : RUN.raftBothSides;
   return {
     id: `mix/${kind}/${[own.lane.name, other.lane.name].sort().join("/")}`,
@@ -50,10 +52,15 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
     step:
       pool.product === "nomad"
         ? nomadFirstStep(kind)
-        : firstStepOf(kind, isUnread || (pool.product === "consul" && !hasRaft(pools))),
+        : firstStepOf(kind, isUnread || (mayBeConsul(pool) && isRaftOpen)),
     members: other.members,
     sinceMs: firstSeen(other.members),
   };
+}
+
+/** Consul's agents look like plain Serf's where their tags were cut off, but for their port. */
+function mayBeConsul({ product, members }: Pool): boolean {
+  return product === "consul" || members.some(({ port }) => port === 8301);
 }
 
 /** Whether the servers of both sides could share a Raft: those of one Consul datacenter or one Nomad region do. */

@@ -1,19 +1,11 @@
 /** Kind P by tags: members of two datacenters in one LAN pool. */
 import { isPresent, type SeenMember } from "../../evidence/evidence.ts";
 import { firstSeen, type Certainty, type Finding } from "../finding.ts";
-import {
-  byDatacenter,
-  hasRaft,
-  isWanSelf,
-  ownDatacenter,
-  sureness,
-  type Pool,
-  type Pools,
-} from "../pools.ts";
+import { byDatacenter, isWanSelf, ownDatacenter, sureness, type Pool, type Pools } from "../pools.ts";
 import { RUN } from "../steps.ts";
 import { capital, counted, namedAll } from "../words.ts";
 import { plainMembersOf } from "./plainMember.ts";
-import { stateBetween, type RaftState } from "./raftState.ts";
+import { isCutSafe, stateBetween } from "./raftState.ts";
 
 /** One finding for each foreign datacenter of each LAN list. */
 export function* foreignDatacenter(pools: Pools): Generator<Finding> {
@@ -29,7 +21,9 @@ export function* foreignDatacenter(pools: Pools): Generator<Finding> {
       if (pool.product === "serf" && isRenamed(groups.get(own) ?? [], members)) continue;
       const raft = stateBetween(groups.get(own) ?? [], members, pools.evidence.raft);
       // `raftPeers` reports a Raft with servers of both: that is kind R.
-      if (raft !== "merged") yield findingOf(pools, pool, own, datacenter, members, raft);
+      if (raft === "merged") continue;
+      const isSafe = raft === "apart" || isCutSafe([...groups.values()], pools.evidence.raft);
+      yield findingOf(pool, own, datacenter, members, isSafe);
     }
   }
 }
@@ -47,20 +41,19 @@ function counts(pool: Pool, member: SeenMember): boolean {
 }
 
 function findingOf(
-  pools: Pools,
   pool: Pool,
   own: string,
   datacenter: string,
   members: readonly SeenMember[],
-  raft: RaftState,
+  isRaftSafe: boolean,
 ): Finding {
   const present = members.filter(isPresent);
   const certainty = certaintyOf(pool, datacenter, present);
   const isConsul = pool.product === "consul";
-  const hasServer = members.some(({ agent }) => agent.role === "server");
-  const mustReadRaft = isConsul && (hasServer ? raft !== "apart" : !hasRaft(pools));
-  const verb = present.length === 0 ? "were" : present.length === 1 ? "is" : "are";
-  const since = present.length === 0 ? ", and are listed as failed" : "";
+  const mustReadRaft = isConsul && !isRaftSafe;
+  const [are, were] = members.length === 1 ? ["is", "was"] : ["are", "were"];
+  const verb = present.length === 0 ? were : are;
+  const since = present.length === 0 ? `, and ${are} listed as failed` : "";
   return {
     id: `mix/P/${[own, datacenter].sort().join("/")}`,
     kind: "P",

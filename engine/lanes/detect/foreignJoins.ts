@@ -32,15 +32,29 @@ function* asked(log: AgentLog, refused: readonly Refused[]): Generator<Finding> 
   const [first] = here;
   if (first === undefined) return;
   const places = [...new Set(here.map(({ from }) => from.replace(/:\d+$/, "")))];
-  yield finding(log, first, {
+  const found = finding(log, first, {
     sentence:
       log.product === "ring"
         ? `A member at ${listed(places)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
-        : `An agent at ${listed(places)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`,
+        : places.length === 1
+          ? `An agent at ${listed(places)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
+          : `Agents at ${listed(places)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
     evidence: refusedTexts(log, here),
     place: places[0] ?? "",
   });
+  yield here.every(({ text }) => ANY_CONNECTION.test(text))
+    ? {
+        ...found,
+        certainty: "possible",
+        sentence: `Unencrypted connections from ${listed(places)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
+        toBeCertain: `run \`ss -tnp\` on ${places[0] ?? ""} to see which program connects`,
+        step: "findSender",
+      }
+    : found;
 }
+
+/** memberlist says this of every connection that doesn't begin as an encrypted one, HTTP too. Source: net.go, readStream. */
+const ANY_CONNECTION = /remote state is not encrypted/i;
 
 /** The first of each kind: they may name several datacenters. */
 function refusedTexts({ from }: AgentLog, refused: readonly Refused[]): string[] {

@@ -47,8 +47,36 @@ export function stateBetween(
   if (sides.some(({ hasOwn, hasForeign }) => hasOwn && hasForeign)) return "merged";
   const isOwnRead = sides.some(({ hasOwn }) => hasOwn);
   const isForeignRead = sides.some(({ hasForeign }) => hasForeign);
-  if (isOwnRead && isForeignRead) return "apart";
+  if (isOwnRead && isForeignRead && raft.every(isWhole)) return "apart";
   return isOwnRead || isForeignRead ? "oneSide" : "unread";
+}
+
+/**
+ * Whether rules between the sides leave every Raft its quorum: each configuration has members of one side and no other peer,
+ * and each side with servers has one. A peer whose row was cut or left out may belong to the other side.
+ */
+export function isCutSafe(
+  sides: readonly (readonly SeenMember[])[],
+  raft: readonly RaftConfiguration[],
+): boolean {
+  const read = raft.filter(({ peers }) => peers.length > 0);
+  const isIn = (side: readonly SeenMember[], peers: RaftConfiguration["peers"]): boolean => {
+    const known = raftState({ peers });
+    return side.some((member) => known.has(member));
+  };
+  return (
+    read.length > 0 &&
+    raft.every(isWhole) &&
+    read.every(({ peers }) => sides.some((side) => peers.every((peer) => isIn(side, [peer])))) &&
+    sides.every(
+      (side) =>
+        !side.some(({ agent }) => agent.role === "server") || read.some(({ peers }) => isIn(side, peers)),
+    )
+  );
+}
+
+function isWhole({ coverage }: RaftConfiguration): boolean {
+  return coverage.unread.length === 0;
 }
 
 /** The IP of a Raft peer. Its port is left out: it is the RPC port, not the gossip port. */

@@ -38,7 +38,9 @@ export function refusals({ evidence }: Pools): Note[] {
     const byReason = new Map<Refusal, LogFact[]>();
     for (const fact of facts) {
       if (fact.kind !== "joinFailed" && fact.kind !== "refusedHere") continue;
-      byReason.set(fact.refusal, [...(byReason.get(fact.refusal) ?? []), fact]);
+      const alike = byReason.get(fact.refusal) ?? [];
+      byReason.set(fact.refusal, alike);
+      alike.push(fact);
     }
     for (const [reason, [first, ...more]] of byReason) {
       if (first === undefined || reason === "unreachable" || reason === "other") continue;

@@ -19,7 +19,7 @@ function toldOf(...files: string[]): string[] {
 /** What each log can show by itself; an empty list means: not known, run something else. */
 const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "consul-1.8.7-allowed-cidrs-rejected.log": ["H likely"],
-  "consul-1.8.7-encryption-mismatch.log": ["foreignJoin likely", "foreignJoin likely"],
+  "consul-1.8.7-encryption-mismatch.log": ["foreignJoin likely", "foreignJoin possible"],
   "consul-1.8.7-gossip-first-cut-forceleave.log": [],
   "consul-1.8.7-lan-join-refused-initiator.log": ["M likely"],
   "consul-1.8.7-lan-join-refused-remote.log": ["M certain"],
@@ -164,7 +164,7 @@ it("takes refused joins for what they are", () => {
     { name: "e1", text: readFileSync(`${LOGS}/consul-1.8.7-encryption-mismatch.log`, "utf8") },
   ]);
   expect(findings.filter(isMix)).toEqual([]);
-  expect(new Set(findings.map(({ step }) => step))).toEqual(new Set(["removeJoin"]));
+  expect(new Set(findings.map(({ step }) => step))).toEqual(new Set(["removeJoin", "findSender"]));
   expect(notes.map(({ sentence }) => sentence)).toEqual([
     "Refused 4 times: the gossip keys differ, or one side has none. A refusal by itself doesn't merge pools.",
   ]);
