@@ -213,9 +213,9 @@ function fill<Of extends Explanation | Cause>(
 ): Filled<Of> {
   const isNomad = /^nomad\b/.test(logger);
   const put = (sentence: string): string =>
-    sentence.replace(/\{(\w+)\}/g, (_, name: string) => {
+    sentence.replace(/\{(\w+)\|?([\w ]*)\}/g, (_, name: string, otherwise: string) => {
       if (name === "saveRaft") return FIRST[isNomad ? "saveNomadRaft" : "saveRaft"];
-      const found = groups?.[name]?.trim() ?? "";
+      const found = groups?.[name]?.trim() ?? otherwise;
       return name.startsWith("url") ? addressInUrl(found) : found;
     });
   return {

@@ -8,6 +8,7 @@ export type Speaker =
   | "Consul"
   | "Nomad"
   | "Raft"
+  | "Docker"
   | "Serf, Consul or Nomad"
   | "Loki, Tempo or Mimir"
   | "MetalLB or Alertmanager";
@@ -25,7 +26,7 @@ export interface Explanation {
   /**
    * Matches the whole message, without time, level and logger. Named groups replace `{name}` in `means` and `todo`; one
    * whose name begins with `url` is an address out of a URL, without the URL's escapes. `{saveRaft}` is the first safe step
-   * where two clusters share a Raft, as `diagnose` names it.
+   * where two clusters share a Raft, as `diagnose` names it. `{from|A program}` has words for a line without that name.
    */
   readonly line: RegExp;
   /** A message that `line` matches; unknown lines are compared with it. */

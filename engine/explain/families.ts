@@ -6,6 +6,7 @@ import { CONSUL_AGENT } from "./families/consulAgent.ts";
 import { CONSUL_API } from "./families/consulApi.ts";
 import { CONSUL_JOINS } from "./families/consulJoins.ts";
 import { CONSUL_SERVERS } from "./families/consulServers.ts";
+import { CONTAINER_NETWORKS } from "./families/containerNetworks.ts";
 import { NOMAD_CLIENT } from "./families/nomadClient.ts";
 import { NOMAD_SERVERS } from "./families/nomadServers.ts";
 import { PACKETS } from "./families/packets.ts";
@@ -36,4 +37,5 @@ export const EXPLANATIONS: readonly Explanation[] = [
   ...NOMAD_CLIENT,
   ...RING_CLIENT,
   ...RING_WORK,
+  ...CONTAINER_NETWORKS,
 ];

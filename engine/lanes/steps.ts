@@ -76,6 +76,8 @@ export const FIRST = {
     "Don't apply firewall rules, because these servers belong together. Run `consul snapshot save` on each of them, and keep the server that has your data. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same `bootstrap_expect` as the rest, and the kept server in `retry_join`.",
   keepOneNomadRaft:
     "Don't apply firewall rules, because these servers belong together. Run `nomad operator snapshot save` on each of them, and keep the server that has your jobs. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same `bootstrap_expect` as the rest, and the kept server in `server_join`.",
+  compareKeys:
+    "Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key: restart it with the current one. If it doesn't, correct the join addresses that connect them, and keep the keys different.",
   findSender:
     "Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.",
   removeJoin:

@@ -91,7 +91,7 @@ export const CONSUL_AGENT: readonly Explanation[] = [
     saidBy: "Consul",
     weight: "watch",
     means:
-      "{from} sends HTTP to the RPC port. The first byte is a letter of GET, PUT, or POST. It is a health check, a scraper, or a browser, not an agent.",
+      "{from|A program} sends HTTP to the RPC port. The first byte is a letter of GET, PUT, or POST. It is a health check, a scraper, or a browser, not an agent.",
     todo: "Point it to the HTTP port: Consul 8500, Nomad 4646. Pools aren't affected.",
     source: "consul agent/consul/rpc.go, handleConn; nomad nomad/rpc.go, handleConn",
   },
@@ -102,7 +102,7 @@ export const CONSUL_AGENT: readonly Explanation[] = [
     saidBy: "Consul",
     weight: "watch",
     means:
-      "{from} began a TLS handshake on the RPC port. Agents first announce that TLS follows, so this is an HTTPS or gRPC client, or a load balancer's check.",
+      "{from|A program} began a TLS handshake on the RPC port. Agents first announce that TLS follows, so this is an HTTPS or gRPC client, or a load balancer's check.",
     todo: "Point it to the HTTPS port (Consul 8501, Nomad 4646) or the gRPC port (8503).",
     source: "consul agent/consul/rpc.go, handleConn; nomad nomad/rpc.go, handleConn",
   },
@@ -113,7 +113,7 @@ export const CONSUL_AGENT: readonly Explanation[] = [
     saidBy: "Consul",
     weight: "act",
     means:
-      "{from} sent something to the RPC port that isn't RPC. Its first byte is {byte}. Low numbers are mostly gossip, from a join address with the port 8300 (Nomad: 4647).",
+      "{from|A program} sent something to the RPC port that isn't RPC. Its first byte is {byte}. Low numbers are mostly gossip, from a join address with the port 8300 (Nomad: 4647).",
     todo: "Check the join lists there. LAN joins need port 8301, WAN joins 8302, and Nomad joins 4648.",
     source: "consul agent/consul/rpc.go, handleConn; nomad nomad/rpc.go, handleConn",
   },

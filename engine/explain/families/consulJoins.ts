@@ -25,7 +25,7 @@ export const CONSUL_JOINS: readonly Explanation[] = [
   },
   {
     id: "consul-join-failed",
-    line: /^(?:agent: )?(?:\((?<pool>LAN|WAN)\) (?:couldn't join: .*|joined: 0 Err: .*)|Join (?:cluster )?failed(?:, will retry)?:.*|[Mm]ax join retry exhausted, exiting)$/s,
+    line: /^(?:agent: )?(?:\((?<pool>LAN|WAN)\) (?:couldn't join: .*|joined: 0 Err: .*)|Join (?:cluster |LAN |WAN )?failed(?:, will retry)?:.*|[Mm]ax join retry exhausted, exiting)$/s,
     example: "(LAN) couldn't join: number_of_nodes=0 error=\"1 error occurred:",
     saidBy: "Consul",
     weight: "act",
@@ -88,7 +88,7 @@ export const CONSUL_JOINS: readonly Explanation[] = [
   },
   {
     id: "area-event",
-    line: /^Handled event for server in area: event=(?<event>\S+) server=(?<server>\S+) area=(?<area>\S+)$/,
+    line: /^(?:Handled event for server in area: event=|consul: Handled )(?<event>\S+) (?:server=|event for server ")(?<server>[^\s"]+)(?: area=|" in area ")(?<area>[^\s"]+)"?$/,
     example: "Handled event for server in area: event=member-join server=web-3.dc1 area=wan",
     saidBy: "Consul",
     weight: "routine",

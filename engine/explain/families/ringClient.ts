@@ -73,7 +73,7 @@ export const RING_CLIENT: readonly Explanation[] = [
     example: "unknown message type: msgType=G remote=10.1.0.9:38112",
     saidBy: "Loki, Tempo or Mimir",
     weight: "watch",
-    means: "{from} sends HTTP to the gossip port. It is a scraper or a health check, not a member.",
+    means: "{from|A program} sends HTTP to the gossip port. It is a scraper or a health check, not a member.",
     todo: "Point it to the HTTP port. The usual reason is a scrape config that includes every port of a pod.",
     source: "grafana/dskit kv/memberlist/tcp_transport.go, handleConnection",
   },
@@ -84,7 +84,7 @@ export const RING_CLIENT: readonly Explanation[] = [
     saidBy: "Loki, Tempo or Mimir",
     weight: "act",
     means:
-      "{from} sent something to the gossip port that these systems don't send ({type}). It may be another product that uses memberlist, such as Alertmanager.",
+      "{from|A program} sent something to the gossip port that these systems don't send ({type}). It may be another product that uses memberlist, such as Alertmanager.",
     todo: "Find out what runs at that address, and remove this member from its join addresses.",
     source: "grafana/dskit kv/memberlist/tcp_transport.go, handleConnection",
   },
@@ -105,8 +105,9 @@ export const RING_CLIENT: readonly Explanation[] = [
       "auto-forgetting instance from the ring because it is unhealthy for a long time: instance=loki-ingester-2",
     saidBy: "Loki, Tempo or Mimir",
     weight: "watch",
-    means: "{member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --dialect gossip-keys`.",
+    means:
+      "{member|A member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
+    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --dialect gossip-keys`.",
     source: "grafana/dskit ring/basic_lifecycler_delegates.go, AutoForgetDelegate",
   },
   {
@@ -146,8 +147,8 @@ export const RING_CLIENT: readonly Explanation[] = [
     example: "Node event: event=NodeJoin name=edge-21 addr=10.1.0.21",
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",
-    means: "{member} at {address} joined or left this memberlist pool, or changed.",
-    todo: "Check that {member} belongs to this cluster. Many unknown members at once mean that two clusters merged.",
+    means: "{member|A member} ({address}) joined or left this memberlist pool, or changed.",
+    todo: "Check that {member|that member} belongs to this cluster. Many unknown members at once mean that two clusters merged.",
     source: "metallb internal/speakerlist; prometheus/alertmanager cluster/delegate.go",
   },
 ];

@@ -14,7 +14,7 @@ export const SERF_AGENT: readonly Explanation[] = [
   },
   {
     id: "banner-field",
-    line: /^(?<label>Node name|Node Name|Node ID|Bind addr|Advertise addr|RPC addr|Encrypted|Snapshot|Profile|Message Compression Enabled|Version|Datacenter|Server|Client Addr|Cluster Addr|Encrypt|Segment|Discover|Build Date|Revision|Gossip Encryption|Auto-Encrypt-TLS|ACL Enabled|ACL Default Policy|Reporting Enabled|HTTPS TLS|gRPC TLS|Internal RPC TLS): (?<value>.*)$/,
+    line: /^(?<label>Node name|Node Name|Node ID|Bind addr|Advertise addr|RPC addr|Encrypted|Snapshot|Profile|Message Compression Enabled|Version|Datacenter|Server|Client Addr|Cluster Addr|Encrypt|Segment|Discover|Build Date|Revision|Gossip Encryption|Gossip encrypt|Auto-Encrypt-TLS|ACL Enabled|ACL Default Policy|Reporting Enabled|HTTPS TLS|gRPC TLS|Internal RPC TLS): (?<value>.*)$/,
     example: "Bind addr: '10.1.0.3:7946'",
     saidBy: "Serf, Consul or Nomad",
     weight: "routine",

@@ -83,9 +83,11 @@ function* asking(log: AgentLog, refused: readonly Refused[]): Generator<Finding>
 
 function finding(
   log: AgentLog,
-  { atMs }: Refused,
+  { atMs, refusal }: Refused,
   { sentence, evidence, place }: Pick<Finding, "sentence" | "evidence"> & { readonly place: string },
 ): Finding {
+  // Docker Swarm and MetalLB log as Serf does, but have neither its settings nor datacenters.
+  const isOfKeys = log.product === "serf" && refusal === "encryption";
   return {
     id: `join/${log.teller === "" ? log.from : log.teller}/${place}`,
     kind: "foreignJoin",
@@ -95,8 +97,10 @@ function finding(
     toBeCertain:
       log.product === "ring"
         ? "look at the join addresses and the `cluster_label` of the member that asks, and at its page /memberlist"
-        : "look at retry_join, start_join and `-join` of the agent that asks, and compare the gossip keys of both",
-    step: log.product === "ring" ? "removeRingJoin" : "removeJoin",
+        : isOfKeys
+          ? "compare the gossip keys of both"
+          : "look at retry_join, start_join and `-join` of the agent that asks, and compare the gossip keys of both",
+    step: log.product === "ring" ? "removeRingJoin" : isOfKeys ? "compareKeys" : "removeJoin",
     members: [],
     sinceMs: atMs,
   };

@@ -249,3 +249,9 @@ describe("whatever it is given", () => {
     expect(explain(slow).explained).toHaveLength(1);
   });
 });
+
+it("writes whole sentences for a line that lacks a name", () => {
+  expect(explain("consul.rpc: unrecognized RPC byte: 71").explained).toMatchObject([
+    { answer: { explanation: { means: expect.stringMatching(/^A program sends HTTP/) } } },
+  ]);
+});

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { EXPLANATIONS } from "../../../engine/explain/families.ts";
 import { CAUSES } from "../../../engine/explain/families/causes.ts";
 
-const PLACEHOLDER = /\{(\w+)\}/g;
+const PLACEHOLDER = /\{(\w+)[|}]/g;
 
 describe("every explanation", () => {
   it.each(EXPLANATIONS)("$id fits its own example and nothing before it does", (one) => {

@@ -1,0 +1,67 @@
+/** Lines of Docker Swarm's overlay networks and of MetalLB's speakers, which have memberlist inside. */
+import { NOTHING, type Explanation } from "../explanation.ts";
+
+export const CONTAINER_NETWORKS: readonly Explanation[] = [
+  {
+    id: "swarm-node-state",
+    line: /^Node (?<member>\S+) change state Node(?<before>\w+) --> Node(?<now>\w+)$/,
+    example: "Node 9b21c07e55d4 change state NodeActive --> NodeFailed",
+    saidBy: "Docker",
+    weight: "watch",
+    means: "In the gossip of overlay networks, the Swarm node {member} changed from {before} to {now}.",
+    todo: "If it changes back and forth, open port 7946 for UDP and TCP between all nodes, in both directions.",
+    source: "moby libnetwork/networkdb, changeNodeState",
+  },
+  {
+    id: "swarm-node-event",
+    line: /^\S+: Node (?<event>join|leave) event for (?<member>[^\s/]+)\/(?<address>\S+)$/,
+    example: "dock-2(51aa0c3e77f0): Node join event for 9b21c07e55d4/10.1.0.21",
+    saidBy: "Docker",
+    weight: "routine",
+    means: "The Swarm node {member} at {address} announced a {event}.",
+    todo: NOTHING,
+    source: "moby libnetwork/networkdb, handleNodeEvent",
+  },
+  {
+    id: "swarm-sync-timeout",
+    line: /^Bulk sync to node (?<member>\S+) timed out$/,
+    example: "Bulk sync to node 9b21c07e55d4 timed out",
+    saidBy: "Docker",
+    weight: "watch",
+    means: "This Swarm node sent its network tables to {member}, and received none in return within 30 s.",
+    todo: "Check that {member} can connect to TCP port 7946 of this node.",
+    source: "moby libnetwork/networkdb, bulkSyncNode",
+  },
+  {
+    id: "swarm-join-failed",
+    line: /^Failed to join memberlist \[(?<addresses>[^\]]*)\] on retry: .*$/s,
+    example: "Failed to join memberlist [10.1.0.21] on retry: 1 error occurred:",
+    saidBy: "Docker",
+    weight: "act",
+    means:
+      "This Swarm node can't gossip with {addresses}, so its overlay networks miss the containers there.",
+    todo: "Open port 7946 for UDP and TCP in both directions. If the keys differ, restart Docker on this node: it gets the current ones from the managers.",
+    source: "moby libnetwork/networkdb, retryJoin",
+  },
+  {
+    id: "speaker-node-event",
+    line: /^node event - forcing sync$/,
+    example: "node event - forcing sync",
+    saidBy: "MetalLB or Alertmanager",
+    weight: "watch",
+    means: "A speaker of MetalLB joined or left, so this one decides again which addresses it announces.",
+    todo: "If no speaker was restarted, check port 7946 for UDP and TCP between the nodes.",
+    source: "metallb internal/speakerlist, memberlistWatchEvents",
+  },
+  {
+    id: "speaker-partial-join",
+    line: /^partial(?: join|ly joined the memberlist cluster)$/,
+    example: "partial join",
+    saidBy: "MetalLB or Alertmanager",
+    weight: "act",
+    means:
+      "This speaker of MetalLB didn't reach all others. Speakers that don't see each other may announce the same address.",
+    todo: "Open port 7946 for UDP and TCP between the nodes. If the memberlist secret was changed, restart all speakers.",
+    source: "metallb internal/speakerlist, mlJoin",
+  },
+];
