@@ -352,6 +352,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (ping === undefined) return;
     this.pings.delete(answered.seqNo);
     this.udpPasses(out);
+    this.rounds.answeredPing(ping.target.name);
     const coordinate = decodeCoordinate(answered.payload);
     out.event({
       kind: "pong",

@@ -27,6 +27,8 @@ interface Asked {
 }
 
 const BACKOFF_MS_MAX = 60_000;
+/** One less than `silence.ts` takes for a silent pool. */
+const MISSES_MAX = 2;
 /** Of those who come together, so many are asked before all others: they know best where they come from. */
 const NEWCOMERS_MAX = 3;
 /** A member that others list as dead but that answers us is behind a cut. After this many failures we drop it too. */
@@ -37,6 +39,9 @@ export class Rounds {
   private seed: Endpoint | undefined;
   private targets: Target[] = [];
   private nextTarget = 0;
+  /** Questions since the last list that brought none, and who gave the last sign of life. */
+  private misses = 0;
+  private lastHeard: Asked | undefined;
   /** Addresses of all members in the last answer, dead ones too, and of members behind a cut. */
   private addresses: ReadonlyMap<string, Address> = new Map();
 
@@ -91,6 +96,11 @@ export class Rounds {
       if (candidate.isGivenUp || now < candidate.readAt + (candidate.failures > 0 ? waitMs : intervalMs))
         continue;
       if (isBeingRead(candidate.endpoint)) continue;
+      // In a rolling restart, many addresses in a row are outdated, though the pool is not silent.
+      if (this.misses >= MISSES_MAX && candidate === this.lastHeard && candidate.failures === 0) {
+        best = candidate;
+        break;
+      }
       const isBefore = best === undefined || (candidate.isNew ? !best.isNew : candidate.readAt < best.readAt);
       if (isBefore && (candidate.isNew || best?.isNew !== true)) best = candidate;
     }
@@ -165,11 +175,19 @@ export class Rounds {
   answered(endpoint: Endpoint): void {
     const asked = this.asked.get(endpoint.text);
     if (asked !== undefined) Object.assign(asked, { hasAnswered: true, failures: 0 });
+    this.misses = 0;
+    this.lastHeard = asked;
+  }
+
+  answeredPing(name: string): void {
+    const address = this.addresses.get(name);
+    if (address !== undefined) this.lastHeard = this.asked.get(formatAddress(address));
   }
 
   failed(endpoint: Endpoint, now: Instant, isGivenUp: boolean): void {
     const asked = this.asked.get(endpoint.text);
     if (asked === undefined) return;
+    this.misses += 1;
     asked.failures += 1;
     asked.readAt = now;
     asked.isGivenUp = isGivenUp;
