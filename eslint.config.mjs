@@ -48,6 +48,17 @@ export default tseslint.config(
       "max-lines-per-function": ["error", 60],
     },
   },
+  {
+    files: ["extension/**/*.ts"],
+    ignores: ["extension/quickInput.ts"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        { property: "showQuickPick", message: "Use `pickOne`, which stays open without the focus." },
+        { property: "showInputBox", message: "Use `askText`, which stays open without the focus." },
+      ],
+    },
+  },
   // Below host/ the engine is pure: time and chance are arguments, and the last digit of a logarithm is the platform's.
   {
     files: ["engine/**/*.ts"],

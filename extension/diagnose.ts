@@ -4,6 +4,7 @@ import { COMMANDS } from "./contributions.ts";
 import { NeedsFirst, registerCommand, type Log } from "./log.ts";
 import type { ReportPages } from "./reportPages.ts";
 import { tools } from "./tools.ts";
+import { pickOne } from "./quickInput.ts";
 
 interface Source {
   readonly label: string;
@@ -45,7 +46,7 @@ async function chooseSource(reports: ReportPages): Promise<Source | undefined> {
   }
   if (sources.length === 1) return sources[0];
   const items = sources.map((source) => ({ ...source, description: firstLine(source.text) }));
-  return vscode.window.showQuickPick(items, {
+  return pickOne(items, {
     placeHolder: vscode.l10n.t("Which text do you want to diagnose?"),
   });
 }

@@ -4,6 +4,7 @@ import { COMMANDS } from "./contributions.ts";
 import { registerCommand, type Log } from "./log.ts";
 import type { ReportPages } from "./reportPages.ts";
 import { tools } from "./tools.ts";
+import { askText } from "./quickInput.ts";
 
 export function registerExplain(reports: ReportPages, log: Log): vscode.Disposable {
   const show = async (text: string | undefined): Promise<void> => {
@@ -12,7 +13,7 @@ export function registerExplain(reports: ReportPages, log: Log): vscode.Disposab
     await reports.open(vscode.l10n.t("Explanation"), explainMarkdown(explain(text)));
   };
   return vscode.Disposable.from(
-    registerCommand(log, COMMANDS.explainText, async () => show(textOfEditor() ?? (await askText()))),
+    registerCommand(log, COMMANDS.explainText, async () => show(textOfEditor() ?? (await askLine()))),
     registerCommand(log, COMMANDS.explainTerminal, async () => show(await textOfTerminal())),
   );
 }
@@ -37,9 +38,9 @@ async function textOfTerminal(): Promise<string> {
   return selected;
 }
 
-async function askText(): Promise<string | undefined> {
+async function askLine(): Promise<string | undefined> {
   const clipboard = await vscode.env.clipboard.readText();
-  return vscode.window.showInputBox({
+  return askText({
     title: vscode.l10n.t("Explain Log Line or Message"),
     prompt: vscode.l10n.t("A log line or an error of Consul, Serf, Nomad, or memberlist"),
     value: clipboard.split("\n", 1)[0]?.trim().slice(0, 500) ?? "",

@@ -1,5 +1,19 @@
-/** Multi-step input with a back button and a step count, over VS Code's quick pick and input box. */
+/**
+ * Questions to the user, alone or as steps with a back button. All stay open without the focus: people look up an answer
+ * in another window, and a dashboard that has loaded takes the focus by itself.
+ */
 import * as vscode from "vscode";
+
+export function pickOne<T extends vscode.QuickPickItem>(
+  items: readonly T[],
+  options: vscode.QuickPickOptions,
+): Thenable<T | undefined> {
+  return vscode.window.showQuickPick(items, { ...options, ignoreFocusOut: true });
+}
+
+export function askText(options: vscode.InputBoxOptions): Thenable<string | undefined> {
+  return vscode.window.showInputBox({ ...options, ignoreFocusOut: true });
+}
 
 /** What a step returns: a value, one step back, or the end of all steps. */
 export type StepResult<T> =

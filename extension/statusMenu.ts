@@ -8,6 +8,7 @@ import { registerCommand, type Log } from "./log.ts";
 import type { RunningRecordings } from "./recording/runningRecordings.ts";
 import type { Sessions } from "./pools/sessions.ts";
 import { countsText } from "./trees/poolRows.ts";
+import { pickOne } from "./quickInput.ts";
 
 interface Choice extends vscode.QuickPickItem {
   readonly take?: () => unknown;
@@ -21,7 +22,7 @@ export function registerStatusMenu(
 ): vscode.Disposable {
   return registerCommand(log, STATUS_MENU, async () => {
     const placeHolder = vscode.l10n.t("What do you want to do?");
-    const chosen = await vscode.window.showQuickPick(choices(sessions, recordings, dashboards), {
+    const chosen = await pickOne(choices(sessions, recordings, dashboards), {
       placeHolder,
     });
     await chosen?.take?.();

@@ -5,6 +5,7 @@ import { COMMANDS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
 import { diagnosticsText } from "./diagnosticsText.ts";
 import { registerCommand, type Log } from "./log.ts";
 import type { Sessions } from "./pools/sessions.ts";
+import { pickOne } from "./quickInput.ts";
 
 /** Settings whose values contain addresses, paths or names of pools. */
 const PRIVATE: ReadonlySet<string> = new Set([
@@ -72,7 +73,7 @@ function changedSettings(): Record<string, unknown> {
 async function copyCiSnippet(): Promise<void> {
   const items = CI_SNIPPETS.map(({ id, label, detail }) => ({ label, detail, id }));
   const placeHolder = vscode.l10n.t("Where should the linter run?");
-  const chosen = await vscode.window.showQuickPick(items, { placeHolder });
+  const chosen = await pickOne(items, { placeHolder });
   const snippet = chosen === undefined ? undefined : ciSnippet(chosen.id);
   if (snippet === undefined) return;
   await vscode.env.clipboard.writeText(snippet.text);

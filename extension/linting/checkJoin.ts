@@ -12,6 +12,7 @@ import { seedText, type KnownPool } from "../pools/pool.ts";
 import { choosePool } from "../pools/poolPick.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import { askText } from "../quickInput.ts";
 
 interface Services {
   readonly sessions: Sessions;
@@ -79,7 +80,7 @@ async function checkJoin({ sessions, secrets }: Services, program: string, addre
 }
 
 function askAddress(pool: KnownPool): Thenable<string | undefined> {
-  return vscode.window.showInputBox({
+  return askText({
     title: vscode.l10n.t("Check Join"),
     prompt: vscode.l10n.t("Address that an agent of {0} would join, such as 10.1.0.4:8301", pool.name),
   });

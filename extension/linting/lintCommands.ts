@@ -10,6 +10,7 @@ import type { Linting } from "./linting.ts";
 import { lintingIsOff, readLintSettings } from "./lintSettings.ts";
 import { NEW_CONFIG, suppressionComment, withOverride } from "./overrides.ts";
 import { pathOf, toRange, uriOf } from "./workspacePaths.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 const BASELINE = "lanekeeper-baseline.json";
 
@@ -114,9 +115,7 @@ async function chooseRule(): Promise<string | undefined> {
     detail: summary,
   }));
   const placeHolder = vscode.l10n.t("Which rule?");
-  return (
-    await vscode.window.showQuickPick(items, { placeHolder, matchOnDescription: true, matchOnDetail: true })
-  )?.label;
+  return (await pickOne(items, { placeHolder, matchOnDescription: true, matchOnDetail: true }))?.label;
 }
 
 async function createConfig(): Promise<void> {
@@ -165,10 +164,9 @@ async function rehearse(linting: Linting, reports: ReportPages): Promise<void> {
 }
 
 async function suppress(uri: vscode.Uri, line: number, rule: string): Promise<void> {
-  const reason = await vscode.window.showInputBox({
+  const reason = await askText({
     title: vscode.l10n.t("Disable {0} for this line", rule),
     prompt: vscode.l10n.t("Why is this OK here? The reason is saved in the comment."),
-    ignoreFocusOut: true,
   });
   if (reason === undefined) return;
   const document = await vscode.workspace.openTextDocument(uri);

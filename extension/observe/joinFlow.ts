@@ -13,6 +13,7 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { readSettings } from "../settings.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 export function registerJoin(sessions: Sessions, log: Log): vscode.Disposable {
   return registerCommand(log, COMMANDS.joinPool, async (row?: TreeRow) => {
@@ -53,15 +54,14 @@ async function chooseGuest(sessions: Sessions, row: TreeRow | undefined): Promis
     session,
   }));
   const placeHolder = vscode.l10n.t("Which pool? Nothing is joined yet.");
-  return (await vscode.window.showQuickPick(items, { placeHolder }))?.session;
+  return (await pickOne(items, { placeHolder }))?.session;
 }
 
 function askName(pool: KnownPool): Thenable<string | undefined> {
-  return vscode.window.showInputBox({
+  return askText({
     title: vscode.l10n.t("Join {0} as Observer", pool.name),
     prompt: vscode.l10n.t("Name under which all members will list this machine. Nothing is joined yet"),
     value: `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`,
-    ignoreFocusOut: true,
     validateInput: (value) =>
       MEMBER_NAME.test(value) ? undefined : vscode.l10n.t("Use up to 128 letters, digits, dots, and dashes."),
   });
@@ -94,10 +94,9 @@ async function hasConsent(
   const detail = plan.consequences.replaceAll("\n", "\n\n");
   const chosen = await vscode.window.showWarningMessage(question, { modal: true, detail }, goOn);
   if (chosen !== goOn) return false;
-  const typed = await vscode.window.showInputBox({
+  const typed = await askText({
     title: vscode.l10n.t("Join {0} as {1}", pool.name, plan.name),
     prompt: vscode.l10n.t("Type the name of the pool, {0}, to join it now", pool.name),
-    ignoreFocusOut: true,
     validateInput: (value) =>
       value === pool.name ? undefined : vscode.l10n.t("To join, enter exactly {0}.", pool.name),
   });

@@ -17,6 +17,7 @@ import type { PoolSecrets } from "./secrets.ts";
 import type { Sessions } from "./sessions.ts";
 import type { PoolsView } from "../trees/pools.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 export interface CommandServices {
   readonly sessions: Sessions;
@@ -92,7 +93,7 @@ async function choosePage(): Promise<Page | undefined> {
     description: `Alt+${index + 1}`,
     page,
   }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("Which page?") }))?.page;
+  return (await pickOne(items, { placeHolder: vscode.l10n.t("Which page?") }))?.page;
 }
 
 function attachedPools(sessions: Sessions): readonly KnownPool[] {
@@ -113,11 +114,10 @@ async function setKey({ sessions, secrets }: CommandServices, row: TreeRow | und
 }
 
 async function typeKey(pool: KnownPool, secrets: PoolSecrets): Promise<string | undefined> {
-  const typed = await vscode.window.showInputBox({
+  const typed = await askText({
     title: vscode.l10n.t("Set Gossip Key"),
     prompt: vscode.l10n.t("Gossip key of {0} in base64", pool.name),
     password: true,
-    ignoreFocusOut: true,
     validateInput: (value) => {
       const key = parseGossipKey(value);
       return key.ok ? undefined : key.error;
@@ -130,11 +130,10 @@ async function typeKey(pool: KnownPool, secrets: PoolSecrets): Promise<string | 
 }
 
 async function typeToken(pool: KnownPool, secrets: PoolSecrets): Promise<string | undefined> {
-  const typed = await vscode.window.showInputBox({
+  const typed = await askText({
     title: vscode.l10n.t("Set Token"),
     prompt: vscode.l10n.t("ACL token or RPC auth key of {0}", pool.name),
     password: true,
-    ignoreFocusOut: true,
   });
   if (typed === undefined || typed.trim() === "") return undefined;
   await secrets.storeToken(pool.id, typed);

@@ -14,6 +14,7 @@ import type { ReportPages } from "../reportPages.ts";
 import type { PoolSecrets } from "./secrets.ts";
 import { POOLS_SETTING, type Sessions } from "./sessions.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 export function registerPoolCommands(
   sessions: Sessions,
@@ -82,7 +83,7 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
     "What do you want to change in {0}? For another address, add another pool.",
     pool.name,
   );
-  const chosen = await vscode.window.showQuickPick(fields, { placeHolder });
+  const chosen = await pickOne(fields, { placeHolder });
   const edited = chosen === undefined ? undefined : await editField(pool, chosen.field);
   if (edited !== undefined) await sessions.update(edited);
 }
@@ -90,7 +91,7 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
 async function editField(pool: KnownPool, field: Field): Promise<KnownPool | undefined> {
   switch (field) {
     case "name": {
-      const name = await vscode.window.showInputBox({
+      const name = await askText({
         prompt: vscode.l10n.t("Display name of the pool"),
         value: pool.name,
         validateInput: (value) => (value.trim() === "" ? vscode.l10n.t("Enter a name.") : undefined),
@@ -99,11 +100,11 @@ async function editField(pool: KnownPool, field: Field): Promise<KnownPool | und
     }
     case "environment": {
       const items = ENVIRONMENTS.map((environment) => ({ label: environment, environment }));
-      const chosen = await vscode.window.showQuickPick(items, { placeHolder: pool.name });
+      const chosen = await pickOne(items, { placeHolder: pool.name });
       return chosen === undefined ? undefined : { ...pool, environment: chosen.environment };
     }
     case "ranges": {
-      const text = await vscode.window.showInputBox({
+      const text = await askText({
         prompt: vscode.l10n.t("IP ranges of the members, such as 10.1.0.0/16"),
         value: pool.confirmedCidrs.join(", "),
         validateInput: (value) => {
@@ -131,7 +132,7 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
     "Deletes its address, key, and token from this machine. The pool itself doesn't change.",
   );
   const items = [{ label: remove, detail }, { label: vscode.l10n.t("Keep Pool") }];
-  const chosen = await vscode.window.showQuickPick(items, { placeHolder: pool.id });
+  const chosen = await pickOne(items, { placeHolder: pool.id });
   if (chosen?.label !== remove) return;
   await secrets.forget(pool.id);
   await sessions.forget(pool.id);

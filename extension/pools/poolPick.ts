@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { COMMANDS } from "../contributions.ts";
 import { NeedsFirst } from "../log.ts";
 import { seedText, type KnownPool } from "./pool.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** A command's argument that names a pool: a tree's row, or a request of the dashboard. */
 export interface PoolArgument {
@@ -22,9 +23,8 @@ export async function choosePool(
   if (pools.length === 1) return pools[0];
   const items = pools.map((pool) => ({ ...poolItem(pool), pool }));
   return (
-    await vscode.window.showQuickPick(items, {
+    await pickOne(items, {
       placeHolder: vscode.l10n.t("Which pool?"),
-      ignoreFocusOut: true,
     })
   )?.pool;
 }

@@ -10,6 +10,7 @@ import type { TestCluster } from "./testCluster.ts";
 import type { TestClusters } from "./testClusters.ts";
 import { tools } from "../tools.ts";
 import type { ClusterRow } from "../trees/clusterRows.ts";
+import { pickOne } from "../quickInput.ts";
 
 export function registerClusterCommands(
   clusters: TestClusters,
@@ -92,8 +93,7 @@ async function chooseCluster(
     });
   if (list.length === 1) return list[0];
   const items = list.map((cluster) => ({ label: cluster.name, cluster }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("Which test cluster?") }))
-    ?.cluster;
+  return (await pickOne(items, { placeHolder: vscode.l10n.t("Which test cluster?") }))?.cluster;
 }
 
 async function askScenario(taken: readonly string[]): Promise<TestCluster["start"] | undefined> {
@@ -104,7 +104,7 @@ async function askScenario(taken: readonly string[]): Promise<TestCluster["start
     detail: teaches.split(/[.:] /)[0] ?? teaches,
     id,
   }));
-  const chosen = await vscode.window.showQuickPick(items, {
+  const chosen = await pickOne(items, {
     placeHolder: vscode.l10n.t("Which accident? It is only simulated. Nothing is sent."),
     matchOnDetail: true,
   });
@@ -123,7 +123,7 @@ async function askScenario(taken: readonly string[]): Promise<TestCluster["start
 async function askSpeed(): Promise<number | undefined> {
   const items = [0.1, 1, 10, 100, 1_000].map((speed) => ({ label: `${speed}×`, speed }));
   return (
-    await vscode.window.showQuickPick(items, {
+    await pickOne(items, {
       placeHolder: vscode.l10n.t("How fast should simulated time run?"),
     })
   )?.speed;
@@ -150,7 +150,7 @@ async function runUntil(cluster: TestCluster): Promise<void> {
     { label: vscode.l10n.t("every stopped member is marked failed everywhere"), what: "failed" as const },
     { label: vscode.l10n.t("all members agree"), what: "converged" as const },
   ];
-  const chosen = await vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("Run until …") });
+  const chosen = await pickOne(items, { placeHolder: vscode.l10n.t("Run until …") });
   if (chosen === undefined) return;
   const progress = {
     location: vscode.ProgressLocation.Notification,
@@ -175,7 +175,7 @@ async function copyAttach(cluster: TestCluster, row: ClusterRow | undefined): Pr
   const chosen =
     items.length === 1
       ? items[0]
-      : await vscode.window.showQuickPick(items, {
+      : await pickOne(items, {
           placeHolder: vscode.l10n.t("Which agent should join {0}?", datacenter),
         });
   if (chosen === undefined) return;

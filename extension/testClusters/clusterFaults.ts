@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import { faultText, type Fault, type FaultRequest } from "../../engine/index.ts";
 import type { TestCluster } from "./testCluster.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** The fault that the user chose, and how long it lasts; undefined if they cancelled. */
 export async function askFault(
@@ -25,7 +26,7 @@ async function askTarget({ status }: TestCluster): Promise<string | undefined> {
     ...agents.map(({ name: label, role, state }) => ({ label, description: `${role} · ${state}` })),
   ];
   return (
-    await vscode.window.showQuickPick(items, {
+    await pickOne(items, {
       placeHolder: vscode.l10n.t("Which member or datacenter should have the fault?"),
     })
   )?.label;
@@ -37,7 +38,7 @@ async function askKind({ status }: TestCluster, who: string): Promise<Fault | un
   const others = isDatacenter ? datacenters.filter((name) => name !== who) : ["all"];
   const items = faultsOf(who, others, isDatacenter).map((fault) => ({ label: faultText(fault), fault }));
   return (
-    await vscode.window.showQuickPick(items, {
+    await pickOne(items, {
       placeHolder: vscode.l10n.t("What should happen to {0}?", who),
     })
   )?.fault;
@@ -81,5 +82,5 @@ async function askDuration(): Promise<{ readonly forMs: number | undefined } | u
     { label: vscode.l10n.t("for 2 min"), forMs: 120_000 },
     { label: vscode.l10n.t("for 10 min"), forMs: 600_000 },
   ];
-  return vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("For how long?") });
+  return pickOne(items, { placeHolder: vscode.l10n.t("For how long?") });
 }

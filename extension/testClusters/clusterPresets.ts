@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { parseDatacenters, type ClusterSpec } from "../../engine/index.ts";
 import { readSettings } from "../settings.ts";
 import type { ClusterStart } from "./testCluster.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
 
@@ -48,7 +49,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
       detail: vscode.l10n.t("Datacenters, servers, clients, product, kind"),
     },
   ];
-  const chosen = await vscode.window.showQuickPick(presets, {
+  const chosen = await pickOne(presets, {
     title: vscode.l10n.t("Start Test Cluster"),
     placeHolder: vscode.l10n.t("Which members? They never touch a real pool."),
   });
@@ -63,7 +64,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
 }
 
 async function askShape(): Promise<Shape | undefined> {
-  const text = await vscode.window.showInputBox({
+  const text = await askText({
     title: vscode.l10n.t("Start Test Cluster"),
     prompt: vscode.l10n.t("Datacenters, each as NAME=SERVERS+CLIENTS"),
     value: "dc1=3+12,dc2=3+12",
@@ -80,13 +81,13 @@ async function askShape(): Promise<Shape | undefined> {
     { label: vscode.l10n.t("Serf on loopback"), product: "serf", runs: "sockets" },
     { label: vscode.l10n.t("Serf in simulated time"), product: "serf", runs: "simulated" },
   ] as const;
-  const kind = await vscode.window.showQuickPick(kinds, { title: vscode.l10n.t("Start Test Cluster") });
+  const kind = await pickOne(kinds, { title: vscode.l10n.t("Start Test Cluster") });
   if (kind === undefined) return undefined;
   const keys = [
     { label: vscode.l10n.t("Not encrypted"), isEncrypted: false },
     { label: vscode.l10n.t("Encrypted with a new key"), isEncrypted: true },
   ];
-  const key = await vscode.window.showQuickPick(keys, { title: vscode.l10n.t("Start Test Cluster") });
+  const key = await pickOne(keys, { title: vscode.l10n.t("Start Test Cluster") });
   if (key === undefined) return undefined;
   const { product, runs } = kind;
   return { product, runs, datacenters: datacenters.value, isEncrypted: key.isEncrypted };

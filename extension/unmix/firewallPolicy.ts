@@ -6,6 +6,7 @@ import type { CutSubject } from "./cutSubject.ts";
 import { withAllAssigned } from "./sideQuestions.ts";
 import { readSettings } from "../settings.ts";
 import { tools } from "../tools.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** Without `ports`, the settings decide. Undefined if the user left a question open. */
 export async function policyWithQuestions(
@@ -68,7 +69,7 @@ export async function choosePorts(): Promise<PortChoice | undefined> {
     },
   ];
   const placeHolder = l10n.t("What should be blocked between the two sides?");
-  return (await vscode.window.showQuickPick(items, { placeHolder }))?.ports;
+  return (await pickOne(items, { placeHolder }))?.ports;
 }
 
 function ownAddresses(): string[] {

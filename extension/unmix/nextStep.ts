@@ -4,6 +4,7 @@ import type { Action } from "../../engine/index.ts";
 import { tools, type Tools } from "../tools.ts";
 import type { RunbookActions } from "./runbookActions.ts";
 import type { OpenRunbook } from "./runbooks.ts";
+import { pickOne } from "../quickInput.ts";
 
 interface Choice extends vscode.QuickPickItem {
   readonly run?: () => Promise<void>;
@@ -29,7 +30,7 @@ export async function nextStep(actions: RunbookActions, runbook: OpenRunbook): P
     : vscode.l10n.t(
         "This pool isn't being observed, so Lanekeeper can't see finished steps. Observe it first.",
       );
-  const chosen = await vscode.window.showQuickPick(choices, { title, placeHolder, ignoreFocusOut: true });
+  const chosen = await pickOne(choices, { title, placeHolder });
   await chosen?.run?.();
 }
 

@@ -7,6 +7,7 @@ import { chooseSides } from "./sideQuestions.ts";
 import { requestOfRows, sidesOfRequest } from "./clickedSides.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
+import { pickOne } from "../quickInput.ts";
 
 export type RemedyArgument = RemedyRequest | TreeRow;
 
@@ -39,9 +40,8 @@ async function viewOf(sessions: Sessions, poolId: string | undefined): Promise<P
   if (attached.length === 1) return attached[0]?.view;
   const items = attached.map(({ pool, view }) => ({ ...poolItem(pool), view }));
   return (
-    await vscode.window.showQuickPick(items, {
+    await pickOne(items, {
       placeHolder: vscode.l10n.t("Which pool?"),
-      ignoreFocusOut: true,
     })
   )?.view;
 }

@@ -12,6 +12,7 @@ import { tools } from "../tools.ts";
 import type { RemediationRow } from "../trees/remediationRows.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 import type { RuleSetRecord, RuleSets } from "./ruleSets.ts";
+import { pickOne } from "../quickInput.ts";
 
 export function registerRuleSets(
   sessions: Sessions,
@@ -118,7 +119,7 @@ async function pick(ruleSets: RuleSets, row: RemediationRow | undefined): Promis
     detail: set.pool,
     set,
   }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("Which rule set?") }))?.set;
+  return (await pickOne(items, { placeHolder: vscode.l10n.t("Which rule set?") }))?.set;
 }
 
 function find(ruleSets: RuleSets, id: string): RuleSetRecord {

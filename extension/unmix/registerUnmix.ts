@@ -15,6 +15,7 @@ import type { OpenRunbook, Runbooks } from "./runbooks.ts";
 import { askForCase } from "./startRunbook.ts";
 import { confirmRanges } from "./unaskedMembers.ts";
 import type { UnmixServices } from "./unmixServices.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** A row of the tree, or anything else with the id of a runbook. */
 interface RunbookArgument {
@@ -91,7 +92,7 @@ async function pick(runbooks: Runbooks, row: RunbookArgument | undefined): Promi
     const { label, description } = runbookRow(runbook);
     return { label, description, detail: runbook.journal.case.id };
   });
-  const chosen = await vscode.window.showQuickPick(items, { placeHolder: vscode.l10n.t("Which runbook?") });
+  const chosen = await pickOne(items, { placeHolder: vscode.l10n.t("Which runbook?") });
   return chosen === undefined ? undefined : runbooks.fresh(chosen.detail);
 }
 

@@ -8,6 +8,7 @@ import { tools } from "../tools.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 import type { RunbookPages } from "./runbookPages.ts";
 import type { OpenRunbook, Runbooks } from "./runbooks.ts";
+import { pickOne } from "../quickInput.ts";
 
 export class RunbookActions {
   constructor(
@@ -102,8 +103,7 @@ export class RunbookActions {
       member,
     }));
     const placeHolder = vscode.l10n.t("Which agent is stopped for good?");
-    const member = (await vscode.window.showQuickPick(items, { placeHolder, matchOnDescription: true }))
-      ?.member;
+    const member = (await pickOne(items, { placeHolder, matchOnDescription: true }))?.member;
     if (member === undefined || step === undefined) return;
     await this.runbooks.change(id, (now) => say(now, { step, what: "down", member }, Date.now()));
   }

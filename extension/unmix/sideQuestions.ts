@@ -12,12 +12,13 @@ import {
 } from "../../engine/index.ts";
 import { suggestedSides } from "./clickedSides.ts";
 import { tools } from "../tools.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** Lets the user pick one of the pairs of sides that the pool suggests. */
 export async function chooseSides(view: PoolView): Promise<SidesRule | undefined> {
   const suggestions = sideSuggestions(view);
   const placeHolder = vscode.l10n.t("Which two sides do you want to separate?");
-  return (await vscode.window.showQuickPick(suggestions, { placeHolder }))?.sides;
+  return (await pickOne(suggestions, { placeHolder }))?.sides;
 }
 
 /** The pairs of sides that the pool suggests; throws if there are none. */
@@ -38,7 +39,7 @@ export async function withAllAssigned(roster: Roster, rule: SidesRule): Promise<
   let sides = rule;
   for (const group of undecided(roster, rule)) {
     const { title, placeHolder, items } = sideQuestion(group, rule);
-    const to = (await vscode.window.showQuickPick(items, { title, placeHolder }))?.to;
+    const to = (await pickOne(items, { title, placeHolder }))?.to;
     if (to === undefined) return undefined;
     sides = assign(
       sides,
@@ -100,14 +101,12 @@ export interface DialectChoice extends vscode.QuickPickItem {
 /** Offers the measured dialects first; the others are one step further. */
 export async function chooseDialect(): Promise<Dialect | undefined> {
   const placeHolder = vscode.l10n.t("Which firewall format?");
-  const chosen = await vscode.window.showQuickPick(await dialectChoices(true), {
+  const chosen = await pickOne(await dialectChoices(true), {
     placeHolder,
     matchOnDetail: true,
   });
   if (chosen === undefined || chosen.dialect !== undefined) return chosen?.dialect;
-  return (
-    await vscode.window.showQuickPick(await dialectChoices(false), { placeHolder, matchOnDetail: true })
-  )?.dialect;
+  return (await pickOne(await dialectChoices(false), { placeHolder, matchOnDetail: true }))?.dialect;
 }
 
 /** The measured dialects and a row that leads to the others; or, with `false`, the others. */

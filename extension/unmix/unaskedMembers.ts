@@ -5,6 +5,7 @@
 import * as vscode from "vscode";
 import { rosterOfView, missingRanges } from "../../engine/index.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import { pickOne } from "../quickInput.ts";
 
 /** Asks whether members in the missing ranges may be asked too; if so, attaches the pool again with them. */
 export async function confirmRanges(sessions: Sessions, poolId: string): Promise<void> {
@@ -28,6 +29,6 @@ export async function confirmRanges(sessions: Sessions, poolId: string): Promise
     "Members in {0} are outside the IP ranges that you allowed. Contact them too?",
     ranges.join(", "),
   );
-  const chosen = await vscode.window.showQuickPick([ask, leave], { placeHolder, ignoreFocusOut: true });
+  const chosen = await pickOne([ask, leave], { placeHolder });
   if (chosen === ask) await sessions.update({ ...pool, confirmedCidrs: [...pool.confirmedCidrs, ...ranges] });
 }

@@ -57,9 +57,9 @@ async function observe(name: string): Promise<void> {
   await row.hover();
   await row.getByRole("button", { name: "Observe Pool…" }).click();
   await page.locator(".quick-input-message", { hasText: "Gossip key in base64" }).waitFor();
-  await page.keyboard.press("Enter");
+  await workbench.answer();
   await page.locator(".quick-input-message", { hasText: "answered with 3 members" }).waitFor();
-  await page.keyboard.press("Enter");
+  await workbench.answer();
   await workbench.row(`${name}3 alive`).first().waitFor();
 }
 
@@ -116,7 +116,7 @@ describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
       );
     });
     await workbench.quickInput.locator("input.input").first().fill("observer-1");
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     const dialog = page.locator(".monaco-dialog-box");
     await dialog.waitFor();
     expect(await dialog.textContent()).toMatch(
@@ -130,7 +130,7 @@ describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
     await workbench.screenshot("join-typed");
     expect(await status("observer-1")).toBeUndefined();
     await workbench.quickInput.locator("input.input").first().fill("web stage");
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.row("4 alive · member").first().waitFor();
     await workbench.screenshot("join-tree");
     await eventually("the agents to list it", async () => (await status("observer-1")) === "alive");

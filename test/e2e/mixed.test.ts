@@ -142,12 +142,12 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
     await type(`http://${LOOPBACK}.21.9:8301`);
     for (const question of [workbench.row("servers and clients of one datacenter").first(), secretBox()]) {
       await question.waitFor();
-      await workbench.page.keyboard.press("Enter");
+      await workbench.answer();
     }
     await workbench.row("Go back and change it").waitFor();
     await workbench.screenshot("api-problem");
     await workbench.row("Consul's gossip port").waitFor();
-    await workbench.page.keyboard.press("Escape");
+    await workbench.answer("Escape");
   });
 });
 
@@ -178,7 +178,7 @@ async function observe(address: string, questions: readonly Locator[]): Promise<
   await type(address);
   for (const question of questions) {
     await question.first().waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
   }
 }
 
@@ -186,7 +186,7 @@ async function type(address: string): Promise<void> {
   await workbench.page.locator(".quick-input-title", { hasText: "Observe Pool" }).waitFor();
   await workbench.quickInput.locator("input.input").first().fill(address);
   await workbench.row(address.replace("http://", "")).first().waitFor();
-  await workbench.page.keyboard.press("Enter");
+  await workbench.answer();
 }
 
 function secretBox(): Locator {

@@ -48,14 +48,14 @@ describe.skipIf(isSkipped)("Observe Pool…", () => {
     await workbench.run("Lanekeeper: Observe Pool…");
     await page.locator(".quick-input-title", { hasText: "Observe Pool" }).waitFor();
     await workbench.quickInput.locator("input.input").first().fill(`${LOOPBACK}.1.1:7946`);
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.row("plain Serf agents, LAN").waitFor();
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.quickInput.locator('input[type="password"]').waitFor();
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     await page.locator(".quick-input-message", { hasText: "answered with 3 members" }).waitFor();
     await workbench.screenshot("observe-budget");
-    await page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.row("3 alive").first().waitFor();
     await workbench.screenshot("observe-tree");
   });

@@ -37,14 +37,14 @@ async function saveAs(where: string): Promise<void> {
   const input = workbench.quickInput.locator("input.input").first();
   await eventually("a proposal", async () => /^\/.*\.lkrec$/.test(await input.inputValue()));
   await input.fill(where);
-  await workbench.page.keyboard.press("Enter");
+  await workbench.answer();
 }
 
 async function killMember(): Promise<void> {
   await workbench.run("Lanekeeper: Inject Fault…");
   await workbench.quickInput.locator("input.input").first().fill("dc1-client-1");
   await workbench.row("dc1-client-1").first().waitFor();
-  await workbench.page.keyboard.press("Enter");
+  await workbench.answer();
   await workbench.row("kill dc1-client-1").first().click();
   await workbench.row("until you clear it").first().click();
 }
@@ -140,7 +140,7 @@ describe.skipIf(isSkipped)("a recording", () => {
     await workbench.page.keyboard.press("Control+P");
     await workbench.quickInput.locator("input.input").first().fill("cut.lkrec");
     await workbench.quickInput.locator(".monaco-list-row.focused", { hasText: "cut.lkrec" }).waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.page.locator(".tab", { hasText: "cut.lkrec" }).waitFor();
     const dashboard = await workbench.webview(".timebar");
     await dashboard.getByText("cannot be read").first().waitFor();

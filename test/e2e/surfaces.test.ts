@@ -87,7 +87,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.quickInput.locator("input.input").first().fill("state:alive name:web-2");
     await workbench.row("web-2").first().waitFor();
     await workbench.screenshot("surface-find");
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByText(`${LOOPBACK}.2.2:7946`).first().waitFor();
   });

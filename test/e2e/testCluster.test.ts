@@ -61,12 +61,15 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.locator("input.input").first().fill("dc1-client-7");
     await workbench.row("dc1-client-7").first().waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.row("kill dc1-client-7").first().click();
+    await workbench.row("until you clear it").first().waitFor();
+    // A look elsewhere leaves the question open.
+    const dashboard = await workbench.webview(".foot");
+    await dashboard.locator(".foot .vantage").click();
     await workbench.row("until you clear it").first().click();
     await workbench.row("Active faults").first().waitFor();
     await workbench.row("1 suspect").first().waitFor();
-    const dashboard = await workbench.webview(".foot");
     await dashboard.getByRole("img", { name: /suspected 1.*Fault: kill dc1-client-7, since/ }).waitFor();
     await workbench.screenshot("cluster-suspect");
     await workbench.row("1 failed").first().waitFor();

@@ -8,7 +8,7 @@ export async function observeSerf(workbench: Workbench, address: string, members
   await page.locator(".quick-input-title", { hasText: "Observe Pool" }).waitFor();
   await workbench.quickInput.locator("input.input").first().fill(address);
   await workbench.row(address).first().waitFor();
-  await enter(workbench);
+  await workbench.answer();
   await confirmSerf(workbench, members);
 }
 
@@ -21,11 +21,6 @@ export async function confirmSerf(workbench: Workbench, members: number): Promis
     page.locator(".quick-input-message", { hasText: `answered with ${members} members` }),
   ]) {
     await question.first().waitFor();
-    await enter(workbench);
+    await workbench.answer();
   }
-}
-
-/** Focuses the question first: a page that has just loaded may have taken the focus, and the key with it. */
-async function enter(workbench: Workbench): Promise<void> {
-  await workbench.quickInput.locator("input").first().press("Enter");
 }

@@ -122,6 +122,11 @@ export class Workbench {
     return this.page.locator(".quick-input-widget:visible");
   }
 
+  /** Focuses the open question first: a page that has just loaded may have taken the focus, and the key with it. */
+  async answer(key: "Enter" | "Escape" = "Enter"): Promise<void> {
+    await this.quickInput.locator("input.input").first().press(key);
+  }
+
   /** Rows of all visible lists and trees with that text. */
   row(text: string | RegExp): Locator {
     return this.page.locator(".monaco-list-row", { hasText: text });
