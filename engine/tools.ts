@@ -3,6 +3,7 @@
  * (`extension/tools.ts`); the bundle is one with the threads', so that what they have in common is packed once.
  */
 export { utcText } from "./base/calendar.ts";
+export { markdownSentence, markdownText } from "./base/markdown.ts";
 export { SCENARIO_CHOICES } from "./cluster/scenarios/choices.ts";
 export { explain } from "./explain/explain.ts";
 export { explainMarkdown } from "./explain/explainText.ts";

@@ -27,6 +27,7 @@ export const COMMANDS = {
   copyAddress: "lanekeeper.member.copyAddress",
   copyName: "lanekeeper.member.copyName",
   diagnose: "lanekeeper.diagnose",
+  diagnoseFiles: "lanekeeper.diagnose.files",
   explainText: "lanekeeper.explain.text",
   explainTerminal: "lanekeeper.explain.terminal",
   lintWorkspace: "lanekeeper.lint.workspace",

@@ -1,56 +1,73 @@
-/** *Diagnose Pasted Output…*: diagnoses the selection, the document or the clipboard, and shows a read-only page. */
+/** *Diagnose Pasted Output…*: diagnoses what is in front of the user, without a question, and shows a read-only page. */
+import path from "node:path";
 import * as vscode from "vscode";
+import { countText } from "../webview/words.ts";
+import { runCommandLine } from "./commandLine.ts";
 import { COMMANDS } from "./contributions.ts";
 import { NeedsFirst, registerCommand, type Log } from "./log.ts";
 import type { ReportPages } from "./reportPages.ts";
 import { tools } from "./tools.ts";
-import { pickOne } from "./quickInput.ts";
 
-interface Source {
-  readonly label: string;
-  readonly text: string;
+/** `program`: the command line's. */
+export function registerDiagnose(reports: ReportPages, program: string, log: Log): vscode.Disposable {
+  const show = async (markdown: string | undefined): Promise<void> => {
+    if (markdown !== undefined) await reports.open(vscode.l10n.t("Diagnosis"), markdown);
+  };
+  return vscode.Disposable.from(
+    registerCommand(log, COMMANDS.diagnose, async () => show(await diagnoseText(reports))),
+    registerCommand(log, COMMANDS.diagnoseFiles, async (clicked: vscode.Uri, selected?: vscode.Uri[]) =>
+      show(await diagnoseFiles(program, selected ?? [clicked])),
+    ),
+  );
 }
 
-export function registerDiagnose(reports: ReportPages, log: Log): vscode.Disposable {
-  return registerCommand(log, COMMANDS.diagnose, async () => {
-    const source = await chooseSource(reports);
-    if (source === undefined) return;
-    const { diagnose, diagnosisMarkdown } = await tools();
-    const diagnosis = diagnose([{ name: source.label, text: source.text }]);
-    await reports.open(vscode.l10n.t("Diagnosis"), diagnosisMarkdown(diagnosis));
-  });
-}
-
-/** The selection if there is one. Otherwise the clipboard or the document; if both have text, the user picks. */
-async function chooseSource(reports: ReportPages): Promise<Source | undefined> {
-  const editor = vscode.window.activeTextEditor;
-  const isAnswer = editor !== undefined && reports.owns(editor.document.uri);
-  const selected = editor === undefined || isAnswer ? "" : editor.document.getText(editor.selection);
-  if (selected.trim() !== "") return { label: vscode.l10n.t("selection"), text: selected };
-  const document = editor === undefined || isAnswer ? "" : editor.document.getText();
-  const sources = [
-    { label: vscode.l10n.t("clipboard"), text: await vscode.env.clipboard.readText() },
-    { label: editor?.document.fileName.split(/[\\/]/).at(-1) ?? "", text: document },
-  ].filter(({ text }) => text.trim() !== "");
-  if (sources.length === 0) {
-    const paste = {
-      title: vscode.l10n.t("Open an Empty File"),
-      command: "workbench.action.files.newUntitledFile",
-    };
-    throw new NeedsFirst(
-      vscode.l10n.t(
-        "Copy the output of consul members or serf members, or an agent's log, and run this command again.",
-      ),
-      paste,
-    );
+/** Of the selection, the open file and the clipboard, the first that has output of an agent. */
+async function diagnoseText(reports: ReportPages): Promise<string> {
+  const { diagnose, diagnosisMarkdown, markdownText } = await tools();
+  let first: string | undefined;
+  for await (const source of textsInFront(reports)) {
+    if (source.text.trim() === "") continue;
+    const diagnosis = diagnose([source]);
+    const { lists, logs, raftConfigurations } = diagnosis.read;
+    const page = `${vscode.l10n.t("Source: {0}", markdownText(source.name))}\n\n${diagnosisMarkdown(diagnosis)}`;
+    if (lists + logs + raftConfigurations > 0) return page;
+    first ??= page;
   }
-  if (sources.length === 1) return sources[0];
-  const items = sources.map((source) => ({ ...source, description: firstLine(source.text) }));
-  return pickOne(items, {
-    placeHolder: vscode.l10n.t("Which text do you want to diagnose?"),
-  });
+  if (first !== undefined) return first;
+  throw new NeedsFirst(
+    vscode.l10n.t(
+      "Copy the output of consul members or serf members, or an agent's log, and run this command again.",
+    ),
+    { title: vscode.l10n.t("Open an Empty File"), command: "workbench.action.files.newUntitledFile" },
+  );
 }
 
-function firstLine(text: string): string {
-  return text.trim().split("\n", 1)[0]?.slice(0, 80) ?? "";
+async function* textsInFront(reports: ReportPages): AsyncGenerator<{ name: string; text: string }> {
+  const editor = vscode.window.activeTextEditor;
+  if (editor !== undefined && !reports.owns(editor.document.uri)) {
+    const { document, selection } = editor;
+    yield { name: vscode.l10n.t("selection"), text: document.getText(selection) };
+    yield { name: path.basename(document.fileName), text: document.getText() };
+    // An answer about older text in the clipboard would pass for one about the selection.
+    if (!selection.isEmpty) return;
+  }
+  yield { name: vscode.l10n.t("clipboard"), text: await vscode.env.clipboard.readText() };
+}
+
+/** By the command line, which also reads archives, data directories and logs of gigabytes. Undefined if canceled. */
+function diagnoseFiles(program: string, files: readonly vscode.Uri[]): Thenable<string | undefined> {
+  const paths = files.map(({ fsPath }) => fsPath);
+  const title = vscode.l10n.t("Reading {0}", countText(paths.length, "file"));
+  const progress = { location: vscode.ProgressLocation.Notification, title, cancellable: true };
+  return vscode.window.withProgress(progress, async (_, cancel) => {
+    const stop = new AbortController();
+    cancel.onCancellationRequested(() => stop.abort());
+    try {
+      const { text } = await runCommandLine(program, ["diagnose", "--", ...paths], { signal: stop.signal });
+      return `# ${vscode.l10n.t("Diagnosis")}\n\n${text.replace(/^/gm, "    ")}\n`;
+    } catch (cause) {
+      if (stop.signal.aborted) return undefined;
+      throw cause;
+    }
+  });
 }

@@ -5,6 +5,7 @@ import { registerCommand, type Log } from "./log.ts";
 import type { ReportPages } from "./reportPages.ts";
 import { tools } from "./tools.ts";
 import { askText } from "./quickInput.ts";
+import { registerLogLines } from "./logLines.ts";
 
 export function registerExplain(reports: ReportPages, log: Log): vscode.Disposable {
   const show = async (text: string | undefined): Promise<void> => {
@@ -13,7 +14,10 @@ export function registerExplain(reports: ReportPages, log: Log): vscode.Disposab
     await reports.open(vscode.l10n.t("Explanation"), explainMarkdown(explain(text)));
   };
   return vscode.Disposable.from(
-    registerCommand(log, COMMANDS.explainText, async () => show(textOfEditor() ?? (await askLine()))),
+    registerLogLines(),
+    registerCommand(log, COMMANDS.explainText, async (line?: unknown) =>
+      show(typeof line === "string" ? line : (textOfEditor() ?? (await askLine()))),
+    ),
     registerCommand(log, COMMANDS.explainTerminal, async () => show(await textOfTerminal())),
   );
 }

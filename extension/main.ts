@@ -85,7 +85,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerSupport(extension, sessions, log),
     registerGossipKeys(log),
     registerPing(sessions, log),
-    registerDiagnose(reports, log),
+    registerDiagnose(reports, script("lanekeeper.mjs"), log),
     registerExplain(reports, log),
     linting,
     registerFirewallAndForceLeave({ sessions, ruleSets: unmix.ruleSets, linting }, globalState, log),

@@ -15,6 +15,11 @@ export function askText(options: vscode.InputBoxOptions): Thenable<string | unde
   return vscode.window.showInputBox({ ...options, ignoreFocusOut: true });
 }
 
+/** A row that says why there is nothing to pick. */
+export function noteItem(text: string): vscode.QuickPickItem {
+  return { label: `$(info) ${text}`, alwaysShow: true };
+}
+
 /** What a step returns: a value, one step back, or the end of all steps. */
 export type StepResult<T> =
   { readonly kind: "next"; readonly value: T } | { readonly kind: "back" | "cancelled" };
@@ -70,12 +75,16 @@ export function typedPickStep<T extends vscode.QuickPickItem>(
     readonly placeholder: string;
     readonly value: string;
     readonly items: (text: string) => readonly T[];
+    /** Shown in the place of an empty list. */
+    readonly whyNone: string;
   },
 ): Promise<StepResult<T>> {
-  const pick = vscode.window.createQuickPick<T>();
+  const pick = vscode.window.createQuickPick();
+  let shown: readonly T[] = [];
   const show = (text: string): void => {
     // Otherwise VS Code would hide items whose label does not contain the typed address.
-    pick.items = options.items(text).map((item) => ({ ...item, alwaysShow: true }));
+    shown = options.items(text).map((item) => ({ ...item, alwaysShow: true }));
+    pick.items = shown.length > 0 ? shown : [noteItem(options.whyNone)];
   };
   pick.placeholder = options.placeholder;
   pick.value = options.value;
@@ -83,7 +92,7 @@ export function typedPickStep<T extends vscode.QuickPickItem>(
   show(options.value);
   return runStep(pick, frame, () => {
     // If Enter follows a letter at once, the active item may still belong to the text before that letter.
-    const active = pick.activeItems.find((item) => pick.items.includes(item));
+    const active = shown.find((item) => pick.activeItems.includes(item));
     const chosen = active ?? options.items(pick.value)[0];
     return chosen === undefined ? undefined : { kind: "next", value: chosen };
   });

@@ -39,7 +39,8 @@ const LINE_LENGTH_MAX = 100_000;
 /** The most members that one request may name. */
 const MEMBERS_MAX = 100_000;
 
-const memberIds = v.pipe(v.array(v.pipe(v.number(), v.integer(), v.minValue(0))), v.maxLength(MEMBERS_MAX));
+const index = v.pipe(v.number(), v.integer(), v.minValue(0));
+const memberIds = v.pipe(v.array(index), v.maxLength(MEMBERS_MAX));
 const nothing = v.strictObject({});
 /** For ids, titles and addresses that the page has from the extension. */
 const shortText = v.pipe(v.string(), v.maxLength(400));
@@ -57,7 +58,7 @@ const REQUEST_PARAMS = {
   openCompatibility: nothing,
   agentMetrics: nothing,
   wireMessages: v.strictObject({
-    after: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(0))),
+    after: v.exactOptional(index),
     only: v.exactOptional(shortText),
   }),
   startRunbook: nothing,
@@ -73,8 +74,9 @@ const REQUEST_PARAMS = {
   poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),
   memberCommand: v.strictObject({
     command: v.picklist(MEMBER_COMMANDS),
-    member: v.pipe(v.number(), v.integer(), v.minValue(0)),
+    member: index,
   }),
+  noteSelected: v.strictObject({ member: v.exactOptional(index) }),
   moveTo: v.strictObject({ atMs: v.pipe(v.number(), v.finite()) }),
   goLive: nothing,
   step: v.strictObject({ by: v.picklist([1, -1]) }),

@@ -126,6 +126,8 @@ export interface Requests {
   /** The same commands as in the Pools view; they may ask the user for more. */
   poolCommand: Request<{ command: PoolCommand }>;
   memberCommand: Request<{ command: MemberCommand; member: number }>;
+  /** The member whose details are open, for commands from the palette. */
+  noteSelected: Request<{ member?: number }>;
   /** Moves all pages to another moment of a recording, or of the kept past of a live pool. */
   moveTo: Request<{ atMs: number }>;
   /** Live pools only: back to now. */

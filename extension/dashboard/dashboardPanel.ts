@@ -108,6 +108,10 @@ export class DashboardPanel {
     else if (sessions.inFront === this.poolId) sessions.inFront = undefined;
   }
 
+  noteSelected(member: number | undefined): void {
+    if (this.session !== undefined) this.session.selected = member;
+  }
+
   reveal(target: DashboardTarget): void {
     this.target = target;
     this.panel.reveal(undefined, target.keepsFocus);
@@ -119,6 +123,7 @@ export class DashboardPanel {
     const playback = this.sources.recording?.playback;
     if (playback !== undefined) this.push({ kind: "playback", playback });
     this.sendSnapshot();
+    this.noteSelected(undefined);
     this.isReady = true;
     this.sentPools = "";
     this.sendPools();

@@ -28,6 +28,7 @@ export interface PanelPort {
   wireMessages(wish: WireWish): Promise<WireAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
+  noteSelected(member: number | undefined): void;
   /** Does nothing unless the panel shows a recording. */
   tellRecording(command: RecordingCommand): void;
 }
@@ -76,6 +77,7 @@ export function dashboardHandlers(panel: PanelPort, remediations: Remediations, 
     openCompatibility: async () => {
       await vscode.commands.executeCommand(COMMANDS.showCompatibility);
     },
+    noteSelected: ({ member }) => Promise.resolve(panel.noteSelected(member)),
     agentMetrics: () => panel.agentMetrics(),
     wireMessages: (wish) => panel.wireMessages(wish),
     poolCommand: async ({ command }) => {
@@ -101,6 +103,7 @@ function timeHandlers(panel: PanelPort): Pick<Handlers, "moveTo" | "goLive" | "s
 const LOOKING: ReadonlySet<string> = new Set<RequestName>([
   "snapshot",
   "copy",
+  "noteSelected",
   "showLog",
   "openCompatibility",
   "agentMetrics",

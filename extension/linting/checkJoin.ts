@@ -2,17 +2,17 @@
  * *Check Join…*: whether joining an address would merge an observed pool with another one. It runs `lanekeeper check-join`, which
  * asks both sides once and joins nothing. On an address of a join list, it is offered as a code action.
  */
-import { spawn } from "node:child_process";
 import * as vscode from "vscode";
 import { COMMANDS } from "../contributions.ts";
 import type { Linting } from "./linting.ts";
 import { pathOf, toRange } from "./workspacePaths.ts";
-import { registerCommand, type Log } from "../log.ts";
+import { NeedsFirst, registerCommand, type Log } from "../log.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { choosePool } from "../pools/poolPick.ts";
+import { choosePool, noPool } from "../pools/poolPick.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { askText } from "../quickInput.ts";
+import { runCommandLine } from "../commandLine.ts";
 
 interface Services {
   readonly sessions: Sessions;
@@ -62,7 +62,12 @@ async function checkJoin({ sessions, secrets }: Services, program: string, addre
   if (!vscode.workspace.isTrusted)
     throw new Error(vscode.l10n.t("Network access is off in Restricted Mode. Trust this workspace first."));
   const gossip = sessions.list().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
-  const pool = await choosePool(gossip, undefined);
+  if (gossip.length === 0 && sessions.list().length > 0)
+    throw new NeedsFirst(
+      vscode.l10n.t("This check needs a pool that is observed through its gossip port."),
+      noPool().step,
+    );
+  const pool = await choosePool(gossip, undefined, sessions.inFront);
   if (pool === undefined) return;
   const to = typeof address === "string" ? address : await askAddress(pool);
   if (to === undefined) return;
@@ -70,7 +75,7 @@ async function checkJoin({ sessions, secrets }: Services, program: string, addre
   const title = vscode.l10n.t("Asking {0} and {1}", seedText(pool), to);
   const progress = { location: vscode.ProgressLocation.Notification, title };
   const answer = await vscode.window.withProgress(progress, () =>
-    run(program, wordsOf(pool, to, keys.length > 0), keys),
+    runCommandLine(program, wordsOf(pool, to, keys.length > 0), { keys }),
   );
   const [sentence = "", advice = ""] = answer.text.split("\n");
   const text = advice === "" ? sentence : `${sentence} ${advice}`;
@@ -97,27 +102,4 @@ function wordsOf(pool: KnownPool, to: string, hasKey: boolean): string[] {
     seedText(pool),
     to,
   ];
-}
-
-/** Keys go through the pipe only: neither a file nor the list of processes shows them. */
-function run(
-  program: string,
-  words: readonly string[],
-  keys: readonly Uint8Array[],
-): Promise<{ readonly code: number; readonly text: string }> {
-  return new Promise((resolve, reject) => {
-    // On a desktop, VS Code's own program runs scripts only if it is told to.
-    const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
-    const child = spawn(process.execPath, [program, ...words], { env, stdio: ["pipe", "pipe", "pipe"] });
-    let [text, problem] = ["", ""];
-    child.stdout.on("data", (chunk: Buffer) => (text += chunk.toString()));
-    child.stderr.on("data", (chunk: Buffer) => (problem += chunk.toString()));
-    child.once("error", reject);
-    child.once("close", (code) => {
-      if (text === "") reject(new Error(problem.replace(/^lanekeeper: /, "").trim()));
-      else resolve({ code: code ?? 1, text: text.trim() });
-    });
-    child.stdin.on("error", () => undefined);
-    child.stdin.end(keys.map((key) => `${Buffer.from(key).toString("base64")}\n`).join(""));
-  });
 }

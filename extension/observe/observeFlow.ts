@@ -91,6 +91,7 @@ const askSource: Step = async (frame, draft, { sessions, seeds }) => {
   const result = await typedPickStep(frame, {
     placeholder: vscode.l10n.t("Enter an address, such as {0}. Nothing is sent yet", SOURCE_EXAMPLES.gossip),
     value: draft.address,
+    whyNone: vscode.l10n.t("This isn't an address. Enter host:port, or the URL of an agent's API."),
     items: (text) => [
       ...(text.trim() === "" ? written : []),
       ...sourceChoices(text).map((choice) => ({

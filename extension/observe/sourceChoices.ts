@@ -52,8 +52,8 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
     return kinds.map((kind) => ({
       kind,
       label: NAMES[kind],
-      place: "",
-      detail: t`${DETAILS[kind]} Example: ${SOURCE_EXAMPLES[kind]}.`,
+      place: t`such as ${SOURCE_EXAMPLES[kind]}`,
+      detail: DETAILS[kind],
       source: undefined,
     }));
   }

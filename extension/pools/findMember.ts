@@ -1,5 +1,7 @@
 /** *Find Member…*: one quick pick over all attached pools, by name, address or tag. */
 import * as vscode from "vscode";
+import { parseFilter } from "../../engine/index.ts";
+import { noteItem } from "../quickInput.ts";
 import { findMembers, type FoundMember } from "./memberSearch.ts";
 import type { Dashboards } from "../dashboard/panel.ts";
 import { COMMANDS } from "../contributions.ts";
@@ -9,7 +11,7 @@ import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
 
 interface MemberItem extends vscode.QuickPickItem {
-  readonly found: FoundMember;
+  readonly found?: FoundMember;
 }
 
 export function registerFindMember(sessions: Sessions, dashboards: Dashboards, log: Log): vscode.Disposable {
@@ -32,19 +34,23 @@ export function pickMember(
   pick.placeholder = placeholder;
   pick.ignoreFocusOut = true;
   const show = (text: string): void => {
-    pick.items = findMembers(views, text, isOffered).map((found) => ({
+    const items = findMembers(views, text, isOffered).map((found) => ({
       label: found.name,
       description: `${found.state} · ${found.address}`,
       detail: found.poolName,
       alwaysShow: true,
       found,
     }));
+    const [whyNone = vscode.l10n.t("No members match.")] = parseFilter(text).problems;
+    pick.items = items.length > 0 ? items : [noteItem(whyNone)];
   };
   pick.onDidChangeValue(show);
   show("");
   return new Promise((resolve) => {
     pick.onDidAccept(() => {
-      resolve(pick.activeItems[0]?.found);
+      const found = pick.activeItems[0]?.found;
+      if (found === undefined) return;
+      resolve(found);
       pick.hide();
     });
     pick.onDidHide(() => {

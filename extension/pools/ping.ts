@@ -83,10 +83,14 @@ function answerText(probe: MemberProbe, answer: ProbeAnswer, isInCluster: boolea
   }
 }
 
-/** The row's member, or the one that the user picks. */
+/** The row's member, the one that is selected in the dashboard in front, or the one that the user picks. */
 async function choose(sessions: Sessions, row: TreeRow | undefined): Promise<Chosen | undefined> {
-  const named = row?.member === undefined ? undefined : { poolId: row.poolId, id: row.member };
-  const chosen = named ?? (await pickMember(sessions.list(), vscode.l10n.t("Which member?")));
+  const about = sessions.get(row?.poolId ?? sessions.inFront ?? "");
+  const id = row?.member ?? about?.selected;
+  const chosen =
+    about !== undefined && id !== undefined
+      ? { poolId: about.pool.id, id }
+      : await pickMember(sessions.list(), vscode.l10n.t("Which member?"), ({ address }) => address !== "");
   const session = chosen === undefined ? undefined : sessions.get(chosen.poolId);
   if (chosen === undefined || session?.view === undefined) return undefined;
   return { session, member: memberRow(session.view, chosen.id) };

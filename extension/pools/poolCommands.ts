@@ -28,7 +28,7 @@ export function registerPoolCommands(
       await addPool(vscode.l10n.t("Add Pool"), sessions, secrets);
     }),
     registerCommand(log, COMMANDS.editPool, async (row?: TreeRow) => {
-      const pool = await choosePool(sessions.ownPools(), row);
+      const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
       if (pool !== undefined) await editPool(sessions, pool);
     }),
     registerCommand(log, COMMANDS.removePool, async (row?: TreeRow) => {
@@ -40,7 +40,7 @@ export function registerPoolCommands(
       const pool =
         known.length === 0
           ? await addPool(vscode.l10n.t("Check Pool"), sessions, secrets)
-          : await choosePool(known, row);
+          : await choosePool(known, row, sessions.inFront);
       const answer = pool === undefined ? undefined : await preflight(sessions, pool);
       if (pool === undefined || answer === undefined) return;
       await reports.open(vscode.l10n.t("Check of {0}", pool.name), preflightMarkdown(pool, answer));

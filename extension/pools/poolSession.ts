@@ -7,6 +7,7 @@ import {
   unreachable,
   type AgentMetricsAnswer,
   type EventNews,
+  type MemberId,
   type MemberProbe,
   type PoolProblem,
   type PoolView,
@@ -72,6 +73,9 @@ export class PoolSession {
 
   /** Called with a line for each message on the pool's sockets, if the setting `trace` is on. */
   onTrace: (line: string) => void = () => undefined;
+
+  /** The one member that is selected in the pool's dashboard. */
+  selected: MemberId | undefined;
 
   /** True if we joined the pool as a member, who must leave before detaching. */
   isMember = false;

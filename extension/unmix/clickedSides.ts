@@ -56,6 +56,12 @@ export function sidesOfRequest(view: PoolView, request: RowRequest): SidesRule |
   return undefined;
 }
 
+/** The two sides, if exactly two have merged in this pool. */
+export function onlyMerge(view: PoolView): SidesRule | undefined {
+  const [edge, ...more] = view.edges.filter(({ expected }) => !expected);
+  return edge === undefined || more.length > 0 ? undefined : sidesOfEdge(view, edge);
+}
+
 /** The unexpected edge that has all members of a finding. */
 function edgeOfFinding(view: PoolView, findingId: string | undefined): EdgeRow | undefined {
   const finding = view.findings.find(({ id }) => id === findingId);

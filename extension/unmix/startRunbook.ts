@@ -14,7 +14,7 @@ import {
 import { noPool, poolItem } from "../pools/poolPick.ts";
 import { pickStep, runSteps, type StepFrame, type StepResult } from "../quickInput.ts";
 import { dialectChoices, sideQuestion, sideSuggestions, undecided } from "./sideQuestions.ts";
-import { requestOfRows, sidesOfRequest } from "./clickedSides.ts";
+import { onlyMerge, requestOfRows, sidesOfRequest } from "./clickedSides.ts";
 import type { Clicked } from "./poolSubject.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { tools, type Tools } from "../tools.ts";
@@ -52,7 +52,12 @@ export async function askForCase(
     ...(needsKind(draft) ? [askKind] : []),
   ];
   const steps = () => stepsNow().map((step) => (frame: StepFrame) => step(frame, draft));
-  if (!(await runSteps(vscode.l10n.t("Start Unmix Runbook"), steps))) return undefined;
+  // A click beside the only merge has named the sides. The question is still there for a user who goes back.
+  const met =
+    areSidesAsked && clicked[0] !== undefined && draft.view !== undefined ? onlyMerge(draft.view) : undefined;
+  if (met !== undefined) setSides(draft, met);
+  const title = vscode.l10n.t("Start Unmix Runbook");
+  if (!(await runSteps(title, steps, met === undefined ? 0 : 1))) return undefined;
   const opened = caseOf(draft);
   if (draft.view === undefined || opened === undefined) return undefined;
   if (!opened.ok) throw new Error(opened.error);

@@ -36,6 +36,12 @@
   const events = $derived(told.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(told.filter(({ kind }) => kind === "memberRefuted").length);
 
+  $effect(() => {
+    const { ask, report } = dashboard;
+    ask("noteSelected", { member: id }).catch(report);
+    return () => void ask("noteSelected", {}).catch(report);
+  });
+
   function run(command: MemberCommand): void {
     dashboard.ask("memberCommand", { command, member: id }).catch(dashboard.report);
   }

@@ -58,6 +58,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     copy: () => refuse("The browser copies by itself."),
     poolCommand: () => refuse("This page shows only the pool that the command was started for."),
     memberCommand: () => refuse("Only VS Code can ask a single member."),
+    noteSelected: () => Promise.resolve(),
     moveTo: notRecorded,
     goLive: notRecorded,
     step: notRecorded,
