@@ -1,7 +1,8 @@
 /** Words that the pages share with VS Code's own views: states, how sure something is, counts, how a pool is. */
 import type { PoolMix, PoolStatus } from "../engine/view/poolStatus.ts";
 import { durationText, wholeText } from "../engine/view/words.ts";
-import type { FindingRow, MemberState } from "../engine/view/view.ts";
+import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";
+import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
 import { t } from "./l10n.ts";
 
 export const STATE_WORDS: Readonly<Record<MemberState, string>> = {
@@ -64,4 +65,16 @@ export function mixText({ certainty, isOver, sides }: PoolMix): string {
     case "possible":
       return others === "" ? t`possibly merged` : t`possibly merged with ${others}`;
   }
+}
+
+const RAFT_WORDS: Readonly<Record<RaftRole, string>> = {
+  leader: t`Raft leader`,
+  voter: t`Raft voter`,
+  nonvoter: t`Raft non-voter`,
+};
+
+/** "" unless the member is known to be a Raft peer. */
+export function raftText(view: PoolView, id: MemberId): string {
+  const role = raftRoleOf(view, id);
+  return role === undefined ? "" : RAFT_WORDS[role];
 }

@@ -8,7 +8,7 @@
 import { cidrContains, parseCidr } from "../base/address.ts";
 import { readTerms, type FilterTerm } from "./filterTerms.ts";
 import { isDisputed, isForeign, isFound } from "./odd.ts";
-import { roleOf } from "./role.ts";
+import { raftRoleOf, roleOf } from "./role.ts";
 import { MEMBER_STATES, stateOf, tagRecord, type MemberId, type PoolView } from "./view.ts";
 
 /** A filter that was read. Words that make no sense are listed in `problems` and exclude nobody. */
@@ -28,6 +28,8 @@ export const ODDITIES: Readonly<Record<string, Test>> = {
   found: isFound,
   disputed: isDisputed,
   accused: (view, id) => view.accusations.some(({ accused }) => accused === id),
+  leader: (view, id) => raftRoleOf(view, id) === "leader",
+  peer: (view, id) => raftRoleOf(view, id) !== undefined,
 };
 
 /** Reads a filter; never throws. */

@@ -1,5 +1,5 @@
-/** A member's role, read from its tags. */
-import { tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
+/** A member's role, read from its tags and from Raft. */
+import { addressOf, tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
 
 /** Cached by tag set, because each change of the view asks all members for their role. */
 const known = new WeakMap<readonly TagSet[], (string | undefined)[]>();
@@ -16,4 +16,22 @@ function readRole(view: PoolView, id: MemberId): string {
   // Source: consul agent/consul/server_serf.go and client_serf.go; nomad nomad/server.go setupSerf.
   if (role === "consul" || role === "nomad") return "server";
   return role === "node" ? "client" : role;
+}
+
+export type RaftRole = "leader" | "voter" | "nonvoter";
+
+/**
+ * What a server is in Raft, as the asked servers report it; undefined if none lists it, or Raft wasn't read. Servers of
+ * merged pools may share a name, so the node id decides, or else the address.
+ */
+export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
+  if (view.raft === undefined || roleOf(view, id) !== "server") return undefined;
+  const tags = tagRecord(view, id);
+  const rpc = addressOf(view, id).replace(/\d+$/, () => tags["port"] ?? "");
+  const listed = view.raft.flatMap(({ peers }) =>
+    peers.filter((peer) => peer.id === tags["id"] || peer.address === rpc),
+  );
+  if (listed.length === 0) return undefined;
+  if (listed.some(({ leader }) => leader)) return "leader";
+  return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }

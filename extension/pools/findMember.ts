@@ -36,7 +36,7 @@ export function pickMember(
   const show = (text: string): void => {
     const items = findMembers(views, text, isOffered).map((found) => ({
       label: found.name,
-      description: `${found.state} · ${found.address}`,
+      description: [found.state, ...found.marks, found.address].join(" · "),
       detail: found.poolName,
       alwaysShow: true,
       found,

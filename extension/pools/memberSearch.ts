@@ -1,6 +1,8 @@
 /** Finds members of several pools with the dashboard's filter language. No VS Code here. */
 import {
   compared,
+  isForeign,
+  isFound,
   memberRow,
   parseFilter,
   sortText,
@@ -8,6 +10,8 @@ import {
   type MemberId,
   type PoolView,
 } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
+import { raftText } from "../../webview/words.ts";
 
 export interface FoundMember {
   readonly poolId: string;
@@ -16,6 +20,8 @@ export interface FoundMember {
   readonly name: string;
   readonly address: string;
   readonly state: string;
+  /** What sets it apart besides its state: another datacenter, a finding, its role in Raft. */
+  readonly marks: readonly string[];
 }
 
 /** More items would make a quick pick slow. */
@@ -42,8 +48,21 @@ export function findMembers(
   for (const { view, id } of matches) {
     if (found.length === FOUND_MAX) break;
     const { name, address, state } = memberRow(view, id);
-    const member = { poolId: view.info.id, poolName: view.info.name, id, name, address, state };
+    const member = {
+      poolId: view.info.id,
+      poolName: view.info.name,
+      id,
+      name,
+      address,
+      state,
+      marks: marksOf(view, id),
+    };
     if (state !== "reaped" && isOffered(member)) found.push(member);
   }
   return found;
+}
+
+function marksOf(view: PoolView, id: MemberId): string[] {
+  const odd = isForeign(view, id) ? t`⚠ other DC` : isFound(view, id) ? t`⚠ finding` : "";
+  return [odd, raftText(view, id)].filter((mark) => mark !== "");
 }

@@ -20,7 +20,7 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { countText, STATE_WORDS, statusText } from "../../webview/words.ts";
+import { countText, raftText, STATE_WORDS, statusText } from "../../webview/words.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { edgeItems, edgesGroup, findingItem, FINDINGS_MAX } from "./edgeRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
@@ -215,6 +215,7 @@ export function memberFacts(
     .map((accusation) => memberRow(view, accusation.accuser).name);
   return [
     [t`State`, member.stateSinceMs === 0 ? state : t`${state} since ${since}`],
+    [t`Role`, raftText(view, id)],
     [t`Address`, member.address],
     [t`Datacenter`, member.datacenter === "" ? t`unknown` : member.datacenter],
     [t`Incarnation`, String(member.incarnation)],
@@ -307,7 +308,7 @@ function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: st
         : isOdd
           ? t`named by a finding`
           : "";
-  const description = [where, state, member.state === "alive" ? member.address : ""]
+  const description = [where, state, raftText(view, id), member.state === "alive" ? member.address : ""]
     .filter((part) => part !== "")
     .join(" · ");
   const role = roleOf(view, id);

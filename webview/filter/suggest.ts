@@ -24,7 +24,7 @@ const MEANINGS: Readonly<Record<(typeof FILTER_KEYS)[number], string>> = {
   name: t`part of the name`,
   tag: t`tag, tag:build=1.8`,
   since: t`state changed lately, since:10m`,
-  is: t`foreign, found, disputed, accused`,
+  is: t`foreign, found, disputed, accused, leader, peer`,
   rtt: t`round-trip time, rtt>50ms`,
   inc: t`incarnation, inc>3`,
 };

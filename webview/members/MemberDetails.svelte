@@ -11,6 +11,7 @@
   import SuspicionBar from "../suspicion/SuspicionBar.svelte";
   import { eventWords } from "../timeline/sentences.ts";
   import { tagRows } from "./tagDifferences.ts";
+  import { raftText } from "../words.ts";
 
   interface Props {
     dashboard: Dashboard;
@@ -63,6 +64,7 @@
       state={member.state}
       suffix={member.stateSinceMs === 0 ? "" : t`for ${durationText(view.atMs - member.stateSinceMs)}`}
     />
+    {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
   {#if accusations.length > 0}
     <SuspicionBar {view} sinceMs={Math.min(...accusations.map(({ sinceMs }) => sinceMs))} />

@@ -11,6 +11,7 @@
   import { cellText, gridOf, type Column, type ColumnKey } from "./columns.ts";
   import { accuserCounts, type Sort } from "./order.ts";
   import TableHead from "./TableHead.svelte";
+  import { raftText } from "../words.ts";
 
   interface Props {
     view: PoolView;
@@ -165,7 +166,7 @@
             {:else if key === "accusers"}
               <div role="gridcell" class="number">{accusers.get(id) ?? "–"}</div>
             {:else}
-              {@const text = cellText(view, id, key)}
+              {@const text = (key === "role" && raftText(view, id)) || cellText(view, id, key)}
               <div role="gridcell" class:number={isNumber} title={text}>{text}</div>
             {/if}
           {/each}

@@ -35,7 +35,7 @@ export const COLUMNS: readonly Column[] = [
   { key: "state", label: t`State`, minPx: 190, share: 1.6 },
   { key: "address", label: t`Address`, minPx: 150, share: 1.5 },
   { key: "dc", label: t`Datacenter`, minPx: 104, share: 1 },
-  { key: "role", label: t`Role`, minPx: 70, share: 0.8 },
+  { key: "role", label: t`Role`, minPx: 94, share: 0.8 },
   { key: "build", label: t`Version`, minPx: 80, share: 0.8 },
   { key: "inc", label: t`Incarnation`, minPx: 100, share: 0, isNumber: true },
   { key: "rtt", label: t`RTT`, minPx: 80, share: 0, isNumber: true },

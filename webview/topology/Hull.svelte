@@ -1,7 +1,8 @@
 <script lang="ts">
   /** One datacenter: draws its members one by one if there is room, and otherwise counts them by state. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { stateOf } from "../../engine/view/view.ts";
+  import { isFound } from "../../engine/view/odd.ts";
+  import { memberRow, stateOf } from "../../engine/view/view.ts";
   import { countText, STATE_SHAPES, STATE_WORDS, wholeText } from "../format.ts";
   import { t } from "../l10n.ts";
   import type { GridBlock } from "../overview/counts.ts";
@@ -15,6 +16,15 @@
   let { view, block, onopen }: Props = $props();
 
   const groups = $derived(hullGroups(view, block));
+  const NAMED_MAX = 3;
+  /** Another datacenter is marked as a whole. */
+  const found = $derived(block.isForeign ? [] : block.ids.filter((id) => isFound(view, id)));
+  const foundNames = $derived(
+    found
+      .slice(0, NAMED_MAX)
+      .map((id) => memberRow(view, id).name)
+      .join(", "),
+  );
 </script>
 
 <section class="hull" class:is-foreign={block.isForeign} aria-label={named(block.datacenter)}>
@@ -30,6 +40,12 @@
     >
     <span class="quiet">{countText(block.ids.length, "member")}</span>
   </h3>
+  {#if found.length > 0}
+    <p class="foreign">
+      {t`⚠ Named by a finding: ${foundNames}`}
+      {found.length > NAMED_MAX ? t`and ${found.length - NAMED_MAX} more` : ""}
+    </p>
+  {/if}
   {#each groups as { label, ids } (label)}
     {@const states = statesOf(view, ids)}
     <div class="hull-group">
