@@ -118,6 +118,8 @@ export const CONTEXTS = {
   lintState: "lanekeeper.lintState",
   hasSeeds: "lanekeeper.hasSeeds",
   hasLinted: "lanekeeper.hasLinted",
+  hasSeenPool: "lanekeeper.hasSeenPool",
+  hasCiSnippet: "lanekeeper.hasCiSnippet",
   hasRunbook: "lanekeeper.hasRunbook",
   hasRuleSet: "lanekeeper.hasRuleSet",
 } as const;

@@ -1,7 +1,7 @@
 /** The help commands: *Copy Diagnostics*, *Open Walkthrough*, *Show Compatibility*, and a snippet to lint in CI. */
 import * as vscode from "vscode";
 import { ciSnippet, CI_SNIPPETS } from "./ciSnippets.ts";
-import { COMMANDS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
+import { COMMANDS, CONTEXTS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
 import { diagnosticsText } from "./diagnosticsText.ts";
 import { registerCommand, type Log } from "./log.ts";
 import type { Sessions } from "./pools/sessions.ts";
@@ -77,5 +77,6 @@ async function copyCiSnippet(): Promise<void> {
   const snippet = chosen === undefined ? undefined : ciSnippet(chosen.id);
   if (snippet === undefined) return;
   await vscode.env.clipboard.writeText(snippet.text);
+  void vscode.commands.executeCommand("setContext", CONTEXTS.hasCiSnippet, true);
   void vscode.window.setStatusBarMessage(vscode.l10n.t("Copied. Paste it into {0}", snippet.file), 8_000);
 }

@@ -134,11 +134,22 @@ async function createBaseline(linting: Linting, add?: EditorPlace): Promise<void
   const uri = inWorkspace(name);
   const problem = await keptBaseline(uri, add !== undefined);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
+  if (baseline === "" && !(await maySetBaseline(name))) return;
   await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
   const section = vscode.workspace.getConfiguration("lanekeeper");
   if (baseline === "")
     await section.update(SETTINGS.lintBaseline, name, vscode.ConfigurationTarget.Workspace);
   linting.restart();
+}
+
+/** A workspace's settings are often shared with a team. */
+async function maySetBaseline(name: string): Promise<boolean> {
+  const create = {
+    label: vscode.l10n.t("Create {0}", name),
+    detail: vscode.l10n.t("Also sets lanekeeper.lint.baseline in this workspace's settings."),
+  };
+  const placeHolder = vscode.l10n.t("Findings in a baseline are no longer shown");
+  return (await pickOne([create, { label: vscode.l10n.t("Cancel") }], { placeHolder })) === create;
 }
 
 /** Why the present baseline must stay: a newer release wrote it, or its entries would be lost when some are added. */

@@ -148,6 +148,8 @@ class PoolsTree implements vscode.TreeDataProvider<TreeRow>, vscode.Disposable {
   private showBadge(): void {
     const sessions = this.sessions.list();
     void vscode.commands.executeCommand("setContext", CONTEXTS.isAttached, sessions.length > 0);
+    const hasSeenPool = sessions.some(({ view }) => view !== undefined && !isTest(view));
+    void vscode.commands.executeCommand("setContext", CONTEXTS.hasSeenPool, hasSeenPool);
     if (this.view === undefined) return;
     const value = sessions.reduce(
       (sum, { view }) =>
