@@ -50,6 +50,7 @@ export { EventRing, type EventNews } from "./view/eventRing.ts";
 export { foreignDatacenters, isForeign, isFound, TROUBLE_NONE, troubleOf } from "./view/odd.ts";
 export { compared, compareNames, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
+export type { JoinLine, JoinLines, MergedPool } from "./view/joinLines.ts";
 export type { MemberProbe, ProbeAnswer } from "./view/probe.ts";
 export { NO_REMEDIATION, type Remediation } from "./view/remediation.ts";
 export type * from "./view/cluster.ts";

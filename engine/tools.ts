@@ -40,3 +40,4 @@ export { casePlan, runbookView } from "./unmix/runbookView.ts";
 export { inTime } from "./unmix/setBack.ts";
 export { defaultStyle } from "./unmix/leaveStyles.ts";
 export { actionKey } from "./unmix/step.ts";
+export { mergedPool } from "./view/joinLines.ts";

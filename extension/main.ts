@@ -57,11 +57,11 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
   leaveAll = async () => {
     await Promise.all([recordings.running.stopAll(), sessions.detachAll(), clusters.stopAll()]);
   };
-  const unmix = unmixServices(sessions, reports, workspaceState);
+  const linting = registerLinting(extensionUri, { sessions, secrets: poolSecrets, reports }, log);
+  const unmix = unmixServices(sessions, reports, linting, workspaceState);
   const pools = { sessions, statuses };
   const dashboards = registerDashboards(extensionUri, pools, recordings.open, unmix.remediations, log);
   const tree = registerPoolsTree(sessions, statuses, recordings);
-  const linting = registerLinting(extensionUri, { sessions, secrets: poolSecrets, reports }, log);
   context.subscriptions.push(
     log,
     sessions,
@@ -74,7 +74,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerClusterCommands(clusters, dashboards, log),
     recordings.register(sessions, dashboards, log),
     registerStatusBar(statuses, recordings.running),
-    registerNotices(sessions, dashboards, workspaceState),
+    registerNotices(sessions, dashboards, unmix.remediations.causes, workspaceState),
     registerCommands({ ...pools, secrets: poolSecrets, dashboards, seeds: () => linting.seeds(), tree, log }),
     registerPoolCommands(sessions, poolSecrets, () => tree.selection(), reports, log),
     registerJoin(sessions, log),

@@ -7,6 +7,7 @@ import type { RemedyRequest } from "./dashboard/handlers.ts";
 import { isSameMix, urgentMixes } from "./mixes.ts";
 import type { Sessions } from "./pools/sessions.ts";
 import { readSettings } from "./settings.ts";
+import type { MergeCauses } from "./unmix/mergeCauses.ts";
 
 /** The members of the other pool appear one after another. Wait this long, ms, so that the message counts them all. */
 const SETTLE_MS = 2_000;
@@ -16,6 +17,7 @@ const QUIET_POOLS = "lanekeeper.quietPools";
 export function registerNotices(
   sessions: Sessions,
   dashboards: Dashboards,
+  causes: MergeCauses,
   memento: vscode.Memento,
 ): vscode.Disposable {
   const told = new Set<string>();
@@ -32,7 +34,7 @@ export function registerNotices(
       setTimeout(() => {
         const now = sessions.list().includes(session) ? session.view : undefined;
         const settled = now && urgentMixes(now).find(({ id }) => id === mix.id);
-        if (now !== undefined && settled !== undefined) void tell(now, settled, dashboards, memento);
+        if (now !== undefined && settled !== undefined) void tell(now, settled, dashboards, causes, memento);
         else told.delete(key);
       }, SETTLE_MS);
     }
@@ -43,6 +45,7 @@ async function tell(
   view: PoolView,
   mix: FindingRow,
   dashboards: Dashboards,
+  causes: MergeCauses,
   memento: vscode.Memento,
 ): Promise<void> {
   const show = vscode.l10n.t("Show");
@@ -51,10 +54,12 @@ async function tell(
   const never = vscode.l10n.t("Don't Show for This Pool");
   const isLikely = mix.certainty === "likely";
   const message = isLikely ? vscode.l10n.t("Likely merged: {0}", mix.sentence) : mix.sentence;
+  const [line] = causes.of(view.info.id)?.lines ?? [];
+  const cause = line === undefined ? "" : ` ${vscode.l10n.t("{0}:{1} joins the two.", line.path, line.line)}`;
   // Where a cut would do harm, only the runbook knows the next step.
   const buttons = [show, isCutNext(view, mix) ? rules : runbook, never];
-  const chosen = await vscode.window.showWarningMessage(message, ...buttons);
-  if (chosen === show) dashboards.open(view.info.id, { page: "topology" });
+  const chosen = await vscode.window.showWarningMessage(message + cause, ...buttons);
+  if (chosen === show) dashboards.open(view.info.id, { page: line === undefined ? "topology" : "overview" });
   else if (chosen === rules) {
     await vscode.commands.executeCommand(REMEDY_COMMANDS.generateFirewall, remedyFor(view, mix));
   } else if (chosen === runbook) {

@@ -61,6 +61,7 @@ const REQUEST_PARAMS = {
     after: v.exactOptional(index),
     only: v.exactOptional(shortText),
   }),
+  openJoinLine: v.strictObject({ path: v.string(), line: index, address: shortText, removes: v.boolean() }),
   startRunbook: nothing,
   verifyIsolation: v.strictObject({ runbook: v.exactOptional(shortText) }),
   runbookCommands: v.strictObject({ runbook: shortText, action: shortText }),

@@ -106,6 +106,8 @@ export interface Requests {
   agentMetrics: Request<Record<string, never>, AgentMetricsAnswer>;
   /** Messages on the network since the last such request. The source listens only while the page keeps asking. */
   wireMessages: Request<WireWish, WireAnswer>;
+  /** Shows a line that joins the two sides in its file, and with `removes` deletes the address there. */
+  openJoinLine: Request<{ path: string; line: number; address: string; removes: boolean }>;
   startRunbook: Request;
   /** Without `runbook`, the user chooses the two sides. The user must agree before anything is sent. */
   verifyIsolation: Request<{ runbook?: string }>;

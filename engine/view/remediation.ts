@@ -3,11 +3,14 @@
  * so that the page does not depend on the runbook's state machine. All texts are printable, also the foreign names in
  * them.
  */
+import type { JoinLines } from "./joinLines.ts";
 
 /** The runbooks that take one pool apart. */
 export interface Remediation {
   /** Of this pool, newest first. */
   readonly runbooks: readonly RunbookView[];
+  /** `runbook`: the one whose sides were compared, "" for those that the pool shows. Absent without a merge or configs. */
+  readonly joinLines?: (JoinLines & { readonly runbook: string }) | undefined;
 }
 
 export const NO_REMEDIATION: Remediation = { runbooks: [] };

@@ -131,6 +131,7 @@ export function onlyLooking(handlers: Handlers): Handlers {
 }
 
 type RunbookRequest =
+  | "openJoinLine"
   | "startRunbook"
   | "verifyIsolation"
   | "runbookCommands"
@@ -145,6 +146,7 @@ type RunbookRequest =
 /** Requests of the Remediate page. A page can act only on the runbooks of its own pool. */
 function runbookHandlers(poolId: string, remediations: Remediations): Pick<Handlers, RunbookRequest> {
   return {
+    openJoinLine: ({ removes, ...line }) => remediations.causes.open(poolId, line, removes),
     startRunbook: async () => {
       await vscode.commands.executeCommand(UNMIX_COMMANDS.start, { poolId });
     },

@@ -3,11 +3,14 @@ import { Worker } from "node:worker_threads";
 import type {
   EditorFinding,
   EditorFix,
+  EditorJoinLine,
   EditorPlace,
+  JoinLines,
   LaneCut,
   LintCommand,
   LintReply,
   LivePool,
+  MergedPool,
   SettingHover,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -63,6 +66,11 @@ export class LintWorker {
   async cut(lanes: readonly [a: string, b: string]): Promise<LaneCut | undefined> {
     const reply = await this.ask((id) => ({ kind: "cut", id, lanes }));
     return reply?.kind === "cut" ? reply.cut : undefined;
+  }
+
+  async joinLines(pool: MergedPool): Promise<JoinLines<EditorJoinLine> | undefined> {
+    const reply = await this.ask((id) => ({ kind: "joinLines", id, pool }));
+    return reply?.kind === "joinLines" ? reply.found : undefined;
   }
 
   /** A page that says what the workspace would do once deployed, and its verdict. */

@@ -220,6 +220,7 @@ export class Linting implements vscode.Disposable {
       case "rehearsal":
       case "comparison":
       case "cut":
+      case "joinLines":
         return;
       default:
         return unreachable(reply);

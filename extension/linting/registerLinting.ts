@@ -1,6 +1,6 @@
 /** Everything that linting adds to VS Code. */
 import * as vscode from "vscode";
-import type { EditorFinding } from "../../engine/index.ts";
+import type { EditorFinding, MergedPool } from "../../engine/index.ts";
 import { CONTEXTS } from "../contributions.ts";
 import type { Log } from "../log.ts";
 import { registerAgentConfigsTree } from "../trees/agentConfigs.ts";
@@ -25,6 +25,10 @@ export interface LintFeature {
   rehearseUnmix: Linting["rehearseUnmix"];
   /** The agents of two lanes as the sides of a cut. */
   cut: LintWorker["cut"];
+  /** Undefined if the workspace has no agent configs. `document` counts as it is now, whatever `lint.run` says. */
+  joinLines(pool: MergedPool, document?: vscode.TextDocument): ReturnType<LintWorker["joinLines"]>;
+  /** After each round of linting. */
+  readonly onFleet: vscode.Event<undefined>;
   /** Files whose findings changed. */
   readonly onFindings: vscode.Event<readonly vscode.Uri[]>;
   /** The findings of a file, after the whole workspace was read. */
@@ -57,6 +61,11 @@ export function registerLinting(extensionUri: vscode.Uri, services: LintServices
     seeds,
     rehearseUnmix: (journal) => linting.rehearseUnmix(journal),
     cut: async (lanes) => linting.running()?.cut(lanes),
+    joinLines: async (pool, document) => {
+      if (document !== undefined && !(await linting.lint(document))) return undefined;
+      return (linting.fleet?.fileCount ?? 0) === 0 ? undefined : linting.running()?.joinLines(pool);
+    },
+    onFleet: linting.onFleet,
     onFindings: (listener, self, disposables) =>
       linting.onFindings(
         (paths) =>

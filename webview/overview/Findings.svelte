@@ -5,6 +5,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import { CERTAINTY_WORDS, clockText } from "../format.ts";
   import { t } from "../l10n.ts";
+  import JoinLines from "../remediation/JoinLines.svelte";
   import type { Dashboard } from "../state/dashboard.ts";
   import { firstContact, incidentSummary } from "./incident.ts";
 
@@ -19,6 +20,8 @@
   const NAMED_MAX = 5;
   let isAllShown = $state(false);
   const findings = $derived(isAllShown ? view.findings : view.findings.slice(0, FINDINGS_MAX));
+  const { joinLines } = $derived(dashboard.remedy.current);
+  const firstMerge = $derived(findings.find((finding) => edgeOfFinding(view, finding) !== undefined));
 
   function copySummary(finding: FindingRow): void {
     const text = incidentSummary(view, finding, dashboard.pool.log, dashboard.remedy.runbook);
@@ -63,6 +66,10 @@
             <strong>{t`First step:`}</strong>
             <Sentence text={finding.firstStep} />
           </p>{/if}
+        {#if finding === firstMerge && joinLines !== undefined}<JoinLines
+            {dashboard}
+            found={joinLines}
+          />{/if}
         {#if edge !== undefined}
           <p class="finding-actions">
             <vscode-button

@@ -6,6 +6,7 @@
   import { t } from "../l10n.ts";
   import type { Dashboard } from "../state/dashboard.ts";
   import Commands from "./Commands.svelte";
+  import JoinLines from "./JoinLines.svelte";
   import { waitOf } from "./wait.ts";
 
   interface Props {
@@ -22,6 +23,7 @@
   const isAlarm = $derived(runbook.alarm !== "");
   /** What a person has to confirm is said beside the button for it. */
   const missing = $derived(now.missing.filter((sentence) => sentence !== now.confirm));
+  const { joinLines } = $derived(dashboard.remedy.current);
   const isIdle = $derived(now.actions.length + now.words.length === 0 && !now.canVerify);
 
   onMount(() => {
@@ -63,6 +65,10 @@
     <p>{t`Nothing now. Lanekeeper shows a notification when you can continue.`}</p>
   {:else if !isAlarm}
     <p class="quiet"><Sentence text={step.who} /></p>
+  {/if}
+  <!-- In later steps too: such a line merges the pools again once the rules are lifted. -->
+  {#if joinLines?.runbook === runbook.id && (now.step === "freeze" || joinLines.count > 0)}
+    <JoinLines {dashboard} found={joinLines} />
   {/if}
   {#if missing.length > 0}
     <ul>

@@ -89,4 +89,20 @@ const runbook = v.looseObject({
   record: v.array(v.looseObject({ atMs: count, text: v.string() })),
 });
 
-export const remediation = v.looseObject({ runbooks: v.array(runbook) });
+const joinLines = v.looseObject({
+  lines: v.array(
+    v.looseObject({
+      path: v.string(),
+      line: count,
+      address: v.string(),
+      sentence: v.string(),
+      isRemovable: v.boolean(),
+    }),
+  ),
+  count,
+  uncheckedCount: count,
+  unseenSides: texts,
+  runbook: v.string(),
+});
+
+export const remediation = v.looseObject({ runbooks: v.array(runbook), joinLines: v.optional(joinLines) });

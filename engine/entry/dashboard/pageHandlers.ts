@@ -39,6 +39,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
           )
         : inTerminal(`force-leave --filter ${typedWord(filter)} ${from()}`);
     },
+    openJoinLine: () => inTerminal("lint ."),
     startRunbook: runbook,
     openRunbook: runbook,
     openRunbookFile: runbook,

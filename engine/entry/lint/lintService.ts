@@ -23,6 +23,7 @@ import type {
   LintRoot,
   LintStart,
 } from "../../lint/editor/lintProtocol.ts";
+import { joinLines } from "../../lint/editor/joinLines.ts";
 import { settingHover } from "../../lint/editor/settingHover.ts";
 import { isLoud, type Finding } from "../../lint/finding.ts";
 import { rosterOfLanes } from "../../lint/laneCut.ts";
@@ -99,6 +100,11 @@ export class LintService {
         return this.compare(command.id, command.pools);
       case "cut":
         return this.cut(command.id, command.lanes);
+      case "joinLines": {
+        this.session.update();
+        const found = joinLines(this.session.fleet, command.pool, (name) => this.sources.get(name));
+        return this.reply({ kind: "joinLines", id: command.id, found });
+      }
       case "rehearse":
         return this.rehearse(command.id);
       case "rehearseUnmix":

@@ -2,6 +2,7 @@
  * The messages between an editor and its linter thread. Structured-clone safe. Paths are the session's;
  * lines and columns count from 0 here, as editors count them, columns in UTF-16 code units, ends exclusive.
  */
+import type { JoinLine, JoinLines, MergedPool } from "../../view/joinLines.ts";
 import type { Severity } from "../finding.ts";
 import type { LaneCut } from "../laneCut.ts";
 import type { LiveLane } from "../live/lanesPool.ts";
@@ -44,6 +45,11 @@ export interface EditorFinding extends EditorPlace {
   /** Whether it is worth asking for its fixes. */
   readonly mayHaveFix: boolean;
   readonly isUnnecessary: boolean;
+}
+
+export interface EditorJoinLine extends JoinLine, EditorPlace {
+  /** What to delete so that only this address is gone. */
+  readonly removal: EditorRange | undefined;
 }
 
 /** All findings of a file; an empty list clears it. */
@@ -161,6 +167,8 @@ export type LintCommand =
   | { readonly kind: "rehearseUnmix"; readonly id: number; readonly journal: string }
   /** Asks for the agents of two lanes as the sides of a cut, by the lanes' ids. */
   | { readonly kind: "cut"; readonly id: number; readonly lanes: readonly [a: string, b: string] }
+  /** Asks for the join entries that lead from one side of a pool to another. */
+  | { readonly kind: "joinLines"; readonly id: number; readonly pool: MergedPool }
   /** The attached pools. The linter compares files with them until the next such message. */
   | { readonly kind: "live"; readonly pools: readonly LivePool[] }
   /** Asks for a page that compares the workspace with these pools. */
@@ -175,6 +183,7 @@ export type LintReply =
   | { readonly kind: "baseline"; readonly id: number; readonly text: string }
   | { readonly kind: "comparison"; readonly id: number; readonly markdown: string }
   | { readonly kind: "rehearsal"; readonly id: number; readonly markdown: string; readonly verdict: string }
+  | { readonly kind: "joinLines"; readonly id: number; readonly found: JoinLines<EditorJoinLine> }
   /** undefined: one of the lanes is gone. */
   | { readonly kind: "cut"; readonly id: number; readonly cut: LaneCut | undefined }
   /** Something about the workspace that isn't a finding, such as a baseline that can't be read. */

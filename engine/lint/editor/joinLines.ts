@@ -1,0 +1,121 @@
+/** Finds the join entries that lead from one side of a merged pool to a member of another. */
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import { visible } from "../../base/visible.ts";
+import type { JoinLines, MergedPool, MergedSide } from "../../view/joinLines.ts";
+import { removeJoin } from "../edits.ts";
+import { isAsAnnounced, readingOf } from "../effect.ts";
+import type { Agent } from "../model/agent.ts";
+import type { Fleet } from "../model/fleet.ts";
+import type { Join } from "../model/join.ts";
+import { known } from "../model/located.ts";
+import { editorPlace, type SourceOf } from "./editorFinding.ts";
+import type { EditorJoinLine } from "./lintProtocol.ts";
+
+const LINES_MAX = 10;
+
+type Member = MergedSide["members"][number] & { readonly side: MergedSide };
+/** By address and by name. */
+type Members = ReadonlyMap<string, readonly Member[]>;
+
+interface Crossing {
+  readonly join: Join;
+  readonly from: MergedSide;
+  readonly to: Member;
+}
+
+export function joinLines(
+  fleet: Fleet,
+  { kind, sides }: MergedPool,
+  sourceOf: SourceOf,
+): JoinLines<EditorJoinLine> {
+  const members = membersOf(sides);
+  const datacenters = sides.map(
+    (side) => new Set(side.members.map(({ datacenter }) => datacenter.toLowerCase())),
+  );
+  // By place, because many agents may read one file.
+  const crossings = new Map<string, Crossing>();
+  const unchecked = new Set<string>();
+  const unseen = new Set(sides);
+  for (const agent of fleet.agents) {
+    const cluster = agent.cluster.kind === "unknown" ? undefined : agent.cluster.name.toLowerCase();
+    const named = sides.filter((_, at) => cluster !== undefined && datacenters[at]?.has(cluster) === true);
+    const from = only(selvesOf(agent, members).map(({ side }) => side)) ?? only(named);
+    const isOfKind = agent.product === (kind === "ring" ? "memberlist" : kind);
+    if (from !== undefined && isOfKind) unseen.delete(from);
+    for (const join of agent.joins) {
+      const place = `${join.at.path}:${join.at.span.start}`;
+      const reached = reachedBy(join, agent, members);
+      const to = reached?.find(({ side }) => side !== from);
+      if (from !== undefined && to !== undefined) crossings.set(place, { join, from, to });
+      else if (to !== undefined || (reached === undefined && isOfKind)) unchecked.add(place);
+    }
+  }
+  return {
+    lines: [...crossings.values()].slice(0, LINES_MAX).flatMap((each) => lineOf(each, fleet, sourceOf) ?? []),
+    count: crossings.size,
+    uncheckedCount: unchecked.size,
+    unseenSides: [...unseen].map(({ name }) => visible(name)),
+  };
+}
+
+function membersOf(sides: readonly MergedSide[]): Members {
+  const found = new Map<string, Member[]>();
+  for (const side of sides)
+    for (const member of side.members)
+      for (const key of [member.ip, member.name.toLowerCase()]) {
+        const same = found.get(key) ?? [];
+        same.push({ ...member, side });
+        found.set(key, same);
+      }
+  return found;
+}
+
+/** The members that this config may be of. Other clusters use the same names, so an address counts first. */
+function selvesOf({ addresses, nodeName, ports, cluster }: Agent, members: Members): readonly Member[] {
+  const ips = addresses.flatMap(({ host, isName }) => (isName ? [] : [host]));
+  const keys = ips.length > 0 ? ips : [known(nodeName)?.toLowerCase() ?? []].flat();
+  const isOfCluster = (datacenter: string): boolean =>
+    cluster.kind !== "named" || datacenter === "" || datacenter.toLowerCase() === cluster.name.toLowerCase();
+  return keys
+    .flatMap((key) => members.get(key) ?? [])
+    .filter(
+      ({ port, datacenter }) => [ports.lan ?? port, ports.wan].includes(port) && isOfCluster(datacenter),
+    );
+}
+
+/** Undefined if only DNS, a cloud, or a template's values can say. Without a port, an agent joins at its own. */
+function reachedBy(
+  { target, list }: Join,
+  { ports }: Agent,
+  members: Members,
+): readonly Member[] | undefined {
+  if (list === "rpc") return [];
+  if (target.kind !== "host") return undefined;
+  const there = members.get(target.host) ?? (target.isName ? undefined : []);
+  return there?.filter(({ port }) => port === (target.port ?? ports[list] ?? port));
+}
+
+function only(sides: readonly MergedSide[]): MergedSide | undefined {
+  return new Set(sides).size === 1 ? sides[0] : undefined;
+}
+
+function lineOf({ join, from, to }: Crossing, fleet: Fleet, sourceOf: SourceOf): EditorJoinLine | undefined {
+  const { path, span } = join.at;
+  const [source, place] = [sourceOf(path), editorPlace(path, span, sourceOf)];
+  if (source === undefined || place === undefined) return undefined;
+  const edit = removeJoin(join, fleet);
+  const isProven = edit.path === path && isAsAnnounced(readingOf(source), [edit]);
+  const removal = isProven ? editorPlace(path, edit.span, sourceOf)?.range : undefined;
+  const address = visible(hideSecrets(join.text));
+  const sentence = visible(
+    `${join.written} of ${from.name} has ${address}, which is ${to.name} of ${to.side.name}.`,
+  );
+  return {
+    ...place,
+    line: place.range.startLine + 1,
+    address,
+    sentence,
+    removal,
+    isRemovable: removal !== undefined,
+  };
+}

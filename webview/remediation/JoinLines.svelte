@@ -1,0 +1,54 @@
+<script lang="ts">
+  /** The lines of the workspace that join the two sides, and what the workspace can't show. */
+  import type { JoinLine, JoinLines } from "../../engine/view/joinLines.ts";
+  import { t } from "../l10n.ts";
+  import type { Dashboard } from "../state/dashboard.ts";
+
+  let { dashboard, found }: { dashboard: Dashboard; found: JoinLines } = $props();
+
+  const { lines, count, uncheckedCount, unseenSides } = $derived(found);
+
+  function open({ path, line, address }: JoinLine, removes: boolean): void {
+    dashboard.ask("openJoinLine", { path, line, address, removes }).catch(dashboard.report);
+  }
+</script>
+
+<div class="join-lines" class:has-lines={count > 0}>
+  <p role="status">
+    {#if count === 0}
+      {t`No address found in this workspace that joins the two sides. A change counts only after you save and deploy it.`}
+    {:else}
+      <strong
+        >{count === 1
+          ? t`This line joins the two sides:`
+          : t`These ${count} addresses join the two sides:`}</strong
+      >
+    {/if}
+  </p>
+  {#each lines as line, index (index)}
+    {@const place = `${line.path}:${line.line}`}
+    <p>
+      <button type="button" class="link" aria-label={t`Open ${place}`} onclick={() => open(line, false)}
+        >{place}</button
+      >
+      {line.sentence}
+      {#if line.isRemovable}
+        <button
+          type="button"
+          class="tool"
+          title={t`Edits ${place}. You save the file.`}
+          onclick={() => open(line, true)}>{t`Remove ${line.address}`}</button
+        >
+      {/if}
+    </p>
+  {/each}
+  {#if count > lines.length}<p>{t`and ${count - lines.length} more`}</p>{/if}
+  {#if unseenSides.length > 0}
+    <p>{t`Not checked: no config of ${unseenSides.join(", ")} was recognized in this workspace.`}</p>
+  {/if}
+  {#if uncheckedCount > 0}
+    <p>
+      {t`Join entries that can't be checked, such as DNS names, auto-join, and templates: ${uncheckedCount}.`}
+    </p>
+  {/if}
+</div>
