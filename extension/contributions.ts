@@ -76,6 +76,7 @@ export const RECORDING_COMMANDS = {
   start: "lanekeeper.recording.start",
   stop: "lanekeeper.recording.stop",
   open: "lanekeeper.recording.open",
+  report: "lanekeeper.incident.save",
   redact: "lanekeeper.recording.redact",
 } as const;
 export const RECORDING_EDITOR = "lanekeeper.recording";

@@ -81,7 +81,7 @@ export interface SidesRequest {
   readonly b: readonly number[];
 }
 
-export const POOL_COMMANDS = ["observe", "detach", "setKey"] as const;
+export const POOL_COMMANDS = ["observe", "detach", "setKey", "saveReport"] as const;
 export type PoolCommand = (typeof POOL_COMMANDS)[number];
 export const MEMBER_COMMANDS = ["ping", "pingFrom"] as const;
 export type MemberCommand = (typeof MEMBER_COMMANDS)[number];

@@ -8,7 +8,7 @@ import type { PoolEvent } from "../view/event.ts";
 import { ViewFold } from "../view/fold.ts";
 import type { PoolView } from "../view/view.ts";
 import { EVENT_BYTES, SizeMeter } from "./sizes.ts";
-import type { Tape, TapeEntry } from "./tape.ts";
+import { timeOf, type Tape, type TapeEntry } from "./tape.ts";
 
 /** A whole view and the deltas that follow it. */
 interface Stretch {
@@ -76,6 +76,19 @@ export class History implements Tape {
       fold.apply(delta);
     }
     return fold.view();
+  }
+
+  /** All that is kept, in the order of a recording. */
+  entries(): TapeEntry[] {
+    const fromMs = this.span?.fromMs ?? Infinity;
+    const changes = this.stretches.flatMap(({ view, deltas }): TapeEntry[] => [
+      { kind: "view", view },
+      ...deltas.map((delta) => ({ kind: "delta", delta }) as const),
+    ]);
+    const events = this.kept
+      .filter(({ atMs }) => atMs > fromMs)
+      .map((event): TapeEntry => ({ kind: "events", events: [event] }));
+    return [...changes, ...events].sort((a, b) => (timeOf(a) ?? 0) - (timeOf(b) ?? 0));
   }
 
   private begin(view: PoolView): void {

@@ -8,7 +8,7 @@ import type {
   RequestName,
   SidesRequest,
 } from "../../webview/protocol.ts";
-import { COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
+import { COMMANDS, RECORDING_COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import type { Log } from "../log.ts";
 import type { Remediations } from "../unmix/remediations.ts";
 
@@ -37,6 +37,7 @@ const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   observe: COMMANDS.observePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
+  saveReport: RECORDING_COMMANDS.report,
 };
 const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
   ping: COMMANDS.pingMember,

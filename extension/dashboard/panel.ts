@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { ALL_POOLS, type Page } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
 import type { Log } from "../log.ts";
+import { registerIncidentReport } from "../recording/incidentReport.ts";
 import type { OpenRecordings } from "../recording/openRecordings.ts";
 import type { PoolStatuses } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -58,6 +59,7 @@ export function registerDashboards(
     show(recordingId, webviewPanel);
   };
   const subscriptions = [
+    registerIncidentReport(sessions, pasts, remediations, log),
     restorePanels((state, webviewPanel) => fill(poolIdOf(state), webviewPanel)),
     sessions.onNews(({ session, news }) => {
       pasts.hear(session, news);

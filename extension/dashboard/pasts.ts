@@ -1,5 +1,5 @@
 /** The history of attached pools, so that a dashboard can go back in time. In memory, with a limit per pool. */
-import { History, type PoolView } from "../../engine/index.ts";
+import { History, type PoolView, type TapeEntry } from "../../engine/index.ts";
 import type { PoolSession, SessionNews } from "../pools/poolSession.ts";
 
 export class Pasts {
@@ -10,11 +10,15 @@ export class Pasts {
   constructor(private readonly bytesMax: () => number) {}
 
   hear(session: PoolSession, news: SessionNews): void {
-    if (news.kind === "delta") this.histories.get(session)?.hear(news);
+    if (news.kind === "delta" || news.kind === "events") this.histories.get(session)?.hear(news);
     if (news.kind !== "snapshot") return;
     const history = this.histories.get(session) ?? new History(this.bytesMax());
     this.histories.set(session, history);
     history.hear({ kind: "view", view: news.view });
+  }
+
+  entries(session: PoolSession): readonly TapeEntry[] {
+    return this.histories.get(session)?.entries() ?? [];
   }
 
   /** The view as it was at `atMs`, or the oldest one if that is later; undefined without a history. */

@@ -7,6 +7,12 @@ import type { ThreadPort } from "./runningRecording.ts";
 
 export type RecordingNews = SessionNews | { readonly kind: "playback"; readonly playback: Playback };
 
+/** A recording with such a name opens at that moment, ms since 1970, wherever it is copied to. */
+export function nameAtMoment(atMs: number): string {
+  return `pool-at-${Math.ceil(atMs)}.lkrec`;
+}
+const NAME_AT_MOMENT = /-at-(\d{13})\.lkrec$/;
+
 export class OpenRecording {
   playback: Playback | undefined;
   /** Replaced by a new one after every jump in time. */
@@ -66,6 +72,7 @@ export class OpenRecording {
       case "pool":
         return this.session.hear(reply.reply);
       case "playback":
+        if (this.playback === undefined) this.moveToNamedMoment();
         this.playback = reply.playback;
         return this.onNews(reply);
       case "failed":
@@ -77,6 +84,11 @@ export class OpenRecording {
       default:
         return unreachable(reply);
     }
+  }
+
+  private moveToNamedMoment(): void {
+    const moment = NAME_AT_MOMENT.exec(this.path)?.[1];
+    if (moment !== undefined) this.send({ kind: "moveTo", atMs: Number(moment) });
   }
 
   private newSession(isHeard = true): PoolSession {

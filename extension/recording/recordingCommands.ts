@@ -169,7 +169,7 @@ async function show(uri: vscode.Uri): Promise<void> {
 }
 
 /** The setting may be absolute, below the home folder, or below the first folder of the workspace. */
-function folderOf(directory: string): string {
+export function folderOf(directory: string): string {
   const base = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath ?? homedir();
   return directory.startsWith("~") ? path.join(homedir(), directory.slice(1)) : path.resolve(base, directory);
 }

@@ -1,13 +1,14 @@
 <script lang="ts">
   /** The findings in sentences: how certain each is, its evidence, and the first safe step. */
   import { edgeOfFinding, isCutNext } from "../../engine/view/cut.ts";
+  import { aliveOf, firstContact, incidentSummary } from "../../engine/view/incident.ts";
+  import { isOver } from "../../engine/view/poolStatus.ts";
   import { memberRow, type FindingRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { CERTAINTY_WORDS, clockText } from "../format.ts";
   import { t } from "../l10n.ts";
   import JoinLines from "../remediation/JoinLines.svelte";
   import type { Dashboard } from "../state/dashboard.ts";
-  import { firstContact, incidentSummary } from "./incident.ts";
 
   interface Props {
     dashboard: Dashboard;
@@ -24,7 +25,11 @@
   const firstMerge = $derived(findings.find((finding) => edgeOfFinding(view, finding) !== undefined));
 
   function copySummary(finding: FindingRow): void {
-    const text = incidentSummary(view, finding, dashboard.pool.log, dashboard.remedy.runbook);
+    const { fromMs, events } = dashboard.pool.log;
+    const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
+    const last = { atMs: view.atMs, alive: aliveOf(view, finding), isMerged: !isOver(view, finding) };
+    const response = { runbook: dashboard.remedy.runbook, lines: joinLines?.lines ?? [], isRedacted: false };
+    const text = incidentSummary({ view, finding, fromMs, noticedMs, last }, response);
     dashboard.ask("copy", { text }).catch(dashboard.report);
   }
 
@@ -36,7 +41,7 @@
 <ul class="findings">
   {#each findings as finding (finding.id)}
     {@const edge = edgeOfFinding(view, finding)?.id}
-    {@const contact = firstContact(view, finding, dashboard.pool.log)}
+    {@const contact = firstContact(view, finding, dashboard.pool.log.fromMs)}
     <li>
       <span class="certainty certainty-{finding.certainty}">{CERTAINTY_WORDS[finding.certainty]}</span>
       <div>
@@ -45,7 +50,8 @@
           {contact !== undefined && contact.atMs === undefined
             ? t`since before observing began at ${clockText(dashboard.pool.log.fromMs)}`
             : t`since ${clockText(finding.sinceMs)}`}
-          {#if contact?.atMs !== undefined}{t`, first ${contact.name}`}{/if}
+          {#if contact?.atMs !== undefined}· {t`first seen: ${contact.name}`}{/if}
+          {#if contact?.through !== undefined}· {t`probably through ${contact.through}`}{/if}
           {#if finding.members.length > 0}
             <span aria-hidden="true">·</span>
             {#each finding.members.slice(0, NAMED_MAX) as id, index (id)}
@@ -87,6 +93,13 @@
             {/if}
             <vscode-button appearance="secondary" role="presentation" onclick={() => copySummary(finding)}
               >{t`Copy Incident Summary`}</vscode-button
+            >
+            <vscode-button
+              class="remedy"
+              appearance="secondary"
+              role="presentation"
+              onclick={() => dashboard.ask("poolCommand", { command: "saveReport" }).catch(dashboard.report)}
+              >{t`Save Incident Report…`}</vscode-button
             >
           </p>
         {/if}

@@ -34,6 +34,14 @@
     onclick={() => dashboard.ask("openRunbook", { runbook: runbook.id }).catch(dashboard.report)}
     >{t`Open Full Record`}</button
   >
+  {#if runbook.isAttached}
+    <button
+      type="button"
+      class="link"
+      onclick={() => dashboard.ask("poolCommand", { command: "saveReport" }).catch(dashboard.report)}
+      >{t`Save Incident Report…`}</button
+    >
+  {/if}
   {#if runbook.now !== undefined}
     <button
       type="button"

@@ -57,7 +57,12 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openCompatibility: () => refuse("Tested versions are listed in engine/consul/compatibility.md."),
     showLog: () => refuse("Errors appear in the terminal where this command runs."),
     copy: () => refuse("The browser copies by itself."),
-    poolCommand: () => refuse("This page shows only the pool that the command was started for."),
+    poolCommand: ({ command }) =>
+      refuse(
+        command === "saveReport"
+          ? "Only VS Code saves a report. Copy the incident summary instead."
+          : "This page shows only the pool that the command was started for.",
+      ),
     memberCommand: () => refuse("Only VS Code can ask a single member."),
     noteSelected: () => Promise.resolve(),
     moveTo: notRecorded,

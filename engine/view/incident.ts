@@ -1,0 +1,132 @@
+/** What is known of a merge, as a text to paste: during the incident it is the status update, afterwards the report. */
+import { utcText } from "../base/calendar.ts";
+import { markdownSentence, markdownText } from "../base/markdown.ts";
+import { ORIGINS } from "./columns.ts";
+import type { JoinLine } from "./joinLines.ts";
+import type { RunbookView } from "./remediation.ts";
+import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
+
+/** Members that came within this time after observing began were there before, ms. */
+const BEGINNING_MS = 10_000;
+
+export interface Contact {
+  /** The first member of the other side, and its address. */
+  readonly name: string;
+  readonly address: string;
+  /** ms since 1970; undefined if it was there before observing began. */
+  readonly atMs: number | undefined;
+  /** The member whose join merged the pools, if the pool's clock points to exactly one. */
+  readonly through: string | undefined;
+}
+
+/** Times are ms since 1970. */
+export interface Incident {
+  /** The pool and its finding when most members of the other side were alive in it. */
+  readonly view: PoolView;
+  readonly finding: FindingRow;
+  /** When observing began. */
+  readonly fromMs: number;
+  readonly noticedMs: number;
+  readonly last: { readonly atMs: number; readonly alive: number; readonly isMerged: boolean };
+}
+
+/** What was done about it. */
+export interface Response {
+  readonly runbook: RunbookView | undefined;
+  readonly lines: readonly JoinLine[];
+  /** Leaves out all that has names: of a runbook, only steps, times and counts remain. */
+  readonly isRedacted: boolean;
+}
+
+/** Who of the finding's members was seen first; undefined if it names none. */
+export function firstContact(view: PoolView, { members }: FindingRow, fromMs: number): Contact | undefined {
+  const { firstSeenMs, origin } = view.columns;
+  const [id] = [...members].sort((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
+  if (id === undefined) return undefined;
+  const { name, address, firstSeenMs: atMs } = memberRow(view, id);
+  const named = new Set(members);
+  const [joiner, ...more] = [...origin.subarray(0, view.count)].flatMap((code, each) =>
+    ORIGINS[code] === (named.has(each) ? "bridge" : "inviter") ? [each] : [],
+  );
+  const through = joiner === undefined || more.length > 0 ? undefined : memberRow(view, joiner).name;
+  return { name, address, atMs: atMs <= fromMs + BEGINNING_MS ? undefined : atMs, through };
+}
+
+/** How many of the finding's members still gossip in the pool. */
+export function aliveOf({ columns }: PoolView, { members }: FindingRow): number {
+  return members.filter((id) => ["alive", "suspect"].includes(stateOf(columns.state[id]))).length;
+}
+
+/** Markdown, with times in UTC, because readers may be in other time zones. */
+export function incidentSummary(incident: Incident, response: Response): string {
+  const { view, finding, noticedMs, last } = incident;
+  const lines = response.isRedacted ? [] : response.lines;
+  // A runbook that ended before this merge is about an earlier one.
+  const isEarlier = response.runbook?.now === undefined && endOf(response.runbook) < noticedMs;
+  const runbook = isEarlier ? undefined : response.runbook;
+  return [
+    section(`## ${markdownText(view.info.name)}, ${utcText(last.atMs)}`, [
+      stateText(incident, runbook, response.isRedacted),
+      `Finding (${finding.certainty}): ${finding.sentence}`,
+      ...contactLines(incident),
+      `Noticed: ${utcText(noticedMs)}`,
+      ...lines.map(({ path, line, sentence }) => `${path}:${line}: ${sentence}`),
+      `Members of the other side: ${finding.members.length} at the peak, ${last.alive} alive in this pool now`,
+    ]),
+    section("### What was done", runbook === undefined ? [] : doneLines(runbook, response.isRedacted)),
+    section("### Evidence", finding.evidence),
+  ].join("");
+}
+
+function section(heading: string, lines: readonly string[]): string {
+  return lines.length === 0
+    ? ""
+    : `${heading}\n\n${lines.map((line) => `- ${markdownSentence(line)}\n`).join("")}\n`;
+}
+
+function contactLines({ view, finding, fromMs }: Incident): string[] {
+  const contact = firstContact(view, finding, fromMs);
+  if (contact === undefined) return [];
+  const { atMs, name, address, through } = contact;
+  return [
+    atMs === undefined
+      ? `First contact: before observing began at ${utcText(fromMs)}`
+      : `First contact: ${utcText(atMs)}, ${name} (${address})`,
+    `Joined through: ${through === undefined ? "unknown" : `probably ${through}`}`,
+  ];
+}
+
+/** Only a finished runbook proves that the pools are separate, and only while the pool agrees. */
+function stateText(
+  { finding, last }: Incident,
+  runbook: RunbookView | undefined,
+  isRedacted: boolean,
+): string {
+  if (runbook?.now !== undefined) {
+    const { steps, now, alarm } = runbook;
+    const at = steps.findIndex(({ state }) => state === "current");
+    const step = `${alarm === "" ? "Now at" : "Stopped at"} step ${at + 1} of ${steps.length}, ${steps[at]?.title ?? ""}`;
+    return isRedacted ? step : `${step}: ${alarm || now.progress}`;
+  }
+  if (last.isMerged) return `Not separated yet. Next: ${finding.firstStep}`;
+  return runbook === undefined
+    ? "No member of the other side is alive in this pool. No runbook has verified that the pools stay separate."
+    : `Separate again: all steps of the runbook were done at ${utcText(endOf(runbook))}`;
+}
+
+function endOf(runbook: RunbookView | undefined): number {
+  return runbook?.steps.at(-1)?.verifiedAtMs ?? 0;
+}
+
+function doneLines({ steps, record, isolation }: RunbookView, isRedacted: boolean): string[] {
+  if (!isRedacted) return [...record].reverse().map(({ atMs, text }) => `${utcText(atMs)} ${text}`);
+  const done = steps
+    .filter(({ state }) => state === "done")
+    .map(({ title, verifiedAtMs }) => `${utcText(verifiedAtMs)} ${title}: done`);
+  if (isolation === undefined || isolation.atMs === 0) return done;
+  const blocked = isolation.pairs.filter(({ verdict }) => verdict === "blocked").length;
+  return [
+    ...done,
+    `Last test of the isolation, ${utcText(isolation.atMs)}: ${blocked} of ${isolation.pairs.length} pairs blocked`,
+  ];
+}

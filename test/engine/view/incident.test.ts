@@ -1,0 +1,74 @@
+import { expect, it } from "vitest";
+import { IncidentReport } from "../../../engine/recording/incidentReport.ts";
+import { NOTHING_SEEN } from "../../../engine/unmix/observation.ts";
+import { boardOf } from "../../../engine/unmix/runbook.ts";
+import { runbookView } from "../../../engine/unmix/runbookView.ts";
+import { ORIGINS } from "../../../engine/view/columns.ts";
+import { firstContact } from "../../../engine/view/incident.ts";
+import type { RunbookView } from "../../../engine/view/remediation.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/board.ts";
+import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
+
+const view = samplePool(500);
+const [finding] = view.findings;
+if (finding === undefined) throw new Error("the sample has a finding");
+const BEFORE_MS = SAMPLE_MS - 400_000_000;
+const apart = { ...view, atMs: SAMPLE_MS + 60_000, findings: [] };
+
+function summary(views: readonly PoolView[], runbook?: RunbookView, isRedacted = false): string | undefined {
+  const report = new IncidentReport(BEFORE_MS);
+  for (const each of views) report.hear({ kind: "view", view: each });
+  const lines = [{ path: "west.hcl", line: 7, address: "", sentence: "joins east", isRemovable: true }];
+  return report.files({ runbook, lines, isRedacted }, "pool.lkrec")[0]?.text;
+}
+
+function finished(verifiedAtMs: number): RunbookView {
+  const journal = sampleJournal();
+  const board = boardOf(journal, NOTHING_SEEN, OPENED_AT_MS);
+  const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
+  const open = runbookView({ ...facts, commands: [], words: [], canVerify: false }, OPENED_AT_MS);
+  const steps = open.steps.map((step) => ({ ...step, state: "done", verifiedAtMs }) as const);
+  return { ...open, steps, now: undefined, record: [{ atMs: verifiedAtMs, text: "blocked east" }] };
+}
+
+it("names the first member of the other side, when it came, and through which member", () => {
+  const first = { name: "edge-1", address: "10.2.1.240:8301", atMs: SAMPLE_MS - 300_000_000 };
+  expect(firstContact(view, finding, BEFORE_MS)).toEqual(first);
+  // It was there already: nobody knows since when.
+  expect(firstContact(view, finding, SAMPLE_MS)?.atMs).toBeUndefined();
+  const bridged = samplePool(500);
+  bridged.columns.origin[499] = ORIGINS.indexOf("bridge");
+  expect(firstContact(bridged, finding, BEFORE_MS)?.through).toBe("edge-4");
+});
+
+it("begins with the next step, and keeps the peak when the finding is gone", () => {
+  expect(summary([view])).toMatch(/^## dc1 LAN, 2026-.*Z\n\n- Not separated yet. Next: stop deployments/);
+  const text = summary([samplePool(100, SAMPLE_MS - 1_000), view, apart]);
+  expect(text).toContain("4 at the peak, 0 alive in this pool now");
+  expect(text).toContain("edge-1 (10.2.1.240:8301)");
+  expect(summary([apart])).toBeUndefined();
+});
+
+it("is about the last merge, if an earlier one is long over", () => {
+  expect(summary([view, apart, samplePool(100, SAMPLE_MS + 86_400_000)])).toContain("1 at the peak");
+});
+
+it("calls the pools separate only by this merge's finished runbook, and not after a relapse", () => {
+  expect(summary([view, apart], finished(apart.atMs))).toContain("Separate again");
+  expect(summary([view, apart])).toContain("No runbook has verified");
+  expect(summary([view, apart], finished(SAMPLE_MS - 1))).toContain("No runbook has verified");
+  expect(summary([view, apart, { ...view, atMs: apart.atMs + 1 }], finished(apart.atMs))).toContain(
+    "Not separated",
+  );
+});
+
+it("leaves files and the runbook's record out of a redacted summary", () => {
+  expect(summary([view, apart], finished(apart.atMs))).toMatch(/west\.hcl:7[^]*blocked east/);
+  expect(summary([view, apart], finished(apart.atMs), true)).not.toMatch(/west|east/);
+});
+
+it("lets no name from the network become a link", () => {
+  const named = { ...finding, sentence: "[x](http://x.example) is in the pool." };
+  expect(summary([{ ...view, findings: [named] }])).toContain("\\[x\\](http://x.example)");
+});
