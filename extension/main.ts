@@ -59,7 +59,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
   };
   const linting = registerLinting(extensionUri, { sessions, secrets: poolSecrets, reports }, log);
   const unmix = unmixServices(sessions, reports, linting, workspaceState);
-  const pools = { sessions, statuses };
+  const pools = { sessions, statuses, clusters };
   const dashboards = registerDashboards(extensionUri, pools, recordings.open, unmix.remediations, log);
   const tree = registerPoolsTree(sessions, statuses, recordings);
   context.subscriptions.push(

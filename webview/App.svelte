@@ -4,6 +4,7 @@
   import { poolStatus, type PoolStatus } from "../engine/view/poolStatus.ts";
   import { PageChannel } from "./channel.ts";
   import { actOf, type KeyAct } from "./frame/shortcuts.ts";
+  import ClusterBar from "./frame/ClusterBar.svelte";
   import FilterBox from "./frame/FilterBox.svelte";
   import Foot from "./frame/Foot.svelte";
   import Head from "./frame/Head.svelte";
@@ -23,7 +24,7 @@
   import Timeline from "./pages/Timeline.svelte";
   import Topology from "./pages/Topology.svelte";
   import TimeBar from "./recording/TimeBar.svelte";
-  import type { Page, PostedPush } from "./protocol.ts";
+  import type { Page, PostedPush, ShownCluster } from "./protocol.ts";
   import { Announcer } from "./state/announcer.svelte.ts";
   import type { Dashboard } from "./state/dashboard.ts";
   import { FilterState } from "./state/filter.svelte.ts";
@@ -58,9 +59,13 @@
   const selection = new SelectionState();
   const remedy = new RemedyState();
   const announcer = new Announcer();
+  let cluster = $state.raw<ShownCluster | undefined>();
   const dashboard: Dashboard = {
     ...{ pool, moment, filter, selection, remedy },
     picture: new PictureState(),
+    get cluster() {
+      return cluster;
+    },
     ask: channel.ask.bind(channel),
     goTo,
     report,
@@ -122,6 +127,7 @@
       if (push.runbook !== undefined) remedy.choose(push.runbook);
       goTo(push.page);
     } else if (push.kind === "pools") pools = push.pools;
+    else if (push.kind === "cluster") cluster = push.cluster;
     else if (push.kind === "remediation") remedy.hear(push.remediation);
     else if (push.kind === "select") {
       const [first] = push.members;
@@ -184,6 +190,7 @@
   {#if pool.playback === undefined && moment.atMs !== undefined}
     <PastBar {moment} atMs={moment.atMs} {nowMs} />
   {/if}
+  {#if cluster !== undefined}<ClusterBar {dashboard} {cluster} />{/if}
   <OtherPools {dashboard} pools={pools.filter(({ id }) => id !== view?.info.id)} {nowMs} />
   <Messages {dashboard} {requestError} ondismiss={() => (requestError = "")} />
   <div id="page" class="page page-{page}" role="tabpanel" aria-labelledby={`tab-${page}`}>

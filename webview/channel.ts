@@ -13,7 +13,9 @@ import {
   unpackTexts,
 } from "./packing.ts";
 import {
+  CLUSTER_ACTIONS,
   MEMBER_COMMANDS,
+  MEMBER_FAULTS,
   PAGES,
   POOL_COMMANDS,
   type FromExtension,
@@ -77,6 +79,10 @@ const REQUEST_PARAMS = {
     command: v.picklist(MEMBER_COMMANDS),
     member: index,
   }),
+  injectFault: v.strictObject({ kind: v.picklist(MEMBER_FAULTS), member: index }),
+  undoFault: v.strictObject({ id: index }),
+  steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
+  practice: v.strictObject({ runbook: shortText, action: shortText }),
   noteSelected: v.strictObject({ member: v.exactOptional(index) }),
   moveTo: v.strictObject({ atMs: v.pipe(v.number(), v.finite()) }),
   goLive: nothing,
@@ -163,6 +169,10 @@ const settings = v.looseObject({
   density: v.picklist(["comfortable", "compact"]),
   defaultPage: v.picklist(PAGES),
 });
+const cluster = v.looseObject({
+  faults: v.array(v.looseObject({ id: v.number(), text: v.string() })),
+  scenario: v.optional(v.looseObject({ step: v.number(), steps: v.number(), words: v.string() })),
+});
 const push = v.variant("kind", [
   v.looseObject({
     kind: v.literal("snapshot"),
@@ -198,6 +208,7 @@ const push = v.variant("kind", [
   }),
   v.looseObject({ kind: v.literal("pools"), pools: v.array(poolStatus) }),
   v.looseObject({ kind: v.literal("remediation"), remediation }),
+  v.looseObject({ kind: v.literal("cluster"), cluster: v.optional(cluster) }),
   v.looseObject({ kind: v.literal("select"), members: v.array(v.number()) }),
   v.looseObject({ kind: v.literal("settings"), settings }),
 ]);

@@ -3,6 +3,7 @@
  * Both sides validate what they receive (`channel.ts`), because a webview's message is foreign data.
  */
 import type { AgentMetricsAnswer } from "../engine/view/agentMetrics.ts";
+import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog, EventNews } from "../engine/view/eventRing.ts";
 import type { Playback } from "../engine/view/playback.ts";
 import type { PoolStatus } from "../engine/view/poolStatus.ts";
@@ -45,8 +46,12 @@ export type Push =
   /** How each observed pool is, the worst first, so that no page hides the trouble of another pool. */
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
+  /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
+  | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
   | { readonly kind: "select"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
+
+export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "faults" | "scenario">;
 
 /** What a snapshot contains besides the view. */
 interface WithSnapshot {
@@ -85,6 +90,8 @@ export const POOL_COMMANDS = ["observe", "detach", "setKey", "saveReport"] as co
 export type PoolCommand = (typeof POOL_COMMANDS)[number];
 export const MEMBER_COMMANDS = ["ping", "pingFrom"] as const;
 export type MemberCommand = (typeof MEMBER_COMMANDS)[number];
+export const MEMBER_FAULTS = ["kill", "pause", "partition"] as const;
+export const CLUSTER_ACTIONS = ["pause", "resume", "nextStep", "end"] as const;
 
 /** Parameters and result of a request. Most have no result: the answer only says that it was done. */
 interface Request<Params = Record<string, never>, Result = void> {
@@ -128,6 +135,12 @@ export interface Requests {
   /** The same commands as in the Pools view; they may ask the user for more. */
   poolCommand: Request<{ command: PoolCommand }>;
   memberCommand: Request<{ command: MemberCommand; member: number }>;
+  /** Test clusters only, like the next three. */
+  injectFault: Request<{ kind: (typeof MEMBER_FAULTS)[number]; member: number }>;
+  undoFault: Request<{ id: number }>;
+  steerCluster: Request<{ action: (typeof CLUSTER_ACTIONS)[number] }>;
+  /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
+  practice: Request<{ runbook: string; action: string }>;
   /** The member whose details are open, for commands from the palette. */
   noteSelected: Request<{ member?: number }>;
   /** Moves all pages to another moment of a recording, or of the kept past of a live pool. */

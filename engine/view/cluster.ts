@@ -129,7 +129,7 @@ export type ClusterCommand =
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "undo"; readonly id: number }
   | { readonly kind: "clearFaults" }
-  /** In virtual time only, like the four below. */
+  /** In virtual time only, like the five below. */
   | { readonly kind: "pause"; readonly isPaused: boolean }
   /** One protocol period. */
   | { readonly kind: "step" }
@@ -139,11 +139,20 @@ export type ClusterCommand =
    * all members agree.
    */
   | { readonly kind: "runUntil"; readonly what: "suspect" | "failed" | "converged" }
+  /** Plays the rest of a scenario's step as fast as possible. */
+  | { readonly kind: "nextStep" }
   | { readonly kind: "cancel" }
   /** What one member believes about all others of its LAN pool. */
   | { readonly kind: "table"; readonly agent: string }
   /** Joins one member over the LAN to another, of any pool: this is the accident itself. It can't be undone. */
   | { readonly kind: "join"; readonly agent: string; readonly through: string }
+  /** What `force-leave` does on that agent, in its LAN pool. */
+  | {
+      readonly kind: "forceLeave";
+      readonly agent: string;
+      readonly members: readonly string[];
+      readonly prune: boolean;
+    }
   /** The command lines with which a real agent joins. */
   | { readonly kind: "attachAgent"; readonly datacenter: string }
   | { readonly kind: "stop" };

@@ -18,6 +18,7 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolStatuses } from "../pools/poolStatuses.ts";
 import type { OpenRecording, RecordingNews } from "../recording/openRecording.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import type { TestClusters } from "../testClusters/testClusters.ts";
 import type { Remediations } from "../unmix/remediations.ts";
 import { readSettings } from "../settings.ts";
 import { dashboardHandlers, onlyLooking } from "./handlers.ts";
@@ -44,6 +45,7 @@ interface Sources {
 interface DashboardServices {
   readonly statuses: PoolStatuses;
   readonly remediations: Remediations;
+  readonly clusters: TestClusters;
   readonly log: Log;
 }
 
@@ -65,14 +67,14 @@ export class DashboardPanel {
     readonly poolId: string,
     private readonly panel: vscode.WebviewPanel,
   ) {
-    const { remediations, log } = services;
+    const { remediations, clusters, log } = services;
     const { webview } = panel;
     const asset = (name: string): string =>
       webview.asWebviewUri(vscode.Uri.joinPath(extensionUri, "dist", "webview", name)).toString();
     // Two icons, because VS Code does not recolour a tab's icon for the theme, as it does in the activity bar.
     const icon = (name: string): vscode.Uri => vscode.Uri.joinPath(extensionUri, "extension", "media", name);
     panel.iconPath = { light: icon("panel-light.svg"), dark: icon("panel-dark.svg") };
-    const all = dashboardHandlers(this, remediations, log);
+    const all = dashboardHandlers(this, remediations, clusters, log);
     const handlers = sources.recording === undefined ? all : onlyLooking(all);
     webview.onDidReceiveMessage(async (message: unknown) => {
       const reply = await answerRequest(handlers, message);
@@ -129,6 +131,7 @@ export class DashboardPanel {
     this.sendPools();
     this.sentRemediation = "";
     this.sendRemediation();
+    this.sendCluster();
     this.aim();
   }
 
@@ -237,6 +240,17 @@ export class DashboardPanel {
 
   private get session(): PoolSession | undefined {
     return this.sources.recording?.session ?? this.sources.sessions.get(this.poolId);
+  }
+
+  sendCluster(): void {
+    const status = this.services.clusters.ofPool(this.poolId)?.status;
+    const cluster = status && {
+      runs: status.runs,
+      state: status.state,
+      faults: status.faults,
+      scenario: status.scenario,
+    };
+    if (this.isReady) this.push({ kind: "cluster", cluster });
   }
 
   sendSettings(): void {

@@ -11,6 +11,8 @@ import type {
 import { COMMANDS, RECORDING_COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import type { Log } from "../log.ts";
 import type { Remediations } from "../unmix/remediations.ts";
+import type { TestClusters } from "../testClusters/testClusters.ts";
+import { clusterHandlers } from "./clusterHandlers.ts";
 
 /** What `firewall.generate` and `forceLeave.generate` get from the dashboard. */
 export interface RemedyRequest {
@@ -44,10 +46,16 @@ const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
   pingFrom: COMMANDS.pingFrom,
 };
 
-export function dashboardHandlers(panel: PanelPort, remediations: Remediations, log: Log): Handlers {
+export function dashboardHandlers(
+  panel: PanelPort,
+  remediations: Remediations,
+  clusters: TestClusters,
+  log: Log,
+): Handlers {
   const { poolId } = panel;
   return {
     ...runbookHandlers(poolId, remediations),
+    ...clusterHandlers(poolId, clusters, remediations),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
     openPool: async ({ pool, page }) => {

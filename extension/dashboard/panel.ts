@@ -7,6 +7,7 @@ import { registerIncidentReport } from "../recording/incidentReport.ts";
 import type { OpenRecordings } from "../recording/openRecordings.ts";
 import type { PoolStatuses } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import type { TestClusters } from "../testClusters/testClusters.ts";
 import type { Remediations } from "../unmix/remediations.ts";
 import { onSettingsChange, readSettings } from "../settings.ts";
 import { DashboardPanel, type DashboardTarget } from "./dashboardPanel.ts";
@@ -26,12 +27,12 @@ export interface Dashboards {
 
 export function registerDashboards(
   extensionUri: vscode.Uri,
-  pools: { readonly sessions: Sessions; readonly statuses: PoolStatuses },
+  pools: { readonly sessions: Sessions; readonly statuses: PoolStatuses; readonly clusters: TestClusters },
   recordings: OpenRecordings,
   remediations: Remediations,
   log: Log,
 ): Dashboards {
-  const { sessions, statuses } = pools;
+  const { sessions, statuses, clusters } = pools;
   /** A pool may have two: VS Code restores an old tab only when it is looked at, and by then another may be open. */
   const panels = new Set<DashboardPanel>();
   const panelsOf = (poolId: string): DashboardPanel[] =>
@@ -39,7 +40,7 @@ export function registerDashboards(
   const pasts = new Pasts(() => readSettings().historyBytesMax);
   const show = (poolId: string, webviewPanel: vscode.WebviewPanel): DashboardPanel => {
     const sources = { sessions, pasts, recording: recordings.get(poolId) };
-    const services = { statuses, remediations, log };
+    const services = { statuses, remediations, clusters, log };
     const panel = new DashboardPanel(extensionUri, sources, services, poolId, webviewPanel);
     panels.add(panel);
     webviewPanel.onDidDispose(() => {
@@ -69,6 +70,7 @@ export function registerDashboards(
     sessions.onListChange(() => panels.forEach((panel) => panel.sendSnapshot())),
     statuses.onChange(() => panels.forEach((panel) => panel.sendPools())),
     remediations.onChange(() => panels.forEach((panel) => panel.sendRemediation())),
+    clusters.onChange(() => panels.forEach((panel) => panel.sendCluster())),
     onSettingsChange(() => panels.forEach((panel) => panel.sendSettings())),
   ];
   const turnTo = (page: Page): boolean => {

@@ -1,6 +1,5 @@
 /** The commands for test clusters. From the palette they get no row, and ask the user instead. */
 import * as vscode from "vscode";
-import type { ClusterCommand } from "../../engine/index.ts";
 import { CLUSTER_COMMANDS } from "../contributions.ts";
 import { askFault } from "./clusterFaults.ts";
 import { askCluster, freeName } from "./clusterPresets.ts";
@@ -23,9 +22,9 @@ export function registerClusterCommands(
     if (session !== undefined) dashboards.open(session.pool.id);
   };
   const onOne =
-    (act: (cluster: TestCluster, row: ClusterRow | undefined) => unknown) =>
+    (act: (cluster: TestCluster, row: ClusterRow | undefined) => unknown, needs?: Need) =>
     async (row?: ClusterRow): Promise<unknown> => {
-      const cluster = await chooseCluster(clusters, row);
+      const cluster = await chooseCluster(clusters, row, needs);
       return cluster === undefined ? undefined : act(cluster, row);
     };
   return vscode.Disposable.from(
@@ -44,11 +43,11 @@ export function registerClusterCommands(
       await vscode.commands.executeCommand("lanekeeper.testClusters.focus");
       await show(await clusters.start(start));
     }),
-    registerCommand(log, CLUSTER_COMMANDS.dashboard, onOne(show)),
+    registerCommand(log, CLUSTER_COMMANDS.dashboard, onOne(show, "running")),
     registerCommand(
       log,
       CLUSTER_COMMANDS.stop,
-      onOne((cluster) => cluster.stop()),
+      onOne((cluster) => cluster.stop(), "running"),
     ),
     registerCommand(
       log,
@@ -58,40 +57,53 @@ export function registerClusterCommands(
     registerCommand(
       log,
       CLUSTER_COMMANDS.pause,
-      onOne((cluster) => told(cluster, { kind: "pause", isPaused: cluster.status?.state !== "paused" })),
+      onOne(
+        (cluster) => cluster.order({ kind: "pause", isPaused: cluster.status?.state !== "paused" }),
+        "simulated",
+      ),
     ),
     registerCommand(
       log,
       CLUSTER_COMMANDS.step,
-      onOne((cluster) => told(cluster, { kind: "step" })),
+      onOne((cluster) => cluster.order({ kind: "step" }), "simulated"),
     ),
-    registerCommand(log, CLUSTER_COMMANDS.speed, onOne(setSpeed)),
-    registerCommand(log, CLUSTER_COMMANDS.runUntil, onOne(runUntil)),
-    registerCommand(log, CLUSTER_COMMANDS.fault, onOne(injectFault)),
-    registerCommand(log, CLUSTER_COMMANDS.clearFaults, onOne(clearFaults)),
-    registerCommand(log, CLUSTER_COMMANDS.attachAgent, onOne(copyAttach)),
+    registerCommand(log, CLUSTER_COMMANDS.speed, onOne(setSpeed, "simulated")),
+    registerCommand(log, CLUSTER_COMMANDS.runUntil, onOne(runUntil, "simulated")),
+    registerCommand(log, CLUSTER_COMMANDS.fault, onOne(injectFault, "running")),
+    registerCommand(log, CLUSTER_COMMANDS.clearFaults, onOne(clearFaults, "running")),
+    registerCommand(log, CLUSTER_COMMANDS.attachAgent, onOne(copyAttach, "sockets")),
   );
 }
 
-/** Sends a command to the cluster. Throws with the reason if it cannot be done. */
-async function told(cluster: TestCluster, command: ClusterCommand): Promise<string> {
-  const { isDone, text } = await cluster.tell(command);
-  if (!isDone) throw new Error(text);
-  return text;
+/** What a command needs of a cluster: that it runs, or how. */
+type Need = "running" | "simulated" | "sockets";
+
+function noClusterText(needs: Need | undefined): string {
+  if (needs === "simulated") return vscode.l10n.t("This needs a test cluster that runs in simulated time.");
+  if (needs === "sockets") return vscode.l10n.t("This needs a test cluster that runs on loopback.");
+  return vscode.l10n.t("No test cluster is running.");
 }
 
+/** The row's cluster; or of those that can do it, the one in front, the only one, or the one that the user picks. */
 async function chooseCluster(
   clusters: TestClusters,
   row: ClusterRow | undefined,
+  needs: Need | undefined,
 ): Promise<TestCluster | undefined> {
   if (row !== undefined) return clusters.get(row.cluster);
-  const list = clusters.list();
+  const list = clusters
+    .list()
+    .filter(
+      ({ isRunning, start }) =>
+        needs === undefined || (isRunning && ["running", start.spec.runs].includes(needs)),
+    );
   if (list.length === 0)
-    throw new NeedsFirst(vscode.l10n.t("No test clusters yet."), {
+    throw new NeedsFirst(noClusterText(needs), {
       title: vscode.l10n.t("Start Test Cluster…"),
       command: CLUSTER_COMMANDS.start,
     });
-  if (list.length === 1) return list[0];
+  const obvious = list.find((cluster) => list.length === 1 || cluster === clusters.inFront);
+  if (obvious !== undefined) return obvious;
   const items = list.map((cluster) => ({ label: cluster.name, cluster }));
   return (await pickOne(items, { placeHolder: vscode.l10n.t("Which test cluster?") }))?.cluster;
 }
@@ -131,17 +143,17 @@ async function askSpeed(): Promise<number | undefined> {
 
 async function setSpeed(cluster: TestCluster): Promise<void> {
   const speed = await askSpeed();
-  if (speed !== undefined) await told(cluster, { kind: "speed", speed });
+  if (speed !== undefined) await cluster.order({ kind: "speed", speed });
 }
 
 async function injectFault(cluster: TestCluster, row: ClusterRow | undefined): Promise<void> {
   const request = await askFault(cluster, row?.target);
-  if (request !== undefined) await told(cluster, { kind: "fault", request });
+  if (request !== undefined) await cluster.order({ kind: "fault", request });
 }
 
 /** Undoes the fault of the row, or all faults. */
 async function clearFaults(cluster: TestCluster, row: ClusterRow | undefined): Promise<void> {
-  await told(cluster, row?.fault === undefined ? { kind: "clearFaults" } : { kind: "undo", id: row.fault });
+  await cluster.order(row?.fault === undefined ? { kind: "clearFaults" } : { kind: "undo", id: row.fault });
 }
 
 async function runUntil(cluster: TestCluster): Promise<void> {
@@ -170,7 +182,7 @@ async function copyAttach(cluster: TestCluster, row: ClusterRow | undefined): Pr
   const datacenters = [...new Set(agents.map(({ datacenter }) => datacenter))];
   const datacenter = agents.find(({ name }) => name === target)?.datacenter ?? target ?? datacenters[0];
   if (datacenter === undefined) return;
-  const commands = (await told(cluster, { kind: "attachAgent", datacenter })).split("\n");
+  const commands = (await cluster.order({ kind: "attachAgent", datacenter })).split("\n");
   const items = commands.map((command) => ({ label: command.split(" ")[0] ?? "", detail: command, command }));
   const chosen =
     items.length === 1

@@ -12,6 +12,8 @@ const TWO = [
   { name: "dc2", servers: 3, clients: 12 },
 ] as const;
 
+const TWO_SMALL = TWO.map(({ name }) => ({ name, servers: 0, clients: 3 }));
+
 const TEN_THOUSAND = [
   { name: "dc1", servers: 5, clients: 4_995 },
   { name: "dc2", servers: 5, clients: 4_995 },
@@ -19,7 +21,8 @@ const TEN_THOUSAND = [
 
 /** The cluster that the user chose, with a free name; undefined if they cancelled. */
 export async function askCluster(taken: readonly string[]): Promise<ClusterStart | undefined> {
-  const presets: readonly (vscode.QuickPickItem & { readonly shape?: Shape })[] = [
+  const presets: readonly (vscode.QuickPickItem &
+    Pick<ClusterStart, "accident"> & { readonly shape?: Shape })[] = [
     {
       label: vscode.l10n.t("Two datacenters, 2×(3+12), WAN"),
       detail: vscode.l10n.t("30 Consul-like members on this machine's loopback: real UDP and TCP"),
@@ -31,6 +34,12 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
         "The same in simulated time. Pause, step, or run up to 1000× faster. Nothing is sent.",
       ),
       shape: { product: "consul", datacenters: TWO, runs: "simulated" },
+    },
+    {
+      label: vscode.l10n.t("Two merged pools, to practice"),
+      detail: vscode.l10n.t("Six Serf-like members on loopback. Separate them with the runbook."),
+      shape: { product: "serf", datacenters: TWO_SMALL, runs: "sockets" },
+      accident: { kind: "join", agent: "dc2-client-1", through: "dc1-client-1" },
     },
     {
       label: vscode.l10n.t("Ten thousand, simulated"),
@@ -60,6 +69,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   return {
     spec: { name: freeName(shape.runs === "sockets" ? "loopback" : "simulated", taken), ...open, ...shape },
     scenario: undefined,
+    accident: chosen.accident,
   };
 }
 

@@ -8,6 +8,7 @@ import {
   type ClusterStatus,
   type ClusterWorkerCommand,
   type ClusterWorkerReply,
+  type Fault,
   type WorkerReply,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -23,6 +24,8 @@ export const ROOMY = { maxYoungGenerationSizeMb: 192 };
 export interface ClusterStart {
   readonly spec: ClusterSpec;
   readonly scenario: string | undefined;
+  /** What happens to it as soon as it runs. */
+  readonly accident?: ClusterCommand | undefined;
 }
 
 export class TestCluster {
@@ -33,6 +36,8 @@ export class TestCluster {
   readonly sessions = new Map<string, PoolSession>();
   private worker: Worker | undefined;
   private readonly commands = new Questions<ClusterAnswer>();
+  /** The id of the fault that stands for each runbook's firewall rules. */
+  private readonly rules = new Map<string, number | undefined>();
   private isWatched: () => void = () => undefined;
 
   constructor(
@@ -77,6 +82,26 @@ export class TestCluster {
     return this.commands.ask((id) =>
       worker.postMessage({ kind: "tell", id, command } satisfies ClusterWorkerCommand),
     );
+  }
+
+  /** Like `tell`, but throws with the reason if it cannot be done. */
+  async order(command: ClusterCommand): Promise<string> {
+    const { isDone, text } = await this.tell(command);
+    if (!isDone) throw new Error(text);
+    return text;
+  }
+
+  /** Replaces the rules of a runbook, without a moment in which none hold; or removes them. */
+  async setRules(runbook: string, fault: Fault | undefined): Promise<void> {
+    const answer = fault && (await this.tell({ kind: "fault", request: { fault } }));
+    if (answer?.isDone === false) throw new Error(answer.text);
+    const before = this.rules.get(runbook);
+    this.rules.set(runbook, answer?.status.faults.at(-1)?.id);
+    if (before !== undefined) await this.tell({ kind: "undo", id: before });
+  }
+
+  sessionOf(poolId: string): PoolSession | undefined {
+    return [...this.sessions.values()].find(({ pool }) => pool.id === poolId);
   }
 
   /** Attaches its detached pools again; resolves when the first of them has a view. */

@@ -24,6 +24,15 @@ export class TestClusters implements vscode.Disposable {
     return this.clusters.get(name);
   }
 
+  ofPool(poolId: string): TestCluster | undefined {
+    return this.list().find((cluster) => cluster.sessionOf(poolId) !== undefined);
+  }
+
+  /** The one whose dashboard has the focus. */
+  get inFront(): TestCluster | undefined {
+    return this.ofPool(this.sessions.inFront ?? "");
+  }
+
   /** Starts one; rejects with why it does not run. */
   async start(start: ClusterStart): Promise<TestCluster> {
     const running = this.clusters.get(start.spec.name);
@@ -40,6 +49,7 @@ export class TestClusters implements vscode.Disposable {
     this.changed();
     if (cluster.failure !== undefined)
       throw new Error(vscode.l10n.t("The test cluster didn't start: {0}.", cluster.failure));
+    if (start.accident !== undefined) await cluster.order(start.accident);
     return cluster;
   }
 

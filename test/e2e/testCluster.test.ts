@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
+import { seriousFindings } from "../vscode/accessibility.ts";
 import { canBoot, Workbench } from "../vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -78,11 +79,36 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.row("15 alive").first().waitFor();
   });
 
+  it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {
+    const dashboard = await workbench.webview(".foot");
+    await dashboard.getByRole("tab", { name: "Members" }).click();
+    await dashboard.getByRole("gridcell", { name: "dc1-client-2", exact: true }).click();
+    await workbench.run("Lanekeeper: Ping Member");
+    await workbench.page.locator(".notification-list-item", { hasText: "dc1-client-2 answered" }).waitFor();
+    await dashboard.getByRole("button", { name: "Disconnect" }).click();
+    const bar = dashboard.getByRole("group", { name: "Test cluster" });
+    await bar.getByText(/Active fault: .*dc1-client-2/).waitFor();
+    await workbench.screenshot("cluster-details");
+    expect(await seriousFindings(dashboard)).toEqual([]);
+    await bar.getByRole("button", { name: "Undo Fault" }).click();
+    await bar.waitFor({ state: "detached" });
+  });
+
   it("plays a guided accident in virtual time, beside it, with a verdict", async () => {
     await workbench.run("Lanekeeper: Run Scenario…");
-    await workbench.row("Stale Serf snapshot").first().click();
+    await workbench.row("Accidental join").first().click();
     await workbench.row("running 1×").first().waitFor();
-    await workbench.row("verdict: passed").first().waitFor();
+    const bar = (await workbench.webview(".cluster-bar")).locator(".cluster-bar");
+    await bar.getByRole("button", { name: "Stop Time" }).click();
+    await bar.getByText("Simulated time is paused.").waitFor();
     await workbench.screenshot("cluster-scenario");
+    for (let step = Number(/Step (\d)/.exec(await bar.innerText())?.[1]); step <= 5; step += 1) {
+      await bar.getByText(`Step ${step} of 5`).waitFor();
+      await bar.getByRole("button", { name: "Next Step" }).click();
+    }
+    await bar.getByText("Ended as expected").waitFor();
+    await workbench.row("verdict: passed").first().waitFor();
+    await bar.getByRole("button", { name: "End Scenario" }).click();
+    await bar.waitFor({ state: "detached" });
   });
 });

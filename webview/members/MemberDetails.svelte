@@ -23,6 +23,11 @@
 
   /** The most events that are listed. */
   const EVENTS_MAX = 50;
+  const FAULTS = [
+    { kind: "kill", label: t`Kill`, title: t`Stop it without leaving the pool` },
+    { kind: "pause", label: t`Freeze`, title: t`Pause its process, as SIGSTOP does` },
+    { kind: "partition", label: t`Disconnect`, title: t`Drop all packets to and from it` },
+  ] as const;
   const member = $derived(memberRow(view, id));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
   const beliefs = $derived(beliefsOf(view, id));
@@ -92,6 +97,19 @@
       <button type="button" class="tool" onclick={() => copy(member.address)}>{t`Copy Address`}</button>
     {/if}
   </p>
+  {#if dashboard.cluster !== undefined}
+    <p class="offers-row" role="group" aria-label={t`Inject a fault`}>
+      {#each FAULTS as { kind, label, title } (kind)}
+        <button
+          type="button"
+          class="tool"
+          {title}
+          onclick={() => dashboard.ask("injectFault", { kind, member: id }).catch(dashboard.report)}
+          >{label}</button
+        >
+      {/each}
+    </p>
+  {/if}
   <dl>
     <dt>{t`Address`}</dt>
     <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>

@@ -85,6 +85,15 @@
               appearance={now.commands.some((shown) => shown.title === title) ? "secondary" : "primary"}
               onclick={() => showCommands(key)}>{t`Show Commands: ${title}`}</vscode-button
             >
+            {#if dashboard.cluster !== undefined}
+              <vscode-button
+                role="presentation"
+                appearance="secondary"
+                onclick={() =>
+                  dashboard.ask("practice", { runbook: runbook.id, action: key }).catch(dashboard.report)}
+                >{t`Apply to Test Cluster`}</vscode-button
+              >
+            {/if}
             <span class="quiet">{where}</span>
           {:else}
             <span>{title}: {error}</span>

@@ -1,6 +1,6 @@
 /** What every page gets: the pool, the shared filter and selection, and the way to ask the extension. */
 import type { PageChannel } from "../channel.ts";
-import type { Page } from "../protocol.ts";
+import type { Page, ShownCluster } from "../protocol.ts";
 import type { FilterState } from "./filter.svelte.ts";
 import type { MomentState } from "./moment.svelte.ts";
 import type { PictureState } from "./picture.svelte.ts";
@@ -15,6 +15,8 @@ export interface Dashboard {
   readonly picture: PictureState;
   readonly selection: SelectionState;
   readonly remedy: RemedyState;
+  /** The test cluster that the pool is in, if this page can steer it. */
+  readonly cluster: ShownCluster | undefined;
   readonly ask: PageChannel["ask"];
   readonly goTo: (page: Page) => void;
   /** Shows the error of a request that failed. */

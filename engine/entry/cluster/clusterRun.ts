@@ -50,6 +50,8 @@ interface Engine {
 export class ClusterRun {
   private state: ClusterStatus["state"] = "running";
   private scenario: ScenarioStatus | undefined;
+  /** What the scenario waits for, at most until that virtual time. */
+  private awaited: { isSo: () => boolean; until: number; ended: Promise<boolean> | undefined } | undefined;
   private keyFolder: string | undefined;
   private listener: () => void = () => undefined;
 
@@ -96,7 +98,11 @@ export class ClusterRun {
     const play = scenario.play(scene);
     for (let wait = play.next(); wait.done !== true; wait = play.next()) {
       tell(false);
-      await this.engine.pacer?.watchUntil(wait.value.isSo, wait.value.maxMs);
+      const { isSo, maxMs } = wait.value;
+      const ended = this.engine.pacer?.watchUntil(isSo, maxMs);
+      this.awaited = { isSo, until: this.cluster.stage.now + maxMs, ended };
+      await ended;
+      this.awaited = undefined;
       if (this.state === "stopped") return;
     }
     tell(true);
@@ -164,6 +170,15 @@ export class ClusterRun {
         return this.table(command.agent);
       case "join":
         return this.join(command.agent, command.through);
+      case "forceLeave": {
+        const { agent, members, prune } = command;
+        const own = cluster.agent(agent)?.nodes.get("lan");
+        if (own === undefined) return fail(`no running member is named ${agent}`);
+        for (const node of members) own.command({ kind: "forceLeave", node, prune });
+        return ok("sent");
+      }
+      case "nextStep":
+        return this.nextStep();
       case "attachAgent":
         return this.attach(command.datacenter);
       case "stop":
@@ -208,6 +223,17 @@ export class ClusterRun {
       default:
         return unreachable(command);
     }
+  }
+
+  private async nextStep(): Promise<Result<string, string>> {
+    if (this.awaited === undefined) return fail("no scenario is playing");
+    const step = this.scenario?.step;
+    while (this.awaited !== undefined && this.scenario?.step === step) {
+      const { isSo, until, ended } = this.awaited;
+      await this.engine.pacer?.runUntil(isSo, until - this.cluster.stage.now);
+      await ended;
+    }
+    return ok("played");
   }
 
   private async join(name: string, through: string): Promise<Result<string, string>> {

@@ -17,6 +17,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
     inTerminal(`unmix plan ${metSideWords(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+  const cluster = (): Promise<never> => inTerminal("cluster --help");
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
@@ -64,6 +65,10 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
           : "This page shows only the pool that the command was started for.",
       ),
     memberCommand: () => refuse("Only VS Code can ask a single member."),
+    injectFault: cluster,
+    undoFault: cluster,
+    steerCluster: cluster,
+    practice: cluster,
     noteSelected: () => Promise.resolve(),
     moveTo: notRecorded,
     goLive: notRecorded,
