@@ -51,6 +51,7 @@ export { foreignDatacenters, isForeign, isFound, TROUBLE_NONE, troubleOf } from 
 export { compared, compareNames, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
 export type { JoinLine, JoinLines, MergedPool } from "./view/joinLines.ts";
+export type { KeyringAnswer } from "./view/keyring.ts";
 export type { MemberProbe, ProbeAnswer } from "./view/probe.ts";
 export { NO_REMEDIATION, type Remediation } from "./view/remediation.ts";
 export type * from "./view/cluster.ts";

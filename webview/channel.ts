@@ -59,6 +59,7 @@ const REQUEST_PARAMS = {
   showLog: nothing,
   openCompatibility: nothing,
   agentMetrics: nothing,
+  keyring: nothing,
   wireMessages: v.strictObject({
     after: v.exactOptional(index),
     only: v.exactOptional(shortText),

@@ -5,6 +5,7 @@
 import type { AgentMetricsAnswer } from "../engine/view/agentMetrics.ts";
 import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog, EventNews } from "../engine/view/eventRing.ts";
+import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
 import type { PoolStatus } from "../engine/view/poolStatus.ts";
 import type { Remediation } from "../engine/view/remediation.ts";
@@ -111,6 +112,8 @@ export interface Requests {
   openCompatibility: Request;
   /** Reads an agent's own metrics. The page asks only while it shows them. */
   agentMetrics: Request<Record<string, never>, AgentMetricsAnswer>;
+  /** Has every member asked for its gossip keys, so only after a click. */
+  keyring: Request<Record<string, never>, KeyringAnswer>;
   /** Messages on the network since the last such request. The source listens only while the page keeps asking. */
   wireMessages: Request<WireWish, WireAnswer>;
   /** Shows a line that joins the two sides in its file, and with `removes` deletes the address there. */

@@ -9,6 +9,7 @@ import type { AttachRequest, WorkerCommand, WorkerReply } from "../view/poolProt
 import { attachPool } from "./attach.ts";
 import { attachMember, planMember, type MemberPlan } from "./attachMember.ts";
 import { preflightReport } from "./preflight.ts";
+import { NO_KEYRING } from "../view/keyring.ts";
 
 const port = parentPort;
 if (port === null) throw new Error("worker.ts runs as a worker thread");
@@ -30,7 +31,7 @@ reply({ kind: "ready" });
 
 /** Questions are answered at once. Others run one by one: an attach that ended after a detach would leak the pool. */
 function isQuestion({ kind }: WorkerCommand): boolean {
-  return kind === "probe" || kind === "agentMetrics" || kind === "wireMessages" || kind === "snapshot";
+  return ["probe", "agentMetrics", "keyring", "wireMessages", "snapshot"].includes(kind);
 }
 
 function failed(error: unknown): void {
@@ -63,6 +64,8 @@ async function obey(command: WorkerCommand): Promise<void> {
       const answer = (await pool?.agentMetrics?.()) ?? ({ kind: "unknown", reason } as const);
       return reply({ kind: "agentMetrics", id: command.id, answer });
     }
+    case "keyring":
+      return reply({ kind: "keyring", id: command.id, answer: (await pool?.keyring?.()) ?? NO_KEYRING });
     case "wireMessages": {
       const reason = "No packets of this pool pass through here.";
       const answer = pool?.wireMessages?.(command.wish) ?? ({ kind: "unknown", reason } as const);

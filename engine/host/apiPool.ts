@@ -7,6 +7,7 @@ import type { PoolSource } from "../observer/source.ts";
 import type { ViewDelta } from "../view/delta.ts";
 import type { PoolEvent } from "../view/event.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../view/agentMetrics.ts";
+import { NO_KEYRING, type KeyringAnswer } from "../view/keyring.ts";
 import type { ProbeAnswer } from "../view/probe.ts";
 import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView, type Traffic } from "../view/view.ts";
 import { now, wallMs } from "./clock.ts";
@@ -21,6 +22,7 @@ export interface ApiAgent {
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */
   metrics?(now: Instant): Promise<Result<AgentMetrics, PoolProblem>>;
+  keyring?(): Promise<KeyringAnswer>;
   /** Whether the agent is a server that has ever been led; undefined if it does not say. Never rejects. */
   hasRaftData?(): Promise<boolean | undefined>;
   /** Closes connections; a read under way fails. */
@@ -89,6 +91,10 @@ export class ApiPool implements PoolSource {
       return { kind: "unknown", reason: "What an agent counts is read from Consul only." };
     if (answer.ok) return { kind: "told", metrics: answer.value };
     return { kind: "unknown", reason: `${answer.error.message} ${answer.error.advice}` };
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    return this.agent.keyring?.() ?? Promise.resolve(NO_KEYRING);
   }
 
   hasRaftData(): Promise<boolean | undefined> {

@@ -13,6 +13,7 @@ import {
 } from "../observer/apiProblems.ts";
 import type { ListedMember } from "../serf/listedMember.ts";
 import type { AgentMetrics } from "../view/agentMetrics.ts";
+import type { KeyringAnswer } from "../view/keyring.ts";
 import type { Plane, PoolProblem } from "../view/view.ts";
 import type { ConsulHttp, MemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "./apiPool.ts";
@@ -83,6 +84,10 @@ export class ConsulAgent implements ApiAgent {
     const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.plane));
     this.metricsHeld = metrics.ok ? metrics.value : undefined;
     return metrics;
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    return this.http.keyring(this.plane);
   }
 
   async hasRaftData(): Promise<boolean | undefined> {

@@ -2,6 +2,7 @@
  * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates, metrics. Nomad's
  * API has the same paths for members, Raft and leader. A body with the same bytes as before is not parsed again.
  */
+import { hideSecrets } from "../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../base/result.ts";
 import type { Secret } from "../base/secret.ts";
 import {
@@ -21,9 +22,11 @@ import {
 } from "../consul/agentJson.ts";
 import { readAgentMetrics } from "../consul/agentMetrics.ts";
 import { apiFailure, httpRefusal, notConsul, raftUnknown } from "../observer/apiProblems.ts";
+import { readKeyrings } from "../observer/keyringJson.ts";
 import type { VivaldiCoordinate } from "../serf/coordinate.ts";
 import type { ListedMember } from "../serf/listedMember.ts";
 import type { AgentMetrics } from "../view/agentMetrics.ts";
+import type { KeyringAnswer } from "../view/keyring.ts";
 import type { Plane, PoolProblem } from "../view/view.ts";
 import { HttpClient, type HttpAnswer } from "./http.ts";
 import type { HttpLogin, TlsIdentity } from "../view/poolProtocol.ts";
@@ -40,6 +43,8 @@ export interface MemberList {
 
 /** For questions that must not delay the member list: without a leader Consul takes 7 s to answer them. */
 const ASIDE_TIMEOUT_MS = 2_500;
+/** A query to all members waits for those that don't answer. */
+const KEYRING_TIMEOUT_MS = 60_000;
 
 export interface MoreAccess {
   readonly basicAuth?: Secret | undefined;
@@ -160,6 +165,16 @@ export class ConsulHttp {
     const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
     const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
     return read.ok ? ok({ agent: this.url, ...read.value }) : read;
+  }
+
+  /** Makes the servers query every member. The body has the keys, so it is not kept. */
+  async keyring(plane: Plane): Promise<KeyringAnswer> {
+    const answer = await this.ask(
+      `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
+      KEYRING_TIMEOUT_MS,
+    );
+    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), plane);
+    return { kind: "unknown", reason: hideSecrets(answer.error.message) };
   }
 
   end(): void {

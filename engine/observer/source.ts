@@ -4,6 +4,7 @@
  */
 import type { AgentMetricsAnswer } from "../view/agentMetrics.ts";
 import type { PoolEvent } from "../view/event.ts";
+import type { KeyringAnswer } from "../view/keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "../view/probe.ts";
 import type { PoolView } from "../view/view.ts";
 import type { ViewDelta } from "../view/delta.ts";
@@ -23,6 +24,8 @@ export interface PoolSource {
   probe?(probe: MemberProbe): Promise<ProbeAnswer>;
   /** Reads the asked agent's own gossip counters; absent if no agent is asked. */
   agentMetrics?(): Promise<AgentMetricsAnswer>;
+  /** Asks which gossip keys the members have; absent if no agent is asked. */
+  keyring?(): Promise<KeyringAnswer>;
   /** Messages sent and received since the last question; absent if the source sees no packets. */
   wireMessages?(wish: WireWish): WireAnswer;
   /** Stops and frees everything; a member leaves gracefully first. */

@@ -4,6 +4,7 @@
  */
 import type { AgentMetricsAnswer } from "./agentMetrics.ts";
 import type { PoolEvent } from "./event.ts";
+import type { KeyringAnswer } from "./keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "./probe.ts";
 import type { PoolInfo, PoolKind, PoolProblem, PoolView, Plane } from "./view.ts";
 import type { ViewDelta } from "./delta.ts";
@@ -117,6 +118,8 @@ export type WorkerCommand =
   | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
   /** Reads the gossip metrics of the asked agent; answered by `agentMetrics` with the same id. */
   | { readonly kind: "agentMetrics"; readonly id: number }
+  /** Answered by `keyring` with the same id. */
+  | { readonly kind: "keyring"; readonly id: number }
   /** Asks for the messages since the last such command; answered by `wireMessages` with the same id. */
   | { readonly kind: "wireMessages"; readonly id: number; readonly wish: WireWish }
   /** Asks for a snapshot again, after a gap. */
@@ -137,6 +140,7 @@ export type WorkerReply =
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] }
   | { readonly kind: "probed"; readonly probeId: number; readonly answer: ProbeAnswer }
   | { readonly kind: "agentMetrics"; readonly id: number; readonly answer: AgentMetricsAnswer }
+  | { readonly kind: "keyring"; readonly id: number; readonly answer: KeyringAnswer }
   | { readonly kind: "wireMessages"; readonly id: number; readonly answer: WireAnswer }
   /** Preflight or attach failed; while attached, problems are part of the view. */
   | { readonly kind: "problem"; readonly problem: PoolProblem }

@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import type {
   AgentMetricsAnswer,
+  KeyringAnswer,
   PoolProblem,
   PoolStatus,
   PoolView,
@@ -231,6 +232,11 @@ export class DashboardPanel {
         reason: vscode.l10n.t("This pool isn't being observed."),
       }
     );
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    const reason = vscode.l10n.t("This pool isn't being observed.");
+    return this.session?.keyring() ?? Promise.resolve({ kind: "unknown", reason });
   }
 
   wireMessages(wish: WireWish): Promise<WireAnswer> {

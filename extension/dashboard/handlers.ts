@@ -1,6 +1,12 @@
 /** What the page may ask for, one function per request. A missing one does not compile. */
 import * as vscode from "vscode";
-import type { AgentMetricsAnswer, RecordingCommand, WireAnswer, WireWish } from "../../engine/index.ts";
+import type {
+  AgentMetricsAnswer,
+  KeyringAnswer,
+  RecordingCommand,
+  WireAnswer,
+  WireWish,
+} from "../../engine/index.ts";
 import type {
   Handlers,
   MemberCommand,
@@ -27,6 +33,7 @@ export interface PanelPort {
   readonly poolId: string;
   sendFirstSnapshot(): void;
   agentMetrics(): Promise<AgentMetricsAnswer>;
+  keyring(): Promise<KeyringAnswer>;
   wireMessages(wish: WireWish): Promise<WireAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
@@ -88,6 +95,7 @@ export function dashboardHandlers(
     },
     noteSelected: ({ member }) => Promise.resolve(panel.noteSelected(member)),
     agentMetrics: () => panel.agentMetrics(),
+    keyring: () => panel.keyring(),
     wireMessages: (wish) => panel.wireMessages(wish),
     poolCommand: async ({ command }) => {
       await vscode.commands.executeCommand(POOL_COMMAND_IDS[command], { poolId });

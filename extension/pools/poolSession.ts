@@ -7,6 +7,7 @@ import {
   unreachable,
   type AgentMetricsAnswer,
   type EventNews,
+  type KeyringAnswer,
   type MemberId,
   type MemberProbe,
   type PoolProblem,
@@ -49,7 +50,7 @@ const NOT_ATTACHED: { readonly kind: "unknown"; readonly reason: string } = {
   kind: "unknown",
   reason: t`The pool isn't being observed.`,
 };
-const NO_API: AgentMetricsAnswer = { kind: "unknown", reason: t`No agent's API is read for this pool.` };
+const NO_API: typeof NOT_ATTACHED = { kind: "unknown", reason: t`No agent's API is read for this pool.` };
 
 export class PoolSession {
   /** The latest view; undefined before the first answer. */
@@ -67,6 +68,7 @@ export class PoolSession {
   private isSnapshotAsked = false;
   private readonly probes = new Questions<ProbeAnswer>();
   private readonly metrics = new Questions<AgentMetricsAnswer>();
+  private readonly keyrings = new Questions<KeyringAnswer>();
   private readonly wishes = new Questions<WireAnswer>();
   private readonly listeners = new Set<(news: SessionNews) => void>();
   private worker: WorkerPort | undefined;
@@ -131,6 +133,8 @@ export class PoolSession {
         return this.probes.answer(reply.probeId, reply.answer);
       case "agentMetrics":
         return this.metrics.answer(reply.id, reply.answer);
+      case "keyring":
+        return this.keyrings.answer(reply.id, reply.answer);
       case "wireMessages":
         return this.wishes.answer(reply.id, reply.answer);
       case "problem":
@@ -156,6 +160,13 @@ export class PoolSession {
     return this.metrics.ask((id) => worker.send({ kind: "agentMetrics", id }));
   }
 
+  keyring(): Promise<KeyringAnswer> {
+    const { worker } = this;
+    if (this.hasEnded || worker === undefined) return Promise.resolve(NOT_ATTACHED);
+    if (this.view?.info.attach !== "api") return Promise.resolve(NO_API);
+    return this.keyrings.ask((id) => worker.send({ kind: "keyring", id }));
+  }
+
   /** The messages since the last call. The worker records messages only while these calls keep coming. */
   wireMessages(wish: WireWish): Promise<WireAnswer> {
     const { worker } = this;
@@ -167,6 +178,7 @@ export class PoolSession {
     this.hasEnded = true;
     this.probes.endAll(ENDED);
     this.metrics.endAll(NOT_ATTACHED);
+    this.keyrings.endAll(NOT_ATTACHED);
     this.wishes.endAll(NOT_ATTACHED);
     if (reason !== undefined) {
       this.problem = {

@@ -17,12 +17,19 @@ const isSkipped = skip(
 );
 const agents: RunningAgent[] = [];
 const folder = mkdtempSync(path.join(tmpdir(), "lk-mixed-"));
+const keyOf = (byte: number): string => Buffer.alloc(32, byte).toString("base64");
 let workbench: Workbench;
 let consul: Promise<RunningAgent> | undefined;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  consul = startConsul({ name: "consul-1", ip: `${LOOPBACK}.21.9`, datacenter: "dc9", server: true });
+  consul = startConsul({
+    name: "consul-1",
+    ip: `${LOOPBACK}.21.9`,
+    datacenter: "dc9",
+    server: true,
+    key: keyOf(1),
+  });
   for (const dc of [1, 2]) {
     for (const index of [1, 2, 3]) {
       const ip = `${LOOPBACK}.2${dc}.${index}`;
@@ -135,6 +142,23 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
     await workbench.row("dc9 LAN").first().waitFor();
     await workbench.row("1 alive · api").first().waitFor();
     await workbench.screenshot("api-tree");
+  });
+
+  it("marks the leader, and follows a rotation of the gossip key without showing a key", async () => {
+    await workbench.row("dc9 LAN").first().click();
+    const dashboard = await workbench.webview(".head h1:text-is('dc9 LAN')");
+    await dashboard.getByRole("tab", { name: "Members" }).click();
+    await dashboard.getByRole("gridcell", { name: "Raft leader" }).waitFor();
+    await dashboard.getByRole("tab", { name: "Health" }).click();
+    await dashboard.getByRole("button", { name: "Gossip Keys" }).click();
+    await dashboard.getByText("List Keys").click();
+    await dashboard.getByText("All members have the same key").waitFor();
+    await (await consul)?.command("keyring", `-install=${keyOf(2)}`);
+    await dashboard.getByText("List Keys").click();
+    await dashboard.getByText("All members have all keys").waitFor();
+    await workbench.screenshot("api-keys");
+    expect(await dashboard.content()).not.toContain(keyOf(2));
+    expect(await seriousFindings(dashboard)).toEqual([]);
   });
 
   it("says what is wrong with a gossip port, and how to go on", async () => {

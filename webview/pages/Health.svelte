@@ -3,6 +3,7 @@
   import type { PoolView } from "../../engine/view/view.ts";
   import AgentMetrics from "../health/AgentMetrics.svelte";
   import ChartCard from "../health/ChartCard.svelte";
+  import GossipKeys from "../health/GossipKeys.svelte";
   import { healthCharts, SPANS_MS } from "../health/series.ts";
   import Choices from "../controls/Choices.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
@@ -12,7 +13,7 @@
 
   let { dashboard, view }: { dashboard: Dashboard; view: PoolView } = $props();
 
-  const MODES = { charts: t`Charts`, messages: t`Messages` } as const;
+  const MODES = { charts: t`Charts`, messages: t`Messages`, keys: t`Gossip Keys` } as const;
   let mode = $state<keyof typeof MODES>("charts");
   const isTable = $derived(dashboard.picture.isTable);
   let spanMs = $state<number>(SPANS_MS[2]);
@@ -35,6 +36,8 @@
 </div>
 {#if mode === "messages"}
   <Messages {dashboard} {view} />
+{:else if mode === "keys"}
+  <GossipKeys {dashboard} {view} />
 {:else}
   <div class="health-page">
     {#if view.info.attach === "api"}<AgentMetrics {dashboard} />{/if}

@@ -1,6 +1,7 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../observer/source.ts";
 import { LENGTH_MAX } from "../../view/filterTerms.ts";
+import { NO_KEYRING } from "../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../view/view.ts";
 import type { PoolWords } from "../commands/accessWords.ts";
 import { metSideWords } from "../commands/sideWords.ts";
@@ -23,6 +24,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     agentMetrics: () =>
       pool.agentMetrics?.() ??
       Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),
+    keyring: () => pool.keyring?.() ?? Promise.resolve(NO_KEYRING),
     wireMessages: (wish) =>
       Promise.resolve(
         pool.wireMessages?.(wish) ?? {

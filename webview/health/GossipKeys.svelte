@@ -1,0 +1,65 @@
+<script lang="ts">
+  /** Which gossip keys the members have, by fingerprint, and how far a rotation has come. */
+  import { rotationOf, type KeyringAnswer, type Rotation } from "../../engine/view/keyring.ts";
+  import type { PoolView } from "../../engine/view/view.ts";
+  import { clockText } from "../format.ts";
+  import { t } from "../l10n.ts";
+  import type { Dashboard } from "../state/dashboard.ts";
+
+  let { dashboard, view }: { dashboard: Dashboard; view: PoolView } = $props();
+
+  const ROTATIONS: Readonly<Record<Rotation, string>> = {
+    none: t`All members have the same key, and no other.`,
+    partlyInstalled: t`A key is missing on some members. Don't make it the primary key until all have it.`,
+    installed: t`All members have all keys. This agent doesn't report which is the primary key.`,
+    partlyPrimary: t`Not all members report the same primary key. Don't remove a key until they do.`,
+    onePrimary: t`All members have all keys, and the same primary key.`,
+  };
+  let read = $state.raw<{ answer: KeyringAnswer; atMs: number } | undefined>();
+  let isAsking = $state(false);
+
+  function ask(): void {
+    if (isAsking) return;
+    isAsking = true;
+    void dashboard
+      .ask("keyring", {})
+      .then((answer) => (read = { answer, atMs: Date.now() }), dashboard.report)
+      .finally(() => (isAsking = false));
+  }
+</script>
+
+<section class="card" aria-label={t`Gossip Keys`}>
+  <h2>{t`Gossip Keys`}</h2>
+  {#if view.info.encrypted === false}
+    <p>{t`This pool's gossip isn't encrypted.`}</p>
+  {:else if view.info.attach !== "api" || view.info.kind !== "consul"}
+    <p>{t`Unknown. Lanekeeper can list keys only for a pool that you observe through Consul's HTTP API.`}</p>
+  {:else}
+    <p class="quiet">
+      {t`Consul asks every member for its keys. With ACLs, your token must be able to read the keyring. Only fingerprints are shown.`}
+    </p>
+    <p class="offers-row remedy">
+      <vscode-button role="presentation" onclick={ask}>{t`List Keys`}</vscode-button>
+      <span role="status">{isAsking ? t`Asking the agent …` : read && t`as of ${clockText(read.atMs)}`}</span>
+    </p>
+    {#if read?.answer.kind === "unknown"}
+      <p>{t`Unknown: ${read.answer.reason}`}</p>
+    {:else if read !== undefined}
+      {#each read.answer.keyrings as keyring, index (index)}
+        {@const { pool, keys, members } = keyring}
+        <h3>{pool}: {ROTATIONS[rotationOf(keyring)]}</h3>
+        {#each keys as { fingerprint, installed, primary }, at (at)}
+          <div class="measure">
+            <span>{fingerprint}</span>
+            <progress value={installed} max={members} aria-label={fingerprint}></progress>
+            <span
+              >{primary === undefined
+                ? t`installed on ${installed} of ${members}`
+                : t`installed on ${installed} of ${members}, primary on ${primary}`}</span
+            >
+          </div>
+        {/each}
+      {/each}
+    {/if}
+  {/if}
+</section>
