@@ -122,6 +122,16 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "merged");
   });
 
+  it("has room for ten members at 200 % zoom", async () => {
+    const page = await open("a", [snapshot(merged), { kind: "page", page: "members" }], "dark");
+    // What VS Code leaves of a window of 1,280 × 900 px.
+    await page.setViewportSize({ width: 592, height: 358 });
+    const bottom = (): Promise<number> =>
+      page.locator('[aria-rowindex="11"]').evaluate((row) => row.getBoundingClientRect().bottom);
+    await expect.poll(bottom, { timeout: 30_000 }).toBeLessThanOrEqual(358);
+    await look(page, "zoomed");
+  });
+
   it.each(["dark", "light"] as const)("shows a runbook's step with its commands, %s", async (scheme) => {
     const journal = {
       ...sampleJournal(),

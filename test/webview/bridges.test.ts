@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseFilter } from "../../engine/view/filter.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import { stateCode, type PoolView } from "../../engine/view/view.ts";
 import { gridBlocks } from "../../webview/overview/counts.ts";
 import { bridgeSentence, bridgesOf, hullGroups, statesOf } from "../../webview/topology/bridges.ts";
 import { samplePool } from "./samplePool.ts";
@@ -16,6 +16,12 @@ it("says in one sentence who crosses, where, since when and through whom", () =>
   );
   expect(bridge.named.map(({ name }) => name)).toEqual(["edge-1", "edge-2", "edge-3"]);
   expect(bridge).toMatchObject({ more: 1, isCutNext: true, finding: { kind: "P" } });
+});
+
+it("speaks like the finding once the members of the other side have failed", () => {
+  const state = view.columns.state.slice().fill(stateCode("failed"), -4);
+  const bridges = bridgesOf({ ...view, columns: { ...view.columns, state } });
+  expect(bridges.map(bridgeSentence)).toEqual([view.findings[0]?.sentence]);
 });
 
 it("puts edges that should not be there first, and calls servers over the WAN normal", () => {

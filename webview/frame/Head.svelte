@@ -54,6 +54,7 @@
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
+    {@const how = `${WATCHED[view.info.attach]} · ${view.info.kind} · ${encryptionText(view)}`}
     {#if trouble !== ""}
       <button type="button" class="trouble" title={t`Show the findings`} onclick={ontrouble}
         >⚠ {trouble}</button
@@ -65,7 +66,7 @@
     {#if playback !== undefined}<span class="chip"
         >{playback.isRedacted ? t`recording, names redacted` : t`recording`}</span
       >{/if}
-    <span class="quiet">{WATCHED[view.info.attach]} · {view.info.kind} · {encryptionText(view)}</span>
+    <span class="quiet" title={how}>{how}</span>
     <span class="age" class:warning={isStale}>
       {age}
       {#if playback === undefined && pool.pastMs === undefined && pool.detachedReason === undefined}

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** The Members page: who is in the pool, and what is odd about them? */
+  import { MediaQuery } from "svelte/reactivity";
   import type { PoolView } from "../../engine/view/view.ts";
   import { selectedText } from "../format.ts";
   import { t } from "../l10n.ts";
@@ -22,6 +23,9 @@
   const shown = $derived(shownIds(view, filter.filter, isReapedShown));
   const ids = $derived(sortIds(view, shown, sorts));
   const selected = $derived([...selection.ids]);
+  /** The same height as in `adapt.css`. */
+  const low = new MediaQuery("max-height: 480px");
+  const isCompact = $derived(low.current || pool.settings.density === "compact");
 
   function toggleColumn(key: ColumnKey): void {
     columnKeys = columnKeys.includes(key) ? columnKeys.filter((each) => each !== key) : [...columnKeys, key];
@@ -43,13 +47,8 @@
       >
     </div>
   {:else}
-    {#key pool.settings.density}
-      <MemberTable
-        {ids}
-        count={shown.length}
-        {...{ view, columns, sorts, selection, onsort }}
-        isCompact={pool.settings.density === "compact"}
-      />
+    {#key isCompact}
+      <MemberTable {ids} count={shown.length} {...{ view, columns, sorts, selection, onsort }} {isCompact} />
     {/key}
   {/if}
   {#if selected.length === 1 && selected[0] !== undefined}

@@ -134,7 +134,11 @@
     />
   </div>
   <div class="timebar-place">{place}</div>
-  <p class="timebar-event quiet" aria-live={isPlaying ? "off" : "polite"}>
+  <p
+    class="timebar-event quiet"
+    title={momentSentence(playback.events)}
+    aria-live={isPlaying ? "off" : "polite"}
+  >
     {momentSentence(playback.events)}
   </p>
 </div>

@@ -120,10 +120,12 @@ function paintMark({ context, picture, colour, foreground }: Brush, mark: Mark, 
   const { widthPx, labelPx, window, heightPx } = picture;
   const middle = rowTop(picture, row) + ROW_PX / 2;
   const tint = mark.kind === "note" ? foreground : colour("--vscode-lanekeeper-foreign");
-  label(context, picture, `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`, middle, foreground);
+  const from = Math.max(labelPx, xOf(picture, mark.fromMs));
+  const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
+  context.fillStyle = foreground;
+  context.fillText(fitted(context, text, Math.min(from, widthPx) - 10), 2, middle);
   const toMs = Math.min(mark.toMs ?? window.toMs, window.toMs);
   if (toMs < window.fromMs || mark.fromMs > window.toMs) return;
-  const from = Math.max(labelPx, xOf(picture, mark.fromMs));
   const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, toMs)));
   context.fillStyle = tint;
   context.strokeStyle = tint;
@@ -139,7 +141,9 @@ function paintSwimlane(brush: Brush, lane: Swimlane, row: number): void {
   const { context, picture, foreground } = brush;
   const { widthPx, labelPx, window } = picture;
   const middle = rowTop(picture, row) + ROW_PX / 2;
-  label(context, picture, lane.member, middle, foreground);
+  context.fillStyle = foreground;
+  // The names of a pool differ at their ends.
+  context.fillText(fitted(context, lane.member, picture.labelPx - 10, 3), 2, middle);
   for (const span of lane.spans) {
     if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;
     const from = Math.max(labelPx, xOf(picture, span.fromMs));
@@ -223,20 +227,17 @@ function paintCursor({ context, picture, colour, foreground }: Brush, { row, atM
   line(context, x, AXIS_PX - 4, x, picture.heightPx);
 }
 
-/** A name, shortened to what fits. */
-function label(
-  context: CanvasRenderingContext2D,
-  { labelPx }: Picture,
-  text: string,
-  middle: number,
-  colour: string,
-): void {
-  context.fillStyle = colour;
-  const room = labelPx - 10;
+/** Shortens a text to that width. `endLength` characters of its end stay. */
+function fitted(context: CanvasRenderingContext2D, text: string, roomPx: number, endLength = 0): string {
+  const end = text.slice(text.length - endLength);
   let shown = text;
-  while (shown.length > 1 && context.measureText(shown).width > room)
-    shown = `${shown.slice(0, shown.endsWith("…") ? -2 : -1)}…`;
-  context.fillText(shown, 2, middle);
+  for (
+    let kept = text.length - endLength - 2;
+    kept > 0 && context.measureText(shown).width > roomPx;
+    kept -= 1
+  )
+    shown = `${text.slice(0, kept)}…${end}`;
+  return shown;
 }
 
 function line(context: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number): void {

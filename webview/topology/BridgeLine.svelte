@@ -17,7 +17,7 @@
 
   const edge = $derived(bridge.edge);
   const thicknessPx = $derived(
-    edge.expected ? 1 : Math.min(8, 2 + Math.ceil(Math.log2(edge.members.length + 1))),
+    edge.expected || bridge.isOver ? 1 : Math.min(8, 2 + Math.ceil(Math.log2(edge.members.length + 1))),
   );
 </script>
 
@@ -28,7 +28,12 @@
     >
     {#if !edge.expected}<span class="quiet">{t`since ${clockText(edge.firstSeenMs)}`}</span>{/if}
   </p>
-  <div class="bridge-line" aria-hidden="true" style:border-top-width={`${thicknessPx}px`}></div>
+  <div
+    class="bridge-line"
+    aria-hidden="true"
+    style:border-top-width={`${thicknessPx}px`}
+    style:border-top-style={bridge.isOver ? "dashed" : undefined}
+  ></div>
   <p class="bridge-names">
     {#each bridge.named as { id, name }, index (id)}{index === 0 ? "" : ", "}<button
         type="button"

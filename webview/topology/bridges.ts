@@ -1,5 +1,6 @@
 /** Edges between datacenters, with the members that cross, and the finding that says how certain it is. Pure. */
 import { isCutNext } from "../../engine/view/cut.ts";
+import { isOver } from "../../engine/view/poolStatus.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import {
   MEMBER_STATES,
@@ -30,6 +31,8 @@ export interface Bridge {
   readonly finding: FindingRow | undefined;
   /** Whether firewall rules that cut the sides apart are the next step. */
   readonly isCutNext: boolean;
+  /** Its members are still listed, but none as alive. */
+  readonly isOver: boolean;
 }
 
 /** Unexpected edges first, then by id. */
@@ -47,13 +50,16 @@ export function bridgesOf(view: PoolView): Bridge[] {
       more: edge.members.length - named.length,
       first: first === undefined ? "" : memberRow(view, first).name,
       finding,
+      isOver: finding !== undefined && isOver(view, finding),
       isCutNext: finding === undefined ? !edge.expected : isCutNext(view, finding),
     };
   });
 }
 
 /** `2 members of dc2 have been in the LAN pool of dc1 since 13:58:40. First seen: web-4 at 10.2.0.4:8301.` */
-export function bridgeSentence({ edge, first }: Bridge): string {
+export function bridgeSentence(bridge: Bridge): string {
+  const { edge, first, finding } = bridge;
+  if (bridge.isOver && finding !== undefined) return finding.sentence;
   const { members, from, to, plane, firstSeenMs, address, expected } = edge;
   const [count, other, own] = [members.length, named(to), named(from)];
   const [pool, since] = [plane.toUpperCase(), clockText(firstSeenMs)];
