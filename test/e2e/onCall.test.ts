@@ -1,5 +1,5 @@
 /** Two datacenters were merged before anybody looked: from the first look to the runbook, beside a pool that is well. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../ag
 import { LOOPBACK } from "../agents/loopback.ts";
 import { seriousFindings } from "../vscode/accessibility.ts";
 import { observeSerf } from "../vscode/observing.ts";
-import { canBoot, Workbench } from "../vscode/workbench.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../vscode/workbench.ts";
 
 const isSkipped = skip(
   "vscode",
@@ -30,6 +30,15 @@ beforeAll(async () => {
   await start("dc1-2", "dc1", "42.2", "42.1");
   await start("dc2-1", "dc2", "43.1", "42.1");
   await eventually("a merged pool", async () => (await agents[2]?.members())?.length === 3);
+  for (const [dc, ips] of Object.entries({ dc1: ["42.1"], dc2: ["43.1", "42.1"] })) {
+    const config = {
+      tags: { dc },
+      retry_join: ips.map((ip) => `${LOOPBACK}.${ip}`),
+      rpc_addr: "127.0.0.1:7373",
+    };
+    mkdirSync(path.join(folder, dc));
+    writeFileSync(path.join(folder, dc, "serf.json"), JSON.stringify(config, undefined, 2));
+  }
   workbench = await Workbench.open({ folder, extension: path.resolve(".") });
   await workbench.page.locator(".activitybar .action-label[aria-label^=Lanekeeper]").click();
 });
@@ -64,7 +73,26 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".head h1:text-is('dc1 LAN')");
     await dashboard.locator(".findings", { hasText: "First step" }).waitFor();
+    await dashboard.locator(".join-lines", { hasText: /dc2.serf.json:7.*which is dc1-1 of dc1/s }).waitFor();
     await workbench.screenshot("oncall-mix");
+    expect(await seriousFindings(dashboard)).toEqual([]);
+  });
+
+  it("is saved as a report without names, whose recording shows the merge", async () => {
+    await workbench.run("Lanekeeper: Save Incident Report…");
+    await workbench.quickInput.getByText("Redacted").click();
+    const report = await workbench.webview("h3#history");
+    await report.getByText("1 at the peak, 1 alive").waitFor();
+    await workbench.screenshot("oncall-report");
+    const saved = path.join(folder, readdirSync(folder).find((name) => name.startsWith("incident")) ?? "");
+    const texts = readdirSync(saved).map((name) => readFileSync(path.join(saved, name), "utf8"));
+    expect(texts).toHaveLength(3);
+    expect(texts.join()).not.toMatch(new RegExp(`\\bdc[12]\\b|serf\\.json|${LOOPBACK}\\.4[23]\\.`));
+    await report.getByRole("link", { name: "the recording" }).click();
+    const recording = await workbench.webview(".is-recording .finding-sentence");
+    expect(texts.join()).toContain(
+      `(likely): ${await recording.locator(".finding-sentence").first().innerText()}`,
+    );
   });
 
   it("comes first on the page of all pools, with a button to the next step", async () => {
@@ -77,5 +105,18 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     const dashboard = await workbench.webview(".remediate-page");
     await dashboard.getByText("Start Unmix Runbook…").waitFor();
     expect(workbench.violations).toEqual([]);
+  });
+
+  it("has the line that did it in the runbook's first step, until a click removes it", async () => {
+    const dashboard = await workbench.webview(".remediate-page");
+    await dashboard.getByText("Start Unmix Runbook…").click();
+    for (const answer of ["nftables", "Merged pools, Raft separate"])
+      await workbench.quickInput.locator(".monaco-list-row", { hasText: answer }).first().click();
+    await dashboard.getByRole("button", { name: `Remove ${LOOPBACK}.42.1` }).click();
+    await dashboard.getByText("No address found in this workspace").waitFor();
+    await workbench.screenshot("oncall-removed");
+    await workbench.run("File: Save All Files");
+    const saved = (): unknown => JSON.parse(readFileSync(path.join(folder, "dc2/serf.json"), "utf8"));
+    await expect.poll(saved, { timeout: PATIENCE_MS }).toMatchObject({ retry_join: [`${LOOPBACK}.43.1`] });
   });
 });

@@ -65,3 +65,23 @@ it("reads any text without a complaint of its own", () => {
     expect(() => parseFilter(text).matches(view, 0)).not.toThrow();
   }
 });
+
+it("finds Raft's peers by address, not by a name that a server of the other pool may have too", () => {
+  const port = [view.strings.length, view.strings.length + 1];
+  const peer = (address: string, leader: boolean) => ({
+    id: address,
+    node: "srv-1",
+    address,
+    leader,
+    voter: true,
+  });
+  const peers = [peer("10.1.0.1:8300", true), peer("10.1.0.2:8300", false), peer("10.9.0.1:8300", false)];
+  const led = {
+    ...view,
+    strings: [...view.strings, "port", "8300"],
+    tagSets: view.tagSets.map((tags) => [...tags, ...port]),
+    raft: [{ vantage: "", readAtMs: 0, peers }],
+  };
+  const ids = (text: string): number[] => [0, 1, 2, 3].filter((id) => parseFilter(text).matches(led, id));
+  expect([ids("is:leader"), ids("is:peer"), names("is:peer")]).toEqual([[1], [1, 2], []]);
+});
