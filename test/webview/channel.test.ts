@@ -40,6 +40,13 @@ function handlers(changed: Partial<Handlers> = {}): Handlers {
     rehearseRunbook: () => Promise.resolve(),
     sayStopped: () => Promise.resolve(),
     openRunbook: () => Promise.resolve(),
+    keyring: () => Promise.resolve({ kind: "unknown", reason: "" }),
+    openJoinLine: () => Promise.resolve(),
+    noteSelected: () => Promise.resolve(),
+    injectFault: () => Promise.resolve(),
+    undoFault: () => Promise.resolve(),
+    steerCluster: () => Promise.resolve(),
+    practice: () => Promise.resolve(),
     ...changed,
   };
 }
