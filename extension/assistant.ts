@@ -1,4 +1,4 @@
-/** Offers `lanekeeper mcp` to the assistant of a VS Code that can take it; older ones lack the function. */
+/** Offers `lanekeeper mcp` to the assistant of a VS Code that can take it; older ones do without. */
 import * as vscode from "vscode";
 import { seedText } from "./pools/pool.ts";
 import type { Sessions } from "./pools/sessions.ts";
@@ -25,7 +25,9 @@ export function registerAssistant(
   sessions: Sessions,
 ): vscode.Disposable {
   const { lm, McpStdioServerDefinition: Definition } = vscode as unknown as WithServers;
-  if (lm?.registerMcpServerDefinitionProvider === undefined || Definition === undefined)
+  // 1.100 has a draft under the same names, which throws.
+  const isDraft = vscode.version.startsWith("1.100.");
+  if (isDraft || lm?.registerMcpServerDefinitionProvider === undefined || Definition === undefined)
     return new vscode.Disposable(() => undefined);
   const program = vscode.Uri.joinPath(extensionUri, "dist", "lanekeeper.mjs").fsPath;
   const { version } = packageJSON as { readonly version: string };
