@@ -37,12 +37,17 @@ function showPools(
   else item.text = `$(warning) ${alarm.text}`;
   item.backgroundColor =
     alarm?.isMerge === true ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
-  item.command = commandOf(alarm);
+  setCommand(item, commandOf(alarm));
   const running = recordings.list();
   if (running.length > 0) item.text += ` · ${vscode.l10n.t("rec")}`;
   item.tooltip = pools.length === 0 ? vscode.l10n.t("No pool is observed") : tooltip(pools, running);
   item.accessibilityInformation = { label: spoken(pools, alarm, running.length > 0) };
   item.show();
+}
+
+/** VS Code gives a command with arguments a new id each time it is set, and a click on the old one is lost. */
+export function setCommand(item: vscode.StatusBarItem, command: vscode.Command | string): void {
+  if (JSON.stringify(item.command) !== JSON.stringify(command)) item.command = command;
 }
 
 /** An alarm leads to its pool, everything else to the menu. */

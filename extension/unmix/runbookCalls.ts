@@ -6,6 +6,7 @@ import * as vscode from "vscode";
 import { UNMIX_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/panel.ts";
 import { messageOf, type Log } from "../log.ts";
+import { setCommand } from "../statusBar.ts";
 import { tools } from "../tools.ts";
 import type { RunbookActions } from "./runbookActions.ts";
 import { backTurn, barText, stepAt, turnOf, type Turn } from "./runbookTurns.ts";
@@ -58,11 +59,11 @@ function showBar(item: vscode.StatusBarItem, all: readonly OpenRunbook[]): void 
       ? new vscode.ThemeColor("statusBarItem.warningBackground")
       : undefined;
   item.tooltip = isAlarm ? shown.board.alarm : shown.board.check.progress;
-  item.command = {
+  setCommand(item, {
     command: UNMIX_COMMANDS.openRunbook,
     title: vscode.l10n.t("Open Runbook"),
     arguments: [{ runbookId: shown.journal.case.id }],
-  };
+  });
   item.show();
 }
 
