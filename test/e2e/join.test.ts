@@ -119,9 +119,7 @@ describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
     await workbench.answer();
     const dialog = page.locator(".monaco-dialog-box");
     await dialog.waitFor();
-    expect(await dialog.textContent()).toMatch(
-      /laptop that goes to sleep leaves observer-1 behind as failed/,
-    );
+    expect(await dialog.textContent()).toMatch(/crashes.*lists observer-1 as failed/);
     await workbench.screenshot("join-consent");
     await dialog.getByRole("button", { name: "Continue…" }).click();
     await page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();

@@ -77,7 +77,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.screenshot("surface-banner");
     await dashboard.getByRole("button", { name: "Compatibility" }).click();
     await workbench.page.locator(".tab", { hasText: /compatibility/i }).waitFor();
-    const preview = await workbench.webview("h1:has-text('Which agents were measured')");
+    const preview = await workbench.webview("h1:has-text('Compatibility')");
     await preview.locator("h1").first().waitFor();
     await workbench.screenshot("surface-compatibility");
   });

@@ -98,7 +98,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await dashboard.locator(".isolation", { hasText: "Sends 20 small UDP packets in 4 rounds" }).waitFor();
     await dashboard.getByRole("row", { name: /dc1-web-1.*not asked yet/ }).waitFor();
     await dashboard.locator(".step-done", { hasText: "3 Give every member a side" }).waitFor();
-    await dashboard.getByRole("button", { name: "rules.sh" }).waitFor();
+    await dashboard.getByRole("button", { name: "rules.sh", exact: true }).waitFor();
     await workbench.screenshot("unmix-board");
     expect(await seriousFindings(dashboard)).toEqual([]);
     expect(workbench.violations).toEqual([]);
