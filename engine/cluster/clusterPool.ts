@@ -188,6 +188,11 @@ export class ClusterPool implements PoolSource {
     return Promise.resolve();
   }
 
+  /** Reads the members of a small pool although nothing changed: a runbook counts only lists that are recent. */
+  renew(): void {
+    if (this.members.size <= VANTAGES_MAX) for (const member of this.members.values()) this.readSoon(member);
+  }
+
   /** Reads what is stale now, whatever its time. */
   read(): void {
     let rows = 0;

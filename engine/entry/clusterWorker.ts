@@ -9,6 +9,8 @@ import { ClusterRun } from "./cluster/clusterRun.ts";
 
 /** Time between two status messages that nobody asked for, ms. */
 const STATUS_MS = 500;
+/** As often as a guest reads a pool, ms. */
+const RENEW_MS = 5_000;
 
 const port = parentPort;
 if (port === null) throw new Error("clusterWorker.ts runs as a worker thread");
@@ -100,6 +102,7 @@ function follow(pool: ClusterPool, pauseMs: number): void {
     if (events.length > 0) reply({ kind: "pool", pool: key, reply: { kind: "events", events } });
   };
   reply({ kind: "pool", pool: key, reply: { kind: "snapshot", view: pool.snapshot() } });
+  setInterval(() => pool.renew(), RENEW_MS).unref();
   pool.onChange(() => {
     flush ??= setTimeout(() => {
       flush = undefined;
