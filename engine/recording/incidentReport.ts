@@ -1,7 +1,7 @@
 /** Reads the past of a pool, and makes the report of its last merge: a summary and a picture. */
 import { utcText } from "../base/calendar.ts";
 import { applyDelta } from "../view/applyDelta.ts";
-import { aliveOf, incidentSummary, type Incident, type Response } from "../view/incident.ts";
+import { aliveOf, firstContact, incidentSummary, type Incident, type Response } from "../view/incident.ts";
 import { isAlarm, isOver } from "../view/poolStatus.ts";
 import type { PoolView } from "../view/view.ts";
 import type { Tape, TapeEntry } from "./tape.ts";
@@ -47,22 +47,40 @@ export class IncidentReport implements Tape {
   }
 
   private see(view: PoolView): void {
+    const { fromMs } = this;
+    const isFirst = this.view === undefined;
     this.view = view;
     const { atMs } = view;
     const alarms = view.findings.filter(isAlarm);
     const merge = alarms.find((each) => !isOver(view, each));
     const finding = merge ?? alarms[0];
     const alive = finding === undefined ? 0 : aliveOf(view, finding);
-    const last = { atMs, alive, isMerged: merge !== undefined };
-    const wasMerged = this.incident?.last.isMerged === true;
-    const isAnother = last.isMerged && !wasMerged && atMs - this.mergedAtMs > RELAPSE_MS;
-    if (last.isMerged || wasMerged) this.mergedAtMs = atMs;
+    const last = { atMs, alive, merge };
+    const wasMerged = this.incident?.last.merge !== undefined;
+    const isAnother = merge !== undefined && !wasMerged && atMs - this.mergedAtMs > RELAPSE_MS;
+    if (merge !== undefined || wasMerged) this.mergedAtMs = atMs;
     if (this.incident !== undefined && !isAnother) {
       const isPeak = finding !== undefined && alive > aliveOf(this.incident.view, this.incident.finding);
-      this.incident = { ...this.incident, ...(isPeak ? { view, finding } : {}), last };
-      if (alive !== this.levels.at(-1)?.alive) this.levels.push(last);
+      // The pool's clock names the joiner only after the members have come.
+      const { contact: known } = this.incident;
+      const later =
+        merge !== undefined && merge !== this.incident.last.merge
+          ? firstContact(view, merge, fromMs)
+          : undefined;
+      const contact = known === undefined ? later : { ...known, through: known.through ?? later?.through };
+      this.incident = { ...this.incident, ...(isPeak ? { view, finding } : {}), contact, last };
+      if (alive !== this.levels.at(-1)?.alive) this.levels.push({ atMs, alive });
     } else if (finding !== undefined) {
-      this.incident = { view, finding, fromMs: this.fromMs, noticedMs: atMs, last };
+      // The kept past may begin long after observing did.
+      const noticedMs = isFirst ? Math.max(fromMs, finding.sinceMs) : atMs;
+      this.incident = {
+        view,
+        finding,
+        fromMs,
+        noticedMs,
+        contact: firstContact(view, finding, fromMs),
+        last,
+      };
       this.levels = [last];
     }
   }

@@ -27,7 +27,9 @@ export interface Incident {
   /** When observing began. */
   readonly fromMs: number;
   readonly noticedMs: number;
-  readonly last: { readonly atMs: number; readonly alive: number; readonly isMerged: boolean };
+  readonly contact: Contact | undefined;
+  /** `merge` is undefined once it is over. Its kind may have changed since the peak, and with it the safe step. */
+  readonly last: { readonly atMs: number; readonly alive: number; readonly merge: FindingRow | undefined };
 }
 
 /** What was done about it. */
@@ -60,6 +62,7 @@ export function aliveOf({ columns }: PoolView, { members }: FindingRow): number 
 /** Markdown, with times in UTC, because readers may be in other time zones. */
 export function incidentSummary(incident: Incident, response: Response): string {
   const { view, finding, noticedMs, last } = incident;
+  const { certainty, sentence, evidence } = last.merge ?? finding;
   const lines = response.isRedacted ? [] : response.lines;
   // A runbook that ended before this merge is about an earlier one.
   const isEarlier = response.runbook?.now === undefined && endOf(response.runbook) < noticedMs;
@@ -67,14 +70,14 @@ export function incidentSummary(incident: Incident, response: Response): string 
   return [
     section(`## ${markdownText(view.info.name)}, ${utcText(last.atMs)}`, [
       stateText(incident, runbook, response.isRedacted),
-      `Finding (${finding.certainty}): ${finding.sentence}`,
+      `Finding (${certainty}): ${sentence}`,
       ...contactLines(incident),
       `Noticed: ${utcText(noticedMs)}`,
-      ...lines.map(({ path, line, sentence }) => `${path}:${line}: ${sentence}`),
+      ...lines.map((each) => `${each.path}:${each.line}: ${each.sentence}`),
       `Members of the other side: ${finding.members.length} at the peak, ${last.alive} alive in this pool now`,
     ]),
     section("### What was done", runbook === undefined ? [] : doneLines(runbook, response.isRedacted)),
-    section("### Evidence", finding.evidence),
+    section("### Evidence", evidence),
   ].join("");
 }
 
@@ -84,8 +87,7 @@ function section(heading: string, lines: readonly string[]): string {
     : `${heading}\n\n${lines.map((line) => `- ${markdownSentence(line)}\n`).join("")}\n`;
 }
 
-function contactLines({ view, finding, fromMs }: Incident): string[] {
-  const contact = firstContact(view, finding, fromMs);
+function contactLines({ contact, fromMs }: Incident): string[] {
   if (contact === undefined) return [];
   const { atMs, name, address, through } = contact;
   return [
@@ -97,18 +99,14 @@ function contactLines({ view, finding, fromMs }: Incident): string[] {
 }
 
 /** Only a finished runbook proves that the pools are separate, and only while the pool agrees. */
-function stateText(
-  { finding, last }: Incident,
-  runbook: RunbookView | undefined,
-  isRedacted: boolean,
-): string {
+function stateText({ last }: Incident, runbook: RunbookView | undefined, isRedacted: boolean): string {
   if (runbook?.now !== undefined) {
     const { steps, now, alarm } = runbook;
     const at = steps.findIndex(({ state }) => state === "current");
     const step = `${alarm === "" ? "Now at" : "Stopped at"} step ${at + 1} of ${steps.length}, ${steps[at]?.title ?? ""}`;
     return isRedacted ? step : `${step}: ${alarm || now.progress}`;
   }
-  if (last.isMerged) return `Not separated yet. Next: ${finding.firstStep}`;
+  if (last.merge !== undefined) return `Not separated yet. Next: ${last.merge.firstStep}`;
   return runbook === undefined
     ? "No member of the other side is alive in this pool. No runbook has verified that the pools stay separate."
     : `Separate again: all steps of the runbook were done at ${utcText(endOf(runbook))}`;

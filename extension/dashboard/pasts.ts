@@ -3,26 +3,26 @@ import { History, type PoolView, type TapeEntry } from "../../engine/index.ts";
 import type { PoolSession, SessionNews } from "../pools/poolSession.ts";
 
 export class Pasts {
-  /** By session: a pool that is attached again starts a new history, and the old one is garbage collected. */
-  private readonly histories = new WeakMap<PoolSession, History>();
+  /** A pool that the user attaches again starts a new history, and the old one is garbage collected. */
+  private readonly histories = new WeakMap<PoolSession["observation"], History>();
 
   /** `bytesMax`: the limit for one pool's history, bytes; read when that history starts. */
   constructor(private readonly bytesMax: () => number) {}
 
   hear(session: PoolSession, news: SessionNews): void {
-    if (news.kind === "delta" || news.kind === "events") this.histories.get(session)?.hear(news);
+    if (news.kind === "delta" || news.kind === "events") this.histories.get(session.observation)?.hear(news);
     if (news.kind !== "snapshot") return;
-    const history = this.histories.get(session) ?? new History(this.bytesMax());
-    this.histories.set(session, history);
+    const history = this.histories.get(session.observation) ?? new History(this.bytesMax());
+    this.histories.set(session.observation, history);
     history.hear({ kind: "view", view: news.view });
   }
 
   entries(session: PoolSession): readonly TapeEntry[] {
-    return this.histories.get(session)?.entries() ?? [];
+    return this.histories.get(session.observation)?.entries() ?? [];
   }
 
   /** The view as it was at `atMs`, or the oldest one if that is later; undefined without a history. */
   viewAt(session: PoolSession, atMs: number): PoolView | undefined {
-    return this.histories.get(session)?.viewAt(atMs);
+    return this.histories.get(session.observation)?.viewAt(atMs);
   }
 }

@@ -82,7 +82,11 @@ export class PoolSession {
   /** True if we joined the pool as a member, who must leave before detaching. */
   isMember = false;
 
-  constructor(readonly pool: KnownPool) {}
+  /** `observation` is shared with the session before, if only the pool's settings changed: its past then goes on. */
+  constructor(
+    readonly pool: KnownPool,
+    readonly observation: { sinceMs?: number } = {},
+  ) {}
 
   /** True if another worker feeds the session, such as a test cluster's: the pool cannot be attached again. */
   isFollowed = false;
@@ -117,6 +121,7 @@ export class PoolSession {
       case "snapshot":
         this.isSnapshotAsked = false;
         this.view = reply.view;
+        this.observation.sinceMs ??= reply.view.atMs;
         this.aheadMs = Math.max(0, reply.view.atMs - Date.now());
         this.problem = undefined;
         this.events.begin(reply.view.atMs, reply.view);

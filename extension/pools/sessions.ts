@@ -119,13 +119,13 @@ export class Sessions implements vscode.Disposable {
   }
 
   /** Starts to observe a pool as a guest; does nothing if it is attached already. */
-  async attach(pool: KnownPool): Promise<PoolSession> {
+  async attach(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
     requireNetwork();
     const secrets = await this.secretsOf(pool);
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
-    const session = new PoolSession(pool);
+    const session = new PoolSession(pool, continued?.observation);
     session.onNews((news) => this.hear(session, news));
     session.onTrace = (line) => this.log.info(`${pool.name}: ${visible(line)}`);
     const worker = new PoolWorker(
@@ -183,9 +183,10 @@ export class Sessions implements vscode.Disposable {
   /** Saves an edited pool. A guest is attached again with it; a member keeps the old values until it detaches. */
   async update(pool: KnownPool): Promise<void> {
     await this.remember(pool);
-    if (this.attached.get(pool.id)?.isMember !== false) return;
+    const before = this.attached.get(pool.id);
+    if (before?.isMember !== false) return;
     await this.detach(pool.id);
-    await this.attach(pool);
+    await this.attach(pool, before);
   }
 
   async detach(id: string): Promise<void> {

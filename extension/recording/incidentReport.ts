@@ -37,7 +37,7 @@ export function registerIncidentReport(
       title: vscode.l10n.t("Writing the incident report"),
     };
     const { report, recording } = await vscode.window.withProgress(progress, () =>
-      replay(pasts.entries(session), session.events.log().fromMs, isRedacted),
+      replay(pasts.entries(session), session.observation.sinceMs ?? 0, isRedacted),
     );
     const { runbooks, joinLines } = await remediations.of(poolId);
     const name = nameAtMoment(report.incident?.view.atMs ?? 0);

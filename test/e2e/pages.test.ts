@@ -129,6 +129,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     const bottom = (): Promise<number> =>
       page.locator('[aria-rowindex="11"]').evaluate((row) => row.getBoundingClientRect().bottom);
     await expect.poll(bottom, { timeout: 30_000 }).toBeLessThanOrEqual(358);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(592);
     await look(page, "zoomed");
   });
 

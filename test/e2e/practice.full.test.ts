@@ -41,7 +41,7 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await page.getByText("Active fault").waitFor();
   await workbench.screenshot("practice-rules");
   expect(await seriousFindings(page)).toEqual([]);
-  for (let i = 0; i < 45; i++) {
+  for (let i = 0; i < 55; i++) {
     await workbench.page.waitForTimeout(8000);
     const text = await page.locator(".runbook-main > .card").first().innerText();
     console.log(

@@ -100,7 +100,9 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await notice.waitFor({ state: "detached" });
   });
 
-  it("opens the walkthrough", async () => {
+  it("opens the walkthrough, also over the Welcome page of a new window", async () => {
+    await workbench.run("Help: Welcome");
+    await workbench.page.locator(".gettingStartedCategoriesContainer").waitFor();
     await workbench.run("Lanekeeper: Open Walkthrough");
     const { page } = workbench;
     await page.getByText("Keep gossip pools apart").first().waitFor();

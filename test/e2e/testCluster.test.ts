@@ -28,7 +28,12 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   it("starts thirty members on loopback, and opens the dashboard on them", async () => {
     const { page } = workbench;
     await page.locator(".activitybar .action-label[aria-label^=Lanekeeper]").click();
-    await workbench.run("Lanekeeper: Start Test Cluster…");
+    const way = (name: string) => page.locator(".welcome-view-content").getByRole("button", { name });
+    await way("Observe a Pool").waitFor();
+    await way("Check Agent Configs").click();
+    await page.locator(".notification-list-item", { hasText: "nothing was checked" }).waitFor();
+    await workbench.screenshot("three-ways");
+    await way("Start a Test Cluster").click();
     await workbench.row("Two datacenters, 2×(3+12), WAN").click();
     await workbench.row("2 DCs · 30 members · running on loopback").first().waitFor();
     const dashboard = await workbench.webview(".foot");

@@ -36,7 +36,7 @@
     <p>{t`Unknown. Lanekeeper can list keys only for a pool that you observe through Consul's HTTP API.`}</p>
   {:else}
     <p class="quiet">
-      {t`Consul asks every member for its keys. With ACLs, your token must be able to read the keyring. Only fingerprints are shown.`}
+      {t`Consul asks every alive member for its keys. Failed members aren't counted. With ACLs, your token must be able to read the keyring. Only fingerprints are shown.`}
     </p>
     <p class="offers-row remedy">
       <vscode-button role="presentation" onclick={ask}>{t`List Keys`}</vscode-button>
@@ -50,7 +50,7 @@
         <h3>{pool}: {ROTATIONS[rotationOf(keyring)]}</h3>
         {#each keys as { fingerprint, installed, primary }, at (at)}
           <div class="measure">
-            <span>{fingerprint}</span>
+            <code>{fingerprint}</code>
             <progress value={installed} max={members} aria-label={fingerprint}></progress>
             <span
               >{primary === undefined

@@ -27,9 +27,14 @@
   function copySummary(finding: FindingRow): void {
     const { fromMs, events } = dashboard.pool.log;
     const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
-    const last = { atMs: view.atMs, alive: aliveOf(view, finding), isMerged: !isOver(view, finding) };
+    const last = {
+      atMs: view.atMs,
+      alive: aliveOf(view, finding),
+      merge: isOver(view, finding) ? undefined : finding,
+    };
+    const contact = firstContact(view, finding, fromMs);
     const response = { runbook: dashboard.remedy.runbook, lines: joinLines?.lines ?? [], isRedacted: false };
-    const text = incidentSummary({ view, finding, fromMs, noticedMs, last }, response);
+    const text = incidentSummary({ view, finding, fromMs, noticedMs, contact, last }, response);
     dashboard.ask("copy", { text }).catch(dashboard.report);
   }
 
@@ -78,6 +83,9 @@
           />{/if}
         {#if edge !== undefined}
           <p class="finding-actions">
+            <vscode-button class="remedy" role="presentation" onclick={() => dashboard.goTo("remediate")}
+              >{t`Separate Pools`}</vscode-button
+            >
             <vscode-button
               appearance="secondary"
               role="presentation"

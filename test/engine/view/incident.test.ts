@@ -50,6 +50,11 @@ it("begins with the next step, and keeps the peak when the finding is gone", () 
   expect(summary([apart])).toBeUndefined();
 });
 
+it("names the step that is safe now, not the one of the peak", () => {
+  const worse = { ...apart, findings: [{ ...finding, kind: "R", firstStep: "save Raft" }] };
+  expect(summary([view, worse])).toContain("Next: save Raft");
+});
+
 it("is about the last merge, if an earlier one is long over", () => {
   expect(summary([view, apart, samplePool(100, SAMPLE_MS + 86_400_000)])).toContain("1 at the peak");
 });
@@ -57,7 +62,7 @@ it("is about the last merge, if an earlier one is long over", () => {
 it("calls the pools separate only by this merge's finished runbook, and not after a relapse", () => {
   expect(summary([view, apart], finished(apart.atMs))).toContain("Separate again");
   expect(summary([view, apart])).toContain("No runbook has verified");
-  expect(summary([view, apart], finished(SAMPLE_MS - 1))).toContain("No runbook has verified");
+  expect(summary([view, apart], finished(BEFORE_MS))).toContain("No runbook has verified");
   expect(summary([view, apart, { ...view, atMs: apart.atMs + 1 }], finished(apart.atMs))).toContain(
     "Not separated",
   );
