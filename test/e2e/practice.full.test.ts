@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { skip } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
 import { seriousFindings } from "../vscode/accessibility.ts";
-import { canBoot, Workbench } from "../vscode/workbench.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-cluster-"));
@@ -31,34 +31,33 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await choose("Two merged pools");
   const page = await workbench.webview(".findings");
   const button = (text: string) => page.locator("vscode-button", { hasText: text }).first();
+  const apply = (action: RegExp) =>
+    page
+      .locator("vscode-button", { hasText: action })
+      .locator("..")
+      .getByText("Apply to Test Cluster")
+      .click();
   const step = (number: number) => page.getByText(`Step ${number} of 10`).waitFor();
-  await page.getByRole("tab", { name: "Remediate" }).click();
+  await button("Separate Pools").click();
   await button("Start Unmix Runbook").click();
   await choose("nftables");
   await button("Mark as Done").click();
   await step(4);
-  await button("Apply to Test Cluster").click();
+  await apply(/Block dc1 from dc2/);
   await page.getByText("Active fault").waitFor();
   await workbench.screenshot("practice-rules");
   expect(await seriousFindings(page)).toEqual([]);
-  for (let i = 0; i < 55; i++) {
-    await workbench.page.waitForTimeout(8000);
-    const text = await page.locator(".runbook-main > .card").first().innerText();
-    console.log(
-      i,
-      text
-        .replace(/\n+/g, " | ")
-        .replace(/\| [^|]{130,}/g, "")
-        .slice(0, 520),
-    );
-    if (text.includes("All steps")) break;
-    for (const b of ["Apply to Test Cluster", "Mark as Done"])
-      if (await button(b).isVisible())
-        await button(b)
-          .click({ timeout: 2000 })
-          .catch(() => 0);
-  }
-  await page.getByText("All steps are done").waitFor({ timeout: 1000 });
+  await button("Mark as Done").click();
+  await step(6);
+  await apply(/on dc1\b/);
+  await apply(/on dc2\b/);
+  await step(8);
+  await button("Mark as Done").click();
+  await step(9);
+  await apply(/Remove the rules/);
+  await button("Mark as Done").click();
+  await step(10);
+  await page.getByText("All steps are done").waitFor({ timeout: 2 * PATIENCE_MS });
   await page.getByRole("button", { name: "Save Incident Report…" }).click();
   await choose("With real names");
   const report = await workbench.webview("h3#what-was-done");
