@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import { COMMANDS } from "./contributions.ts";
 import { tools } from "./tools.ts";
 
-const LOGS: vscode.DocumentSelector = { pattern: "**/*.log" };
+const LOGS: vscode.DocumentSelector = [{ language: "lanekeeper-log" }, { pattern: "**/*.log" }];
 /** The logs of other programs get nothing, and load nothing. */
 const OF_AGENT = /\b(?:memberlist|serf|raft|consul|nomad|agent[.:])/;
 /** Lenses are made again after each change, so only for the end of a long log, in characters. */

@@ -30,9 +30,7 @@ export function registerSupport(
         5_000,
       );
     }),
-    registerCommand(log, COMMANDS.openWalkthrough, () =>
-      vscode.commands.executeCommand("workbench.action.openWalkthrough", `${extension.id}#${WALKTHROUGH}`),
-    ),
+    registerCommand(log, COMMANDS.openWalkthrough, () => openWalkthrough(extension)),
     registerCommand(log, COMMANDS.showCompatibility, () =>
       vscode.commands.executeCommand(
         "markdown.showPreview",
@@ -41,6 +39,15 @@ export function registerSupport(
     ),
     registerCommand(log, COMMANDS.copyCiSnippet, copyCiSnippet),
   );
+}
+
+/** VS Code opens no walkthrough while it shows another one, as in a new window. Only the label tells such a tab. */
+async function openWalkthrough({ id }: vscode.Extension<unknown>): Promise<void> {
+  const shown = vscode.window.tabGroups.all.flatMap(({ activeTab }) => activeTab ?? []);
+  await vscode.window.tabGroups.close(
+    shown.filter(({ input, label }) => input === undefined && /^(Welcome|Walkthrough)/.test(label)),
+  );
+  await vscode.commands.executeCommand("workbench.action.openWalkthrough", `${id}#${WALKTHROUGH}`);
 }
 
 function diagnose({ packageJSON }: vscode.Extension<unknown>, sessions: Sessions): string {

@@ -163,7 +163,7 @@ const WORDS = /[\p{L}\p{N}_.\-:[\]%@]+/gu;
 const PUNCTUATION = /[.:,]+$/;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:[\]]+):(\d{1,5})$/;
 /** Numbers, pseudonyms, and words of ours that have more than letters in them. */
-const HARMLESS = /^(\d+(\.\d+)?(ms|s|min|h|d|x)?|retry_join|retry_join_wan|x[0-9a-f]{8}|GM\d{3})$/;
+const HARMLESS = /^(\d+(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
 /** Words in Node's error messages about connections and files. */
 const ERRORS = [
   ...["ECONNREFUSED", "ECONNRESET", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EPIPE"],

@@ -70,7 +70,7 @@ export function incidentSummary(incident: Incident, response: Response): string 
   return [
     section(`## ${markdownText(view.info.name)}, ${utcText(last.atMs)}`, [
       stateText(incident, runbook, response.isRedacted),
-      `Finding (${certainty}): ${sentence}`,
+      `${last.merge === undefined ? "Finding at the peak" : "Finding"} (${certainty}): ${sentence}`,
       ...contactLines(incident),
       `Noticed: ${utcText(noticedMs)}`,
       ...lines.map((each) => `${each.path}:${each.line}: ${each.sentence}`),
