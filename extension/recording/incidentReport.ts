@@ -59,12 +59,12 @@ async function askRedaction(folder: vscode.Uri): Promise<boolean | undefined> {
   const items = [
     {
       label: vscode.l10n.t("With real names"),
-      detail: vscode.l10n.t("Has the names, addresses, and tags of all members."),
+      detail: vscode.l10n.t("Contains the names, addresses, and tags of all members."),
       isRedacted: false,
     },
     {
       label: vscode.l10n.t("Redacted"),
-      detail: vscode.l10n.t("Has pseudonyms instead, and no file names."),
+      detail: vscode.l10n.t("Contains pseudonyms instead, and no file names."),
       isRedacted: true,
     },
   ];

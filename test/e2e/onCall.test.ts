@@ -39,7 +39,8 @@ beforeAll(async () => {
     mkdirSync(path.join(folder, dc));
     writeFileSync(path.join(folder, dc, "serf.json"), JSON.stringify(config, undefined, 2));
   }
-  workbench = await Workbench.open({ folder, extension: path.resolve(".") });
+  const settings = { "workbench.colorTheme": "Default High Contrast" };
+  workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
   await workbench.page.locator(".activitybar .action-label[aria-label^=Lanekeeper]").click();
 });
 

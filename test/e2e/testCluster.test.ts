@@ -15,7 +15,10 @@ let workbench: Workbench;
 beforeAll(async () => {
   if (isSkipped) return;
   // Not the default range, where a developer's own cluster may run.
-  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
+  const settings = {
+    "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
+    "workbench.colorTheme": "Default Light Modern",
+  };
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
 });
 

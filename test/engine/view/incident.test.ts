@@ -46,7 +46,7 @@ it("begins with the next step, and keeps the peak when the finding is gone", () 
   expect(summary([view])).toMatch(/^## dc1 LAN, 2026-.*Z\n\n- Not separated yet. Next: stop deployments/);
   const text = summary([samplePool(100, SAMPLE_MS - 1_000), view, apart]);
   expect(text).toContain("4 at the peak, 0 alive in this pool now");
-  expect(text).toContain("edge-1 (10.2.1.240:8301)");
+  expect(text).toContain("edge-1 (10.2.0.99:8301)");
   expect(summary([apart])).toBeUndefined();
 });
 
