@@ -80,8 +80,10 @@ async function chooseFix(text: string): Promise<void> {
   const rows = page.locator(".action-widget .monaco-list-row");
   // While the editor still looks for fixes at the cursor's previous place, it says "No code actions available".
   await eventually(`the fix "${text}"`, async () => {
+    // In a menu that opened late, the same keys would apply its first fix.
+    await page.keyboard.press("Escape");
     await page.keyboard.press("Control+.");
-    const offered = rows.filter({ hasText: text }).waitFor({ timeout: 5_000 });
+    const offered = rows.filter({ hasText: text }).waitFor({ timeout: 15_000 });
     return offered.then(
       () => true,
       () => false,
