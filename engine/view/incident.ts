@@ -6,9 +6,6 @@ import type { JoinLine } from "./joinLines.ts";
 import type { RunbookView } from "./remediation.ts";
 import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
 
-/** Members that came within this time after observing began were there before, ms. */
-const BEGINNING_MS = 10_000;
-
 export interface Contact {
   /** The first member of the other side, and its address. */
   readonly name: string;
@@ -51,7 +48,8 @@ export function firstContact(view: PoolView, { members }: FindingRow, fromMs: nu
     ORIGINS[code] === (named.has(each) ? "bridge" : "inviter") ? [each] : [],
   );
   const through = joiner === undefined || more.length > 0 ? undefined : memberRow(view, joiner).name;
-  return { name, address, atMs: atMs <= fromMs + BEGINNING_MS ? undefined : atMs, through };
+  const isInFirstList = atMs <= fromMs;
+  return { name, address, atMs: isInFirstList ? undefined : atMs, through };
 }
 
 /** How many of the finding's members still gossip in the pool. */

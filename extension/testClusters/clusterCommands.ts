@@ -54,14 +54,7 @@ export function registerClusterCommands(
       CLUSTER_COMMANDS.delete,
       onOne(({ name }) => clusters.delete(name)),
     ),
-    registerCommand(
-      log,
-      CLUSTER_COMMANDS.pause,
-      onOne(
-        (cluster) => cluster.order({ kind: "pause", isPaused: cluster.status?.state !== "paused" }),
-        "simulated",
-      ),
-    ),
+    registerCommand(log, CLUSTER_COMMANDS.pause, onOne(togglePause, "simulated")),
     registerCommand(
       log,
       CLUSTER_COMMANDS.step,
@@ -130,6 +123,10 @@ async function askScenario(taken: readonly string[]): Promise<TestCluster["start
   } as const;
   const name = freeName(chosen.id, taken);
   return { spec: { name, seed: 7, addressRange: "127.77.0.0/16", ...empty }, scenario: chosen.id };
+}
+
+function togglePause(cluster: TestCluster): Promise<string> {
+  return cluster.order({ kind: "pause", isPaused: cluster.status?.state !== "paused" });
 }
 
 async function askSpeed(): Promise<number | undefined> {

@@ -73,7 +73,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("opens with one click on the alarm", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".head h1:text-is('dc1 LAN')");
-    await dashboard.locator(".findings", { hasText: "First step" }).waitFor();
+    await dashboard.locator(".findings", { hasText: /since before observing began.*First step/s }).waitFor();
     await dashboard.locator(".join-lines", { hasText: /dc2.serf.json:7.*which is dc1-1 of dc1/s }).waitFor();
     await workbench.screenshot("oncall-mix");
     expect(await seriousFindings(dashboard)).toEqual([]);

@@ -18,7 +18,6 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
     inTerminal(`unmix plan ${metSideWords(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
-  const cluster = (): Promise<never> => inTerminal("cluster --help");
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
@@ -57,27 +56,33 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
       const view = pool.snapshot();
       return inTerminal(`unmix verify ${metSideWords(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
     },
-    openCompatibility: () => refuse("Tested versions are listed in engine/consul/compatibility.md."),
-    showLog: () => refuse("Errors appear in the terminal where this command runs."),
-    copy: () => refuse("The browser copies by itself."),
-    poolCommand: ({ command }) =>
-      refuse(
-        command === "saveReport"
-          ? "Only VS Code saves a report. Copy the incident summary instead."
-          : "This page shows only the pool that the command was started for.",
-      ),
-    memberCommand: () => refuse("Only VS Code can ask a single member."),
-    injectFault: cluster,
-    undoFault: cluster,
-    steerCluster: cluster,
-    practice: cluster,
-    noteSelected: () => Promise.resolve(),
-    moveTo: notRecorded,
-    goLive: notRecorded,
-    step: notRecorded,
-    play: notRecorded,
+    ...OF_ANY_POOL,
   };
 }
+
+const cluster = (): Promise<never> => inTerminal("cluster --help");
+
+const OF_ANY_POOL = {
+  openCompatibility: () => refuse("Tested versions are listed in engine/consul/compatibility.md."),
+  showLog: () => refuse("Errors appear in the terminal where this command runs."),
+  copy: () => refuse("The browser copies by itself."),
+  poolCommand: ({ command }) =>
+    refuse(
+      command === "saveReport"
+        ? "Only VS Code saves a report. Copy the incident summary instead."
+        : "This page shows only the pool that the command was started for.",
+    ),
+  memberCommand: () => refuse("Only VS Code can ask a single member."),
+  injectFault: cluster,
+  undoFault: cluster,
+  steerCluster: cluster,
+  practice: cluster,
+  noteSelected: () => Promise.resolve(),
+  moveTo: notRecorded,
+  goLive: notRecorded,
+  step: notRecorded,
+  play: notRecorded,
+} satisfies Partial<Handlers>;
 
 function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
   const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);

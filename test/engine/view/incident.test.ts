@@ -34,7 +34,7 @@ function finished(verifiedAtMs: number): RunbookView {
 
 it("names the first member of the other side, when it came, and through which member", () => {
   const first = { name: "edge-1", address: "10.2.1.240:8301", atMs: SAMPLE_MS - 300_000_000 };
-  expect(firstContact(view, finding, BEFORE_MS)).toEqual(first);
+  expect(firstContact(view, finding, first.atMs - 1)).toEqual(first);
   // It was there already: nobody knows since when.
   expect(firstContact(view, finding, SAMPLE_MS)?.atMs).toBeUndefined();
   const bridged = samplePool(500);
