@@ -3,6 +3,7 @@
  * (`extension/tools.ts`); the bundle is one with the threads', so that what they have in common is packed once.
  */
 export { utcText } from "./base/calendar.ts";
+export { markdownSentence, markdownText } from "./base/markdown.ts";
 export { SCENARIO_CHOICES } from "./cluster/scenarios/choices.ts";
 export { explain } from "./explain/explain.ts";
 export { explainMarkdown } from "./explain/explainText.ts";
@@ -19,6 +20,9 @@ export { RULES } from "./lint/rules/index.ts";
 export { parseYaml } from "./lint/parse/yaml.ts";
 export { expositionText } from "./metrics/exposition.ts";
 export { poolFamilies } from "./metrics/poolFamilies.ts";
+export { IncidentReport } from "./recording/incidentReport.ts";
+export { Redactor } from "./recording/redact.ts";
+export { RECORDING_LENGTH_MAX, RecordingWriter } from "./recording/writer.ts";
 export { agentLists, readLists } from "./unmix/agentLists.ts";
 export { openCase } from "./unmix/case.ts";
 export { commandsOf } from "./unmix/commands.ts";
@@ -39,3 +43,4 @@ export { casePlan, runbookView } from "./unmix/runbookView.ts";
 export { inTime } from "./unmix/setBack.ts";
 export { defaultStyle } from "./unmix/leaveStyles.ts";
 export { actionKey } from "./unmix/step.ts";
+export { mergedPool } from "./view/joinLines.ts";

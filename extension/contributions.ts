@@ -27,6 +27,7 @@ export const COMMANDS = {
   copyAddress: "lanekeeper.member.copyAddress",
   copyName: "lanekeeper.member.copyName",
   diagnose: "lanekeeper.diagnose",
+  diagnoseFiles: "lanekeeper.diagnose.files",
   explainText: "lanekeeper.explain.text",
   explainTerminal: "lanekeeper.explain.terminal",
   lintWorkspace: "lanekeeper.lint.workspace",
@@ -75,6 +76,7 @@ export const RECORDING_COMMANDS = {
   start: "lanekeeper.recording.start",
   stop: "lanekeeper.recording.stop",
   open: "lanekeeper.recording.open",
+  report: "lanekeeper.incident.save",
   redact: "lanekeeper.recording.redact",
 } as const;
 export const RECORDING_EDITOR = "lanekeeper.recording";
@@ -117,6 +119,8 @@ export const CONTEXTS = {
   lintState: "lanekeeper.lintState",
   hasSeeds: "lanekeeper.hasSeeds",
   hasLinted: "lanekeeper.hasLinted",
+  hasSeenPool: "lanekeeper.hasSeenPool",
+  hasCiSnippet: "lanekeeper.hasCiSnippet",
   hasRunbook: "lanekeeper.hasRunbook",
   hasRuleSet: "lanekeeper.hasRuleSet",
 } as const;

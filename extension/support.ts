@@ -1,10 +1,11 @@
 /** The help commands: *Copy Diagnostics*, *Open Walkthrough*, *Show Compatibility*, and a snippet to lint in CI. */
 import * as vscode from "vscode";
 import { ciSnippet, CI_SNIPPETS } from "./ciSnippets.ts";
-import { COMMANDS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
+import { COMMANDS, CONTEXTS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
 import { diagnosticsText } from "./diagnosticsText.ts";
 import { registerCommand, type Log } from "./log.ts";
 import type { Sessions } from "./pools/sessions.ts";
+import { pickOne } from "./quickInput.ts";
 
 /** Settings whose values contain addresses, paths or names of pools. */
 const PRIVATE: ReadonlySet<string> = new Set([
@@ -29,9 +30,7 @@ export function registerSupport(
         5_000,
       );
     }),
-    registerCommand(log, COMMANDS.openWalkthrough, () =>
-      vscode.commands.executeCommand("workbench.action.openWalkthrough", `${extension.id}#${WALKTHROUGH}`),
-    ),
+    registerCommand(log, COMMANDS.openWalkthrough, () => openWalkthrough(extension)),
     registerCommand(log, COMMANDS.showCompatibility, () =>
       vscode.commands.executeCommand(
         "markdown.showPreview",
@@ -40,6 +39,15 @@ export function registerSupport(
     ),
     registerCommand(log, COMMANDS.copyCiSnippet, copyCiSnippet),
   );
+}
+
+/** VS Code opens no walkthrough while it shows another one, as in a new window. Only the label tells such a tab. */
+async function openWalkthrough({ id }: vscode.Extension<unknown>): Promise<void> {
+  const shown = vscode.window.tabGroups.all.flatMap(({ activeTab }) => activeTab ?? []);
+  await vscode.window.tabGroups.close(
+    shown.filter(({ input, label }) => input === undefined && /^(Welcome|Walkthrough)/.test(label)),
+  );
+  await vscode.commands.executeCommand("workbench.action.openWalkthrough", `${id}#${WALKTHROUGH}`);
 }
 
 function diagnose({ packageJSON }: vscode.Extension<unknown>, sessions: Sessions): string {
@@ -72,9 +80,10 @@ function changedSettings(): Record<string, unknown> {
 async function copyCiSnippet(): Promise<void> {
   const items = CI_SNIPPETS.map(({ id, label, detail }) => ({ label, detail, id }));
   const placeHolder = vscode.l10n.t("Where should the linter run?");
-  const chosen = await vscode.window.showQuickPick(items, { placeHolder });
+  const chosen = await pickOne(items, { placeHolder });
   const snippet = chosen === undefined ? undefined : ciSnippet(chosen.id);
   if (snippet === undefined) return;
   await vscode.env.clipboard.writeText(snippet.text);
+  void vscode.commands.executeCommand("setContext", CONTEXTS.hasCiSnippet, true);
   void vscode.window.setStatusBarMessage(vscode.l10n.t("Copied. Paste it into {0}", snippet.file), 8_000);
 }

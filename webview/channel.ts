@@ -13,7 +13,9 @@ import {
   unpackTexts,
 } from "./packing.ts";
 import {
+  CLUSTER_ACTIONS,
   MEMBER_COMMANDS,
+  MEMBER_FAULTS,
   PAGES,
   POOL_COMMANDS,
   type FromExtension,
@@ -39,7 +41,8 @@ const LINE_LENGTH_MAX = 100_000;
 /** The most members that one request may name. */
 const MEMBERS_MAX = 100_000;
 
-const memberIds = v.pipe(v.array(v.pipe(v.number(), v.integer(), v.minValue(0))), v.maxLength(MEMBERS_MAX));
+const index = v.pipe(v.number(), v.integer(), v.minValue(0));
+const memberIds = v.pipe(v.array(index), v.maxLength(MEMBERS_MAX));
 const nothing = v.strictObject({});
 /** For ids, titles and addresses that the page has from the extension. */
 const shortText = v.pipe(v.string(), v.maxLength(400));
@@ -56,10 +59,12 @@ const REQUEST_PARAMS = {
   showLog: nothing,
   openCompatibility: nothing,
   agentMetrics: nothing,
+  keyring: nothing,
   wireMessages: v.strictObject({
-    after: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(0))),
+    after: v.exactOptional(index),
     only: v.exactOptional(shortText),
   }),
+  openJoinLine: v.strictObject({ path: v.string(), line: index, address: shortText, removes: v.boolean() }),
   startRunbook: nothing,
   verifyIsolation: v.strictObject({ runbook: v.exactOptional(shortText) }),
   runbookCommands: v.strictObject({ runbook: shortText, action: shortText }),
@@ -73,8 +78,13 @@ const REQUEST_PARAMS = {
   poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),
   memberCommand: v.strictObject({
     command: v.picklist(MEMBER_COMMANDS),
-    member: v.pipe(v.number(), v.integer(), v.minValue(0)),
+    member: index,
   }),
+  injectFault: v.strictObject({ kind: v.picklist(MEMBER_FAULTS), member: index }),
+  undoFault: v.strictObject({ id: index }),
+  steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
+  practice: v.strictObject({ runbook: shortText, action: shortText }),
+  noteSelected: v.strictObject({ member: v.exactOptional(index) }),
   moveTo: v.strictObject({ atMs: v.pipe(v.number(), v.finite()) }),
   goLive: nothing,
   step: v.strictObject({ by: v.picklist([1, -1]) }),
@@ -160,6 +170,10 @@ const settings = v.looseObject({
   density: v.picklist(["comfortable", "compact"]),
   defaultPage: v.picklist(PAGES),
 });
+const cluster = v.looseObject({
+  faults: v.array(v.looseObject({ id: v.number(), text: v.string() })),
+  scenario: v.optional(v.looseObject({ step: v.number(), steps: v.number(), words: v.string() })),
+});
 const push = v.variant("kind", [
   v.looseObject({
     kind: v.literal("snapshot"),
@@ -195,6 +209,7 @@ const push = v.variant("kind", [
   }),
   v.looseObject({ kind: v.literal("pools"), pools: v.array(poolStatus) }),
   v.looseObject({ kind: v.literal("remediation"), remediation }),
+  v.looseObject({ kind: v.literal("cluster"), cluster: v.optional(cluster) }),
   v.looseObject({ kind: v.literal("select"), members: v.array(v.number()) }),
   v.looseObject({ kind: v.literal("settings"), settings }),
 ]);

@@ -3,7 +3,9 @@
  * Both sides validate what they receive (`channel.ts`), because a webview's message is foreign data.
  */
 import type { AgentMetricsAnswer } from "../engine/view/agentMetrics.ts";
+import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog, EventNews } from "../engine/view/eventRing.ts";
+import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
 import type { PoolStatus } from "../engine/view/poolStatus.ts";
 import type { Remediation } from "../engine/view/remediation.ts";
@@ -45,8 +47,12 @@ export type Push =
   /** How each observed pool is, the worst first, so that no page hides the trouble of another pool. */
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
+  /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
+  | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
   | { readonly kind: "select"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
+
+export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "faults" | "scenario">;
 
 /** What a snapshot contains besides the view. */
 interface WithSnapshot {
@@ -81,10 +87,12 @@ export interface SidesRequest {
   readonly b: readonly number[];
 }
 
-export const POOL_COMMANDS = ["observe", "detach", "setKey"] as const;
+export const POOL_COMMANDS = ["observe", "detach", "setKey", "saveReport"] as const;
 export type PoolCommand = (typeof POOL_COMMANDS)[number];
 export const MEMBER_COMMANDS = ["ping", "pingFrom"] as const;
 export type MemberCommand = (typeof MEMBER_COMMANDS)[number];
+export const MEMBER_FAULTS = ["kill", "pause", "partition"] as const;
+export const CLUSTER_ACTIONS = ["pause", "resume", "nextStep", "end"] as const;
 
 /** Parameters and result of a request. Most have no result: the answer only says that it was done. */
 interface Request<Params = Record<string, never>, Result = void> {
@@ -104,8 +112,12 @@ export interface Requests {
   openCompatibility: Request;
   /** Reads an agent's own metrics. The page asks only while it shows them. */
   agentMetrics: Request<Record<string, never>, AgentMetricsAnswer>;
+  /** Has every member asked for its gossip keys, so only after a click. */
+  keyring: Request<Record<string, never>, KeyringAnswer>;
   /** Messages on the network since the last such request. The source listens only while the page keeps asking. */
   wireMessages: Request<WireWish, WireAnswer>;
+  /** Shows a line that joins the two sides in its file, and with `removes` deletes the address there. */
+  openJoinLine: Request<{ path: string; line: number; address: string; removes: boolean }>;
   startRunbook: Request;
   /** Without `runbook`, the user chooses the two sides. The user must agree before anything is sent. */
   verifyIsolation: Request<{ runbook?: string }>;
@@ -126,6 +138,14 @@ export interface Requests {
   /** The same commands as in the Pools view; they may ask the user for more. */
   poolCommand: Request<{ command: PoolCommand }>;
   memberCommand: Request<{ command: MemberCommand; member: number }>;
+  /** Test clusters only, like the next three. */
+  injectFault: Request<{ kind: (typeof MEMBER_FAULTS)[number]; member: number }>;
+  undoFault: Request<{ id: number }>;
+  steerCluster: Request<{ action: (typeof CLUSTER_ACTIONS)[number] }>;
+  /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
+  practice: Request<{ runbook: string; action: string }>;
+  /** The member whose details are open, for commands from the palette. */
+  noteSelected: Request<{ member?: number }>;
   /** Moves all pages to another moment of a recording, or of the kept past of a live pool. */
   moveTo: Request<{ atMs: number }>;
   /** Live pools only: back to now. */

@@ -1,6 +1,12 @@
 /** What the page may ask for, one function per request. A missing one does not compile. */
 import * as vscode from "vscode";
-import type { AgentMetricsAnswer, RecordingCommand, WireAnswer, WireWish } from "../../engine/index.ts";
+import type {
+  AgentMetricsAnswer,
+  KeyringAnswer,
+  RecordingCommand,
+  WireAnswer,
+  WireWish,
+} from "../../engine/index.ts";
 import type {
   Handlers,
   MemberCommand,
@@ -8,9 +14,11 @@ import type {
   RequestName,
   SidesRequest,
 } from "../../webview/protocol.ts";
-import { COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
+import { COMMANDS, RECORDING_COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import type { Log } from "../log.ts";
 import type { Remediations } from "../unmix/remediations.ts";
+import type { TestClusters } from "../testClusters/testClusters.ts";
+import { clusterHandlers } from "./clusterHandlers.ts";
 
 /** What `firewall.generate` and `forceLeave.generate` get from the dashboard. */
 export interface RemedyRequest {
@@ -25,9 +33,11 @@ export interface PanelPort {
   readonly poolId: string;
   sendFirstSnapshot(): void;
   agentMetrics(): Promise<AgentMetricsAnswer>;
+  keyring(): Promise<KeyringAnswer>;
   wireMessages(wish: WireWish): Promise<WireAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
+  noteSelected(member: number | undefined): void;
   /** Does nothing unless the panel shows a recording. */
   tellRecording(command: RecordingCommand): void;
 }
@@ -36,16 +46,23 @@ const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   observe: COMMANDS.observePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
+  saveReport: RECORDING_COMMANDS.report,
 };
 const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
   ping: COMMANDS.pingMember,
   pingFrom: COMMANDS.pingFrom,
 };
 
-export function dashboardHandlers(panel: PanelPort, remediations: Remediations, log: Log): Handlers {
+export function dashboardHandlers(
+  panel: PanelPort,
+  remediations: Remediations,
+  clusters: TestClusters,
+  log: Log,
+): Handlers {
   const { poolId } = panel;
   return {
     ...runbookHandlers(poolId, remediations),
+    ...clusterHandlers(poolId, clusters, remediations),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
     openPool: async ({ pool, page }) => {
@@ -76,7 +93,9 @@ export function dashboardHandlers(panel: PanelPort, remediations: Remediations, 
     openCompatibility: async () => {
       await vscode.commands.executeCommand(COMMANDS.showCompatibility);
     },
+    noteSelected: ({ member }) => Promise.resolve(panel.noteSelected(member)),
     agentMetrics: () => panel.agentMetrics(),
+    keyring: () => panel.keyring(),
     wireMessages: (wish) => panel.wireMessages(wish),
     poolCommand: async ({ command }) => {
       await vscode.commands.executeCommand(POOL_COMMAND_IDS[command], { poolId });
@@ -101,6 +120,7 @@ function timeHandlers(panel: PanelPort): Pick<Handlers, "moveTo" | "goLive" | "s
 const LOOKING: ReadonlySet<string> = new Set<RequestName>([
   "snapshot",
   "copy",
+  "noteSelected",
   "showLog",
   "openCompatibility",
   "agentMetrics",
@@ -128,6 +148,7 @@ export function onlyLooking(handlers: Handlers): Handlers {
 }
 
 type RunbookRequest =
+  | "openJoinLine"
   | "startRunbook"
   | "verifyIsolation"
   | "runbookCommands"
@@ -142,6 +163,7 @@ type RunbookRequest =
 /** Requests of the Remediate page. A page can act only on the runbooks of its own pool. */
 function runbookHandlers(poolId: string, remediations: Remediations): Pick<Handlers, RunbookRequest> {
   return {
+    openJoinLine: ({ removes, ...line }) => remediations.causes.open(poolId, line, removes),
     startRunbook: async () => {
       await vscode.commands.executeCommand(UNMIX_COMMANDS.start, { poolId });
     },

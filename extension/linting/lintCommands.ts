@@ -10,6 +10,7 @@ import type { Linting } from "./linting.ts";
 import { lintingIsOff, readLintSettings } from "./lintSettings.ts";
 import { NEW_CONFIG, suppressionComment, withOverride } from "./overrides.ts";
 import { pathOf, toRange, uriOf } from "./workspacePaths.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 const BASELINE = "lanekeeper-baseline.json";
 
@@ -114,9 +115,7 @@ async function chooseRule(): Promise<string | undefined> {
     detail: summary,
   }));
   const placeHolder = vscode.l10n.t("Which rule?");
-  return (
-    await vscode.window.showQuickPick(items, { placeHolder, matchOnDescription: true, matchOnDetail: true })
-  )?.label;
+  return (await pickOne(items, { placeHolder, matchOnDescription: true, matchOnDetail: true }))?.label;
 }
 
 async function createConfig(): Promise<void> {
@@ -135,11 +134,22 @@ async function createBaseline(linting: Linting, add?: EditorPlace): Promise<void
   const uri = inWorkspace(name);
   const problem = await keptBaseline(uri, add !== undefined);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
+  if (baseline === "" && !(await maySetBaseline(name))) return;
   await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
   const section = vscode.workspace.getConfiguration("lanekeeper");
   if (baseline === "")
     await section.update(SETTINGS.lintBaseline, name, vscode.ConfigurationTarget.Workspace);
   linting.restart();
+}
+
+/** A workspace's settings are often shared with a team. */
+async function maySetBaseline(name: string): Promise<boolean> {
+  const create = {
+    label: vscode.l10n.t("Create {0}", name),
+    detail: vscode.l10n.t("Also sets lanekeeper.lint.baseline in this workspace's settings."),
+  };
+  const placeHolder = vscode.l10n.t("Findings in a baseline are no longer shown");
+  return (await pickOne([create, { label: vscode.l10n.t("Cancel") }], { placeHolder })) === create;
 }
 
 /** Why the present baseline must stay: a newer release wrote it, or its entries would be lost when some are added. */
@@ -165,10 +175,9 @@ async function rehearse(linting: Linting, reports: ReportPages): Promise<void> {
 }
 
 async function suppress(uri: vscode.Uri, line: number, rule: string): Promise<void> {
-  const reason = await vscode.window.showInputBox({
+  const reason = await askText({
     title: vscode.l10n.t("Disable {0} for this line", rule),
     prompt: vscode.l10n.t("Why is this OK here? The reason is saved in the comment."),
-    ignoreFocusOut: true,
   });
   if (reason === undefined) return;
   const document = await vscode.workspace.openTextDocument(uri);

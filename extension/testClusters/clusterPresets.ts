@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { parseDatacenters, type ClusterSpec } from "../../engine/index.ts";
 import { readSettings } from "../settings.ts";
 import type { ClusterStart } from "./testCluster.ts";
+import { askText, pickOne } from "../quickInput.ts";
 
 type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
 
@@ -11,6 +12,8 @@ const TWO = [
   { name: "dc2", servers: 3, clients: 12 },
 ] as const;
 
+const TWO_SMALL = TWO.map(({ name }) => ({ name, servers: 0, clients: 3 }));
+
 const TEN_THOUSAND = [
   { name: "dc1", servers: 5, clients: 4_995 },
   { name: "dc2", servers: 5, clients: 4_995 },
@@ -18,7 +21,8 @@ const TEN_THOUSAND = [
 
 /** The cluster that the user chose, with a free name; undefined if they cancelled. */
 export async function askCluster(taken: readonly string[]): Promise<ClusterStart | undefined> {
-  const presets: readonly (vscode.QuickPickItem & { readonly shape?: Shape })[] = [
+  const presets: readonly (vscode.QuickPickItem &
+    Pick<ClusterStart, "accident"> & { readonly shape?: Shape })[] = [
     {
       label: vscode.l10n.t("Two datacenters, 2×(3+12), WAN"),
       detail: vscode.l10n.t("30 Consul-like members on this machine's loopback: real UDP and TCP"),
@@ -30,6 +34,12 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
         "The same in simulated time. Pause, step, or run up to 1000× faster. Nothing is sent.",
       ),
       shape: { product: "consul", datacenters: TWO, runs: "simulated" },
+    },
+    {
+      label: vscode.l10n.t("Two merged pools, to practice"),
+      detail: vscode.l10n.t("Six Serf-like members on loopback. Separate them with the runbook."),
+      shape: { product: "serf", datacenters: TWO_SMALL, runs: "sockets" },
+      accident: { kind: "join", agent: "dc2-client-1", through: "dc1-client-1" },
     },
     {
       label: vscode.l10n.t("Ten thousand, simulated"),
@@ -48,7 +58,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
       detail: vscode.l10n.t("Datacenters, servers, clients, product, kind"),
     },
   ];
-  const chosen = await vscode.window.showQuickPick(presets, {
+  const chosen = await pickOne(presets, {
     title: vscode.l10n.t("Start Test Cluster"),
     placeHolder: vscode.l10n.t("Which members? They never touch a real pool."),
   });
@@ -59,11 +69,12 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   return {
     spec: { name: freeName(shape.runs === "sockets" ? "loopback" : "simulated", taken), ...open, ...shape },
     scenario: undefined,
+    accident: chosen.accident,
   };
 }
 
 async function askShape(): Promise<Shape | undefined> {
-  const text = await vscode.window.showInputBox({
+  const text = await askText({
     title: vscode.l10n.t("Start Test Cluster"),
     prompt: vscode.l10n.t("Datacenters, each as NAME=SERVERS+CLIENTS"),
     value: "dc1=3+12,dc2=3+12",
@@ -80,13 +91,13 @@ async function askShape(): Promise<Shape | undefined> {
     { label: vscode.l10n.t("Serf on loopback"), product: "serf", runs: "sockets" },
     { label: vscode.l10n.t("Serf in simulated time"), product: "serf", runs: "simulated" },
   ] as const;
-  const kind = await vscode.window.showQuickPick(kinds, { title: vscode.l10n.t("Start Test Cluster") });
+  const kind = await pickOne(kinds, { title: vscode.l10n.t("Start Test Cluster") });
   if (kind === undefined) return undefined;
   const keys = [
     { label: vscode.l10n.t("Not encrypted"), isEncrypted: false },
     { label: vscode.l10n.t("Encrypted with a new key"), isEncrypted: true },
   ];
-  const key = await vscode.window.showQuickPick(keys, { title: vscode.l10n.t("Start Test Cluster") });
+  const key = await pickOne(keys, { title: vscode.l10n.t("Start Test Cluster") });
   if (key === undefined) return undefined;
   const { product, runs } = kind;
   return { product, runs, datacenters: datacenters.value, isEncrypted: key.isEncrypted };

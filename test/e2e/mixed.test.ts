@@ -17,12 +17,19 @@ const isSkipped = skip(
 );
 const agents: RunningAgent[] = [];
 const folder = mkdtempSync(path.join(tmpdir(), "lk-mixed-"));
+const keyOf = (byte: number): string => Buffer.alloc(32, byte).toString("base64");
 let workbench: Workbench;
 let consul: Promise<RunningAgent> | undefined;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  consul = startConsul({ name: "consul-1", ip: `${LOOPBACK}.21.9`, datacenter: "dc9", server: true });
+  consul = startConsul({
+    name: "consul-1",
+    ip: `${LOOPBACK}.21.9`,
+    datacenter: "dc9",
+    server: true,
+    key: keyOf(1),
+  });
   for (const dc of [1, 2]) {
     for (const index of [1, 2, 3]) {
       const ip = `${LOOPBACK}.2${dc}.${index}`;
@@ -137,17 +144,36 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
     await workbench.screenshot("api-tree");
   });
 
+  it("marks the leader, and follows a rotation of the gossip key without showing a key", async () => {
+    await workbench.row("dc9 LAN").first().click();
+    const dashboard = await workbench.webview(".head h1:text-is('dc9 LAN')");
+    await dashboard.getByRole("tab", { name: "Members" }).click();
+    await dashboard.getByRole("gridcell", { name: "Raft leader" }).waitFor();
+    await dashboard.getByRole("tab", { name: "Health" }).click();
+    await dashboard.getByRole("button", { name: "Gossip Keys" }).click();
+    await dashboard.getByText("List Keys").click();
+    await dashboard.getByText("All members have the same key").waitFor();
+    await (await consul)?.command("keyring", `-install=${keyOf(2)}`);
+    await dashboard.getByText("List Keys").click();
+    await dashboard.getByText("All members have all keys").waitFor();
+    await workbench.screenshot("api-keys");
+    expect(await dashboard.content()).not.toContain(keyOf(2));
+    expect(await seriousFindings(dashboard)).toEqual([]);
+    // Later commands would be about the pool in front.
+    await workbench.run("View: Close Editor");
+  });
+
   it("says what is wrong with a gossip port, and how to go on", async () => {
     await workbench.run("Lanekeeper: Observe Pool…");
     await type(`http://${LOOPBACK}.21.9:8301`);
     for (const question of [workbench.row("servers and clients of one datacenter").first(), secretBox()]) {
       await question.waitFor();
-      await workbench.page.keyboard.press("Enter");
+      await workbench.answer();
     }
     await workbench.row("Go back and change it").waitFor();
     await workbench.screenshot("api-problem");
     await workbench.row("Consul's gossip port").waitFor();
-    await workbench.page.keyboard.press("Escape");
+    await workbench.answer("Escape");
   });
 });
 
@@ -178,7 +204,7 @@ async function observe(address: string, questions: readonly Locator[]): Promise<
   await type(address);
   for (const question of questions) {
     await question.first().waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
   }
 }
 
@@ -186,7 +212,7 @@ async function type(address: string): Promise<void> {
   await workbench.page.locator(".quick-input-title", { hasText: "Observe Pool" }).waitFor();
   await workbench.quickInput.locator("input.input").first().fill(address);
   await workbench.row(address.replace("http://", "")).first().waitFor();
-  await workbench.page.keyboard.press("Enter");
+  await workbench.answer();
 }
 
 function secretBox(): Locator {

@@ -77,7 +77,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.screenshot("surface-banner");
     await dashboard.getByRole("button", { name: "Compatibility" }).click();
     await workbench.page.locator(".tab", { hasText: /compatibility/i }).waitFor();
-    const preview = await workbench.webview("h1:has-text('Which agents were measured')");
+    const preview = await workbench.webview("h1:has-text('Compatibility')");
     await preview.locator("h1").first().waitFor();
     await workbench.screenshot("surface-compatibility");
   });
@@ -87,7 +87,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.quickInput.locator("input.input").first().fill("state:alive name:web-2");
     await workbench.row("web-2").first().waitFor();
     await workbench.screenshot("surface-find");
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByText(`${LOOPBACK}.2.2:7946`).first().waitFor();
   });
@@ -100,7 +100,9 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await notice.waitFor({ state: "detached" });
   });
 
-  it("opens the walkthrough", async () => {
+  it("opens the walkthrough, also over the Welcome page of a new window", async () => {
+    await workbench.run("Help: Welcome");
+    await workbench.page.locator(".gettingStartedCategoriesContainer").waitFor();
     await workbench.run("Lanekeeper: Open Walkthrough");
     const { page } = workbench;
     await page.getByText("Keep gossip pools apart").first().waitFor();

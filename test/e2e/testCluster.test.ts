@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
+import { seriousFindings } from "../vscode/accessibility.ts";
 import { canBoot, Workbench } from "../vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -14,7 +15,10 @@ let workbench: Workbench;
 beforeAll(async () => {
   if (isSkipped) return;
   // Not the default range, where a developer's own cluster may run.
-  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
+  const settings = {
+    "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
+    "workbench.colorTheme": "Default Light Modern",
+  };
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
 });
 
@@ -27,7 +31,12 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   it("starts thirty members on loopback, and opens the dashboard on them", async () => {
     const { page } = workbench;
     await page.locator(".activitybar .action-label[aria-label^=Lanekeeper]").click();
-    await workbench.run("Lanekeeper: Start Test Cluster…");
+    const way = (name: string) => page.locator(".welcome-view-content").getByRole("button", { name });
+    await way("Observe a Pool").waitFor();
+    await way("Check Agent Configs").click();
+    await page.locator(".notification-list-item", { hasText: "nothing was checked" }).waitFor();
+    await workbench.screenshot("three-ways");
+    await way("Start a Test Cluster").click();
     await workbench.row("Two datacenters, 2×(3+12), WAN").click();
     await workbench.row("2 DCs · 30 members · running on loopback").first().waitFor();
     const dashboard = await workbench.webview(".foot");
@@ -61,12 +70,15 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.locator("input.input").first().fill("dc1-client-7");
     await workbench.row("dc1-client-7").first().waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.row("kill dc1-client-7").first().click();
+    await workbench.row("until you clear it").first().waitFor();
+    // A look elsewhere leaves the question open.
+    const dashboard = await workbench.webview(".foot");
+    await dashboard.locator(".foot .vantage").click();
     await workbench.row("until you clear it").first().click();
     await workbench.row("Active faults").first().waitFor();
     await workbench.row("1 suspect").first().waitFor();
-    const dashboard = await workbench.webview(".foot");
     await dashboard.getByRole("img", { name: /suspected 1.*Fault: kill dc1-client-7, since/ }).waitFor();
     await workbench.screenshot("cluster-suspect");
     await workbench.row("1 failed").first().waitFor();
@@ -75,11 +87,36 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.row("15 alive").first().waitFor();
   });
 
+  it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {
+    const dashboard = await workbench.webview(".foot");
+    await dashboard.getByRole("tab", { name: "Members" }).click();
+    await dashboard.getByRole("gridcell", { name: "dc1-client-2", exact: true }).click();
+    await workbench.run("Lanekeeper: Ping Member");
+    await workbench.page.locator(".notification-list-item", { hasText: "dc1-client-2 answered" }).waitFor();
+    await dashboard.getByRole("button", { name: "Disconnect" }).click();
+    const bar = dashboard.getByRole("group", { name: "Test cluster" });
+    await bar.getByText(/Active fault: .*dc1-client-2/).waitFor();
+    await workbench.screenshot("cluster-details");
+    expect(await seriousFindings(dashboard)).toEqual([]);
+    await bar.getByRole("button", { name: "Undo Fault" }).click();
+    await bar.waitFor({ state: "detached" });
+  });
+
   it("plays a guided accident in virtual time, beside it, with a verdict", async () => {
     await workbench.run("Lanekeeper: Run Scenario…");
-    await workbench.row("Stale Serf snapshot").first().click();
+    await workbench.row("Accidental join").first().click();
     await workbench.row("running 1×").first().waitFor();
-    await workbench.row("verdict: passed").first().waitFor();
+    const bar = (await workbench.webview(".cluster-bar")).locator(".cluster-bar");
+    await bar.getByRole("button", { name: "Stop Time" }).click();
+    await bar.getByText("Simulated time is paused.").waitFor();
     await workbench.screenshot("cluster-scenario");
+    for (let step = Number(/Step (\d)/.exec(await bar.innerText())?.[1]); step <= 5; step += 1) {
+      await bar.getByText(`Step ${step} of 5`).waitFor();
+      await bar.getByRole("button", { name: "Next Step" }).click();
+    }
+    await bar.getByText("Ended as expected").waitFor();
+    await workbench.row("verdict: passed").first().waitFor();
+    await bar.getByRole("button", { name: "End Scenario" }).click();
+    await bar.waitFor({ state: "detached" });
   });
 });

@@ -11,6 +11,7 @@
   import SuspicionBar from "../suspicion/SuspicionBar.svelte";
   import { eventWords } from "../timeline/sentences.ts";
   import { tagRows } from "./tagDifferences.ts";
+  import { raftText } from "../words.ts";
 
   interface Props {
     dashboard: Dashboard;
@@ -22,6 +23,11 @@
 
   /** The most events that are listed. */
   const EVENTS_MAX = 50;
+  const FAULTS = [
+    { kind: "kill", label: t`Kill`, title: t`Stop it without leaving the pool` },
+    { kind: "pause", label: t`Freeze`, title: t`Pause its process, as SIGSTOP does` },
+    { kind: "partition", label: t`Disconnect`, title: t`Drop all packets to and from it` },
+  ] as const;
   const member = $derived(memberRow(view, id));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
   const beliefs = $derived(beliefsOf(view, id));
@@ -35,6 +41,12 @@
   const told = $derived(dashboard.pool.log.events.filter(({ member: name }) => name === member.name));
   const events = $derived(told.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(told.filter(({ kind }) => kind === "memberRefuted").length);
+
+  $effect(() => {
+    const { ask, report } = dashboard;
+    ask("noteSelected", { member: id }).catch(report);
+    return () => void ask("noteSelected", {}).catch(report);
+  });
 
   function run(command: MemberCommand): void {
     dashboard.ask("memberCommand", { command, member: id }).catch(dashboard.report);
@@ -57,6 +69,7 @@
       state={member.state}
       suffix={member.stateSinceMs === 0 ? "" : t`for ${durationText(view.atMs - member.stateSinceMs)}`}
     />
+    {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
   {#if accusations.length > 0}
     <SuspicionBar {view} sinceMs={Math.min(...accusations.map(({ sinceMs }) => sinceMs))} />
@@ -84,6 +97,19 @@
       <button type="button" class="tool" onclick={() => copy(member.address)}>{t`Copy Address`}</button>
     {/if}
   </p>
+  {#if dashboard.cluster !== undefined}
+    <p class="offers-row" role="group" aria-label={t`Inject a fault`}>
+      {#each FAULTS as { kind, label, title } (kind)}
+        <button
+          type="button"
+          class="tool"
+          {title}
+          onclick={() => dashboard.ask("injectFault", { kind, member: id }).catch(dashboard.report)}
+          >{label}</button
+        >
+      {/each}
+    </p>
+  {/if}
   <dl>
     <dt>{t`Address`}</dt>
     <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>

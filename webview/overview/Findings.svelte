@@ -1,12 +1,14 @@
 <script lang="ts">
   /** The findings in sentences: how certain each is, its evidence, and the first safe step. */
   import { edgeOfFinding, isCutNext } from "../../engine/view/cut.ts";
+  import { aliveOf, firstContact, incidentSummary } from "../../engine/view/incident.ts";
+  import { isOver } from "../../engine/view/poolStatus.ts";
   import { memberRow, type FindingRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { CERTAINTY_WORDS, clockText } from "../format.ts";
   import { t } from "../l10n.ts";
+  import JoinLines from "../remediation/JoinLines.svelte";
   import type { Dashboard } from "../state/dashboard.ts";
-  import { firstContact, incidentSummary } from "./incident.ts";
 
   interface Props {
     dashboard: Dashboard;
@@ -19,9 +21,20 @@
   const NAMED_MAX = 5;
   let isAllShown = $state(false);
   const findings = $derived(isAllShown ? view.findings : view.findings.slice(0, FINDINGS_MAX));
+  const { joinLines } = $derived(dashboard.remedy.current);
+  const firstMerge = $derived(findings.find((finding) => edgeOfFinding(view, finding) !== undefined));
 
   function copySummary(finding: FindingRow): void {
-    const text = incidentSummary(view, finding, dashboard.pool.log, dashboard.remedy.runbook);
+    const { fromMs, events } = dashboard.pool.log;
+    const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
+    const last = {
+      atMs: view.atMs,
+      alive: aliveOf(view, finding),
+      merge: isOver(view, finding) ? undefined : finding,
+    };
+    const contact = firstContact(view, finding, fromMs);
+    const response = { runbook: dashboard.remedy.runbook, lines: joinLines?.lines ?? [], isRedacted: false };
+    const text = incidentSummary({ view, finding, fromMs, noticedMs, contact, last }, response);
     dashboard.ask("copy", { text }).catch(dashboard.report);
   }
 
@@ -33,7 +46,7 @@
 <ul class="findings">
   {#each findings as finding (finding.id)}
     {@const edge = edgeOfFinding(view, finding)?.id}
-    {@const contact = firstContact(view, finding, dashboard.pool.log)}
+    {@const contact = firstContact(view, finding, dashboard.pool.log.fromMs)}
     <li>
       <span class="certainty certainty-{finding.certainty}">{CERTAINTY_WORDS[finding.certainty]}</span>
       <div>
@@ -42,7 +55,8 @@
           {contact !== undefined && contact.atMs === undefined
             ? t`since before observing began at ${clockText(dashboard.pool.log.fromMs)}`
             : t`since ${clockText(finding.sinceMs)}`}
-          {#if contact?.atMs !== undefined}{t`, first ${contact.name}`}{/if}
+          {#if contact?.atMs !== undefined}· {t`first seen: ${contact.name}`}{/if}
+          {#if contact?.through !== undefined}· {t`probably through ${contact.through}`}{/if}
           {#if finding.members.length > 0}
             <span aria-hidden="true">·</span>
             {#each finding.members.slice(0, NAMED_MAX) as id, index (id)}
@@ -63,8 +77,15 @@
             <strong>{t`First step:`}</strong>
             <Sentence text={finding.firstStep} />
           </p>{/if}
+        {#if finding === firstMerge && joinLines !== undefined}<JoinLines
+            {dashboard}
+            found={joinLines}
+          />{/if}
         {#if edge !== undefined}
           <p class="finding-actions">
+            <vscode-button class="remedy" role="presentation" onclick={() => dashboard.goTo("remediate")}
+              >{t`Separate Pools`}</vscode-button
+            >
             <vscode-button
               appearance="secondary"
               role="presentation"
@@ -80,6 +101,13 @@
             {/if}
             <vscode-button appearance="secondary" role="presentation" onclick={() => copySummary(finding)}
               >{t`Copy Incident Summary`}</vscode-button
+            >
+            <vscode-button
+              class="remedy"
+              appearance="secondary"
+              role="presentation"
+              onclick={() => dashboard.ask("poolCommand", { command: "saveReport" }).catch(dashboard.report)}
+              >{t`Save Incident Report…`}</vscode-button
             >
           </p>
         {/if}

@@ -6,6 +6,7 @@
   import { t } from "../l10n.ts";
   import type { Dashboard } from "../state/dashboard.ts";
   import Commands from "./Commands.svelte";
+  import JoinLines from "./JoinLines.svelte";
   import { waitOf } from "./wait.ts";
 
   interface Props {
@@ -22,6 +23,7 @@
   const isAlarm = $derived(runbook.alarm !== "");
   /** What a person has to confirm is said beside the button for it. */
   const missing = $derived(now.missing.filter((sentence) => sentence !== now.confirm));
+  const { joinLines } = $derived(dashboard.remedy.current);
   const isIdle = $derived(now.actions.length + now.words.length === 0 && !now.canVerify);
 
   onMount(() => {
@@ -64,6 +66,10 @@
   {:else if !isAlarm}
     <p class="quiet"><Sentence text={step.who} /></p>
   {/if}
+  <!-- In later steps too: such a line merges the pools again once the rules are lifted. -->
+  {#if joinLines?.runbook === runbook.id && (now.step === "freeze" || joinLines.count > 0)}
+    <JoinLines {dashboard} found={joinLines} />
+  {/if}
   {#if missing.length > 0}
     <ul>
       {#each missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
@@ -79,6 +85,15 @@
               appearance={now.commands.some((shown) => shown.title === title) ? "secondary" : "primary"}
               onclick={() => showCommands(key)}>{t`Show Commands: ${title}`}</vscode-button
             >
+            {#if dashboard.cluster !== undefined}
+              <vscode-button
+                role="presentation"
+                appearance="secondary"
+                onclick={() =>
+                  dashboard.ask("practice", { runbook: runbook.id, action: key }).catch(dashboard.report)}
+                >{t`Apply to Test Cluster`}</vscode-button
+              >
+            {/if}
             <span class="quiet">{where}</span>
           {:else}
             <span>{title}: {error}</span>

@@ -1,6 +1,7 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../observer/source.ts";
 import { LENGTH_MAX } from "../../view/filterTerms.ts";
+import { NO_KEYRING } from "../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../view/view.ts";
 import type { PoolWords } from "../commands/accessWords.ts";
 import { metSideWords } from "../commands/sideWords.ts";
@@ -22,6 +23,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     agentMetrics: () =>
       pool.agentMetrics?.() ??
       Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),
+    keyring: () => pool.keyring?.() ?? Promise.resolve(NO_KEYRING),
     wireMessages: (wish) =>
       Promise.resolve(
         pool.wireMessages?.(wish) ?? {
@@ -39,6 +41,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
           )
         : inTerminal(`force-leave --filter ${typedWord(filter)} ${from()}`);
     },
+    openJoinLine: () => inTerminal("lint ."),
     startRunbook: runbook,
     openRunbook: runbook,
     openRunbookFile: runbook,
@@ -53,17 +56,33 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
       const view = pool.snapshot();
       return inTerminal(`unmix verify ${metSideWords(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
     },
-    openCompatibility: () => refuse("Tested versions are listed in engine/consul/compatibility.md."),
-    showLog: () => refuse("Errors appear in the terminal where this command runs."),
-    copy: () => refuse("The browser copies by itself."),
-    poolCommand: () => refuse("This page shows only the pool that the command was started for."),
-    memberCommand: () => refuse("Only VS Code can ask a single member."),
-    moveTo: notRecorded,
-    goLive: notRecorded,
-    step: notRecorded,
-    play: notRecorded,
+    ...OF_ANY_POOL,
   };
 }
+
+const cluster = (): Promise<never> => inTerminal("cluster --help");
+
+const OF_ANY_POOL = {
+  openCompatibility: () => refuse("Tested versions are listed in engine/consul/compatibility.md."),
+  showLog: () => refuse("Errors appear in the terminal where this command runs."),
+  copy: () => refuse("The browser copies by itself."),
+  poolCommand: ({ command }) =>
+    refuse(
+      command === "saveReport"
+        ? "Only VS Code saves a report. Copy the incident summary instead."
+        : "This page shows only the pool that the command was started for.",
+    ),
+  memberCommand: () => refuse("Only VS Code can ask a single member."),
+  injectFault: cluster,
+  undoFault: cluster,
+  steerCluster: cluster,
+  practice: cluster,
+  noteSelected: () => Promise.resolve(),
+  moveTo: notRecorded,
+  goLive: notRecorded,
+  step: notRecorded,
+  play: notRecorded,
+} satisfies Partial<Handlers>;
 
 function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
   const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);
