@@ -2,18 +2,15 @@
  * Makes the agents of two lanes a fleet for firewall rules, before any of them runs. An address that only a join list
  * names gets no side: the user must assign it, because a wrong seed may be the very mistake.
  */
+import { lineText } from "../firewall/plainText.ts";
+import type { Roster, RosterMember } from "../firewall/roster.ts";
+import type { SideRule, SidesRule } from "../firewall/sides.ts";
 import { listed } from "../lanes/words.ts";
-import type { Agent } from "./model/agent.ts";
-import { agentName } from "./model/agentName.ts";
+import { agentName, lanPortOf, whyNoWanPool, type Agent } from "./model/agent.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { isLinkLocal, isLoopbackHost, isUnspecified } from "./model/host.ts";
 import type { Join } from "./model/join.ts";
 import type { Lane } from "./model/lane.ts";
-import { lanPortOf } from "./model/lanPort.ts";
-import { whyNoWanPool } from "./model/wanPool.ts";
-import type { Roster, RosterMember } from "../firewall/roster.ts";
-import { lineText } from "../firewall/plainText.ts";
-import type { SideRule, SidesRule } from "../firewall/sides.ts";
 
 const SOURCE_NOTE =
   "These rules may be incomplete, because their hosts come from configuration files. A single missing host keeps the pools connected. If the pools are running, read their members instead (--from HOST:PORT).";

@@ -5,12 +5,11 @@
  */
 import { applyEdits, applyFixes } from "./applyFixes.ts";
 import { UNUSED_SUPPRESSION } from "./config/housekeeping.ts";
-import { refined } from "./config/judge.ts";
-import type { Refine } from "./config/refine.ts";
+import { refined, type Refine } from "./config/judge.ts";
 import { isAsAnnounced, readingOf, type FileReading } from "./effect.ts";
 import { folderOf } from "./fileNames.ts";
 import type { Finding, PlacedEdit, PlacedFix } from "./finding.ts";
-import { addTo } from "./model/multimap.ts";
+import { addTo } from "./model/collections.ts";
 import type { Source } from "./model/source.ts";
 import type { FleetSession } from "./session.ts";
 import { isSettingTaken } from "./settingTaken.ts";

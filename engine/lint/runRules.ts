@@ -1,7 +1,7 @@
 /** Runs rules over a fleet. Reports about an agent or a lane are kept until that agent or lane changes. */
-import { addTo } from "./model/multimap.ts";
 import type { Finding, Fix, PlacedFix, RelatedPlace } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
+import { addTo } from "./model/collections.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { areCertain } from "./model/relation.ts";
 import type { Source } from "./model/source.ts";

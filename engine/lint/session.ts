@@ -1,5 +1,5 @@
 /**
- * A workspace of agent configs that is being edited: files go in, the findings that changed come out. Only what a
+ * A workspace of agent configs that is being edited: files go in, findings come out. Only what a
  * change touches is read and checked again. Knows no disk, no network and no editor.
  */
 import { giftOf, Surroundings, type Gift } from "./agents/around.ts";
@@ -8,12 +8,9 @@ import { readAgent } from "./agents/readAgent.ts";
 import { kindOf, readFile, type ReadFile } from "./agents/readFacts.ts";
 import { byPlace, type Finding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { buildFleet } from "./model/buildFleet.ts";
-import type { Draft } from "./model/draft.ts";
-import type { FileFacts } from "./model/facts.ts";
-import type { Fleet } from "./model/fleet.ts";
-import { groupFiles } from "./model/group.ts";
-import { NO_SETTINGS, type FleetSettings } from "./model/settings.ts";
+import { groupFiles, type Draft } from "./model/draft.ts";
+import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
+import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { exampleFolders, siteOf } from "./model/site.ts";
 import { Source } from "./model/source.ts";
 import { hasStatements } from "./parse/template.ts";
@@ -37,9 +34,6 @@ export interface LintedFile {
   /** Empty for a language without comments, and for files that concern no agent. */
   readonly comments: readonly Comment[];
 }
-
-/** The complete findings of each path whose findings changed; an empty list clears it. */
-export type ChangedFindings = ReadonlyMap<string, readonly Finding[]>;
 
 export { isToldByText } from "./agents/readFacts.ts";
 
@@ -101,19 +95,18 @@ export class FleetSession {
   }
 
   /** Reads and checks what changed since the last `update`. */
-  update(): ChangedFindings {
-    if (!this.isDue) return new Map();
+  update(): void {
+    if (!this.isDue) return;
     this.isDue = false;
     this.lastFleet = this.buildFleet();
     const found = this.runner.run(this.lastFleet, (path) => this.openFiles.get(path)?.source);
-    const before = this.found;
+
     this.found = new Map(
       sorted(this.openFiles).flatMap(([path, file]) => {
         const findings = [...syntaxFindings(file), ...(found.get(path) ?? [])].sort(byPlace);
         return findings.length === 0 ? [] : [[path, findings]];
       }),
     );
-    return difference(before, this.found);
   }
 
   /** What `look` sees if these files had these texts; afterwards the session is as before. Needs an `update` first. */
@@ -279,16 +272,4 @@ function sameDraft(one: Draft, other: Draft): boolean {
 
 function sorted<T>(map: ReadonlyMap<string, T>): [string, T][] {
   return [...map].sort(([a], [b]) => (a < b ? -1 : 1));
-}
-
-function difference(
-  before: ReadonlyMap<string, readonly Finding[]>,
-  after: ReadonlyMap<string, readonly Finding[]>,
-): ChangedFindings {
-  const changed = new Map<string, readonly Finding[]>();
-  for (const path of new Set([...before.keys(), ...after.keys()])) {
-    const [old = [], now = []] = [before.get(path), after.get(path)];
-    if (JSON.stringify(old) !== JSON.stringify(now)) changed.set(path, now);
-  }
-  return changed;
 }

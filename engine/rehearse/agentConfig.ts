@@ -1,6 +1,6 @@
 /** How the agents of a rehearsal are configured: by their product's defaults and the gossip settings of their files. */
 import type { Agent } from "../lint/model/agent.ts";
-import { parseGoDurationMs } from "../lint/model/goDuration.ts";
+import { parseGoDurationMs } from "../lint/model/assignments.ts";
 import { known } from "../lint/model/located.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../serf/config.ts";
 import { lan, local, wan, type SwimConfig } from "../swim/config.ts";

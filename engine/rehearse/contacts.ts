@@ -1,26 +1,24 @@
 /** Finds whom each agent would contact by its join lists, and which of these contacts lead out of its pool. */
 import { hideSecrets } from "../base/hideSecrets.ts";
 import { RING_SYSTEMS } from "../lanes/detect/ringSystems.ts";
-import type { Agent, Product } from "../lint/model/agent.ts";
-import type { Fleet } from "../lint/model/fleet.ts";
-import { isLoopbackHost, isShortName, isUnspecified } from "../lint/model/host.ts";
-import { sealOf } from "../lint/model/gossipSeal.ts";
-import { LAN_PORT } from "../lint/model/lanPort.ts";
-import type { Join } from "../lint/model/join.ts";
+import { clusterOf, LAN_PORT, type Agent, type Product } from "../lint/model/agent.ts";
+import { dependsOnPlace, isIncomparable } from "../lint/model/autoJoin.ts";
+import { expectedServers } from "../lint/model/clusters.ts";
+import { addTo } from "../lint/model/collections.ts";
 import { seedOf } from "../lint/model/contacts.ts";
+import { selects } from "../lint/model/facts.ts";
+import type { Fleet } from "../lint/model/fleet.ts";
+import { sealOf } from "../lint/model/gossipSeal.ts";
+import { isLoopbackHost, isShortName, isUnspecified } from "../lint/model/host.ts";
+import type { Join } from "../lint/model/join.ts";
 import { known } from "../lint/model/located.ts";
 import { capitalised, joinMemberHost, systemInName } from "../lint/model/memberlistSystem.ts";
-import { dependsOnPlace, isIncomparable } from "../lint/model/providers.ts";
-import { addTo } from "../lint/model/multimap.ts";
-import { clusterOf } from "../lint/model/naming.ts";
-import { isPlaceholderName } from "../lint/model/placeholder.ts";
-import { expectedServers } from "../lint/model/clusters.ts";
 import { meets, registrationsOf } from "../lint/model/nomadDiscovery.ts";
-import { selects } from "../lint/model/gossipService.ts";
-import { Cast, WAN_PORT } from "./cast.ts";
+import { isPlaceholderName } from "../lint/model/placeholder.ts";
 import { writtenGossipSettings } from "./agentConfig.ts";
+import type { SimulatedMember, Contact, Pool, RehearsalPlan, Unplayed } from "./plan.ts";
 import { Pools, PRODUCT_NAMES } from "./pools.ts";
-import type { Actor, Contact, Pool, Stage, Unplayed } from "./stage.ts";
+import { Roster, WAN_PORT } from "./roster.ts";
 import { apartWanPools } from "./wanPools.ts";
 
 /** Ports that tell which product gossips at an address that no file describes. */
@@ -36,17 +34,16 @@ const OTHER_PORTS = new Set([8300, 8500, 8501, 8502, 8503, 8600, 4646, 4647, 737
 /** A seed that no file describes, and who named it first. */
 interface Stranger {
   readonly namedBy: Agent;
-  readonly actors: readonly Actor[];
+  readonly members: readonly SimulatedMember[];
 }
 
-/** Sets the stage for a fleet. */
-export function setStage(fleet: Fleet): Stage {
-  return new StageSetting(fleet).stage();
+export function planRehearsal(fleet: Fleet): RehearsalPlan {
+  return new Planner(fleet).plan();
 }
 
-class StageSetting {
+class Planner {
   private readonly pools: Pools;
-  private readonly cast: Cast;
+  private readonly roster: Roster;
   private readonly strangers = new Map<string, Stranger[]>();
   private readonly contacts: Contact[] = [];
   private readonly unplayed: Unplayed[] = [];
@@ -54,10 +51,10 @@ class StageSetting {
 
   constructor(private readonly fleet: Fleet) {
     this.pools = new Pools(fleet);
-    this.cast = new Cast(fleet, this.pools);
+    this.roster = new Roster(fleet, this.pools);
   }
 
-  stage(): Stage {
+  plan(): RehearsalPlan {
     const all = this.fleet.agents;
     // Those that name their pool go first, because the first agent that names a seed decides whose it is.
     const agents = [true, false].flatMap((isCertain) =>
@@ -70,7 +67,7 @@ class StageSetting {
     for (const agent of agents) this.discover(agent);
     this.registrations();
     this.services();
-    const open = this.cast.actors.filter(({ seal }) => seal.kind === "any").length;
+    const open = this.roster.members.filter(({ seal }) => seal.kind === "any").length;
     if (open > 0)
       this.assumptions.add(
         open === 1
@@ -80,13 +77,13 @@ class StageSetting {
     const settings = new Set(all.flatMap(writtenGossipSettings));
     if (settings.size > 0)
       this.assumptions.add(`Times depend on the gossip settings in the files: ${[...settings].join(", ")}.`);
-    const { actors, contacts } = apartWanPools(this.cast.actors, this.contacts, this.fleet);
+    const { members, contacts } = apartWanPools(this.roster.members, this.contacts, this.fleet);
     const crossings = contacts.filter(({ from, to }) => from.pool !== to.pool);
-    return { actors, crossings, unplayed: this.unplayed, assumptions: [...this.assumptions] };
+    return { members, crossings, unplayed: this.unplayed, assumptions: [...this.assumptions] };
   }
 
   private follow(agent: Agent, join: Join, plane: "lan" | "wan"): void {
-    const from = this.cast.side(agent, plane);
+    const from = this.roster.side(agent, plane);
     if (from === undefined)
       return this.leaveOut(
         join,
@@ -107,14 +104,14 @@ class StageSetting {
     }
   }
 
-  private followHost(agent: Agent, from: Actor, join: Join, host: string, port: number): void {
+  private followHost(agent: Agent, from: SimulatedMember, join: Join, host: string, port: number): void {
     const all = this.fleet.ownersOf(join, agent);
     // Several agents may have this address. Prefer those that are, or may be, in the same pool.
     const near = all.filter((owner) => owner.product === agent.product && !this.isForeign(owner, from.pool));
     const owners = near.length > 0 ? near : all;
     if (owners.length > 0) {
-      const to = owners.flatMap((owner) => this.cast.at(owner, port, host) ?? []);
-      for (const actor of to) this.add(from, actor, join);
+      const to = owners.flatMap((owner) => this.roster.at(owner, port, host) ?? []);
+      for (const member of to) this.add(from, member, join);
       if (to.length === 0) this.leaveOut(join, `no agent there gossips at port ${port}`);
       return;
     }
@@ -134,19 +131,19 @@ class StageSetting {
   /** Members behind an address that no file describes. The first agent that names it decides which pool they are in. */
   private strangerBehind(
     agent: Agent,
-    from: Actor,
+    from: SimulatedMember,
     join: Join,
     host: string,
     port: number,
-  ): readonly Actor[] {
+  ): readonly SimulatedMember[] {
     const lan = this.pools.of(agent);
     const foreign = this.foreignBehind(agent, host, join.list === "wan" ? undefined : port);
     const key = `${foreign?.id ?? agent.product}|${seedOf(join, agent) ?? host}`;
     const before = this.strangers.get(key)?.find((one) => this.isSameSeed(join, one.namedBy, agent));
-    if (before !== undefined) return before.actors;
+    if (before !== undefined) return before.members;
     const isRemote = join.list === "wan";
     const pool = foreign ?? (isRemote ? this.remote(host) : lan);
-    const actors = this.cast.stranger(host, {
+    const members = this.roster.stranger(host, {
       pool,
       datacenter: datacenterOf(agent, pool, lan),
       lanPort: isRemote || port === WAN_PORT ? LAN_PORT[pool.product] : port,
@@ -156,8 +153,8 @@ class StageSetting {
           : { kind: "any" },
       label: foreign === undefined ? from.label : "",
     });
-    addTo(this.strangers, key, { namedBy: agent, actors });
-    return actors;
+    addTo(this.strangers, key, { namedBy: agent, members });
+    return members;
   }
 
   /** In two environments one address is one machine only where the clusters could be copies of each other. */
@@ -197,7 +194,7 @@ class StageSetting {
   }
 
   /** Cloud auto-join finds agents by their tags; we take all agents with the same selector in any join list. */
-  private followSelector(agent: Agent, from: Actor, join: Join): void {
+  private followSelector(agent: Agent, from: SimulatedMember, join: Join): void {
     if (join.target.kind !== "autoJoin") return;
     const { autoJoin } = join.target;
     if (isIncomparable(autoJoin)) return this.leaveOut(join, "only the running agent knows what it finds");
@@ -213,7 +210,7 @@ class StageSetting {
         ),
     );
     for (const other of found) {
-      const to = this.cast.side(other, join.list === "wan" ? "wan" : "lan");
+      const to = this.roster.side(other, join.list === "wan" ? "wan" : "lan");
       if (to !== undefined) this.add(from, to, join);
     }
   }
@@ -222,13 +219,13 @@ class StageSetting {
   private discover(agent: Agent): void {
     const setting = agent.product === "serf" ? agent.settings.scalar("discover") : undefined;
     const name = known(setting);
-    const from = this.cast.side(agent, "lan");
+    const from = this.roster.side(agent, "lan");
     if (setting === undefined || name === undefined || name === "" || from === undefined) return;
     if (isPlaceholderName(String(name))) return;
     for (const other of this.fleet.agents) {
       if (other === agent || other.product !== "serf" || known(other.settings.scalar("discover")) !== name)
         continue;
-      const to = this.cast.side(other, "lan");
+      const to = this.roster.side(other, "lan");
       if (to === undefined || this.contacts.some((one) => one.from === from && one.to.pool === to.pool))
         continue;
       this.contacts.push({ from, to, at: setting.at, text: String(name) });
@@ -241,7 +238,7 @@ class StageSetting {
     const all = registrationsOf(this.fleet);
     for (const one of all.filter(({ agent }) => expectedServers(agent) !== 1)) {
       const other = all.find((each) => each !== one && meets(each, one, this.fleet));
-      const [from, to] = [one, other].map((each) => each && this.cast.side(each.agent, "lan"));
+      const [from, to] = [one, other].map((each) => each && this.roster.side(each.agent, "lan"));
       if (from !== undefined && to !== undefined)
         this.contacts.push({ from, to, at: one.at, text: `Consul service ${one.service}` });
     }
@@ -262,8 +259,8 @@ class StageSetting {
   }
 
   /** A member of a system: an agent whose config is here, or a new one if only its pods are described. */
-  private memberOf(system: string): Actor | undefined {
-    const known = this.cast.actors.find(({ agent }) => agent?.system === system);
+  private memberOf(system: string): SimulatedMember | undefined {
+    const known = this.roster.members.find(({ agent }) => agent?.system === system);
     if (known !== undefined) return known;
     const pool = this.systemPool(system, "");
     const place = {
@@ -272,7 +269,7 @@ class StageSetting {
       seal: { kind: "none" },
       label: "",
     } as const;
-    return this.cast.stranger(system, { pool, ...place })[0];
+    return this.roster.stranger(system, { pool, ...place })[0];
   }
 
   /** The pool of a system's files, if they describe exactly one; else a pool that is known by its name only. */
@@ -284,7 +281,7 @@ class StageSetting {
       : this.pools.foreign(`system|${system}`, "memberlist", `pool of ${capitalised(system)}`);
   }
 
-  private add(from: Actor, to: Actor, join: Join): void {
+  private add(from: SimulatedMember, to: SimulatedMember, join: Join): void {
     const isCertain = [from.agent, to.agent].every(
       (agent) => agent === undefined || this.pools.isCertain(agent),
     );

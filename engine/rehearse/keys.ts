@@ -7,7 +7,7 @@ import { Secret } from "../base/secret.ts";
 import { sha256 } from "../base/sha256.ts";
 import type { GossipSeal } from "../lint/model/gossipSeal.ts";
 import { Keyring, type Aead } from "../wire/keyring.ts";
-import type { Actor } from "./stage.ts";
+import type { SimulatedMember } from "./plan.ts";
 
 const NONCE_BYTES = 12;
 const MARK_BYTES = 16;
@@ -29,20 +29,20 @@ const MARKS: Aead = {
   fingerprint: () => "rehearsal",
 };
 
-/** The keyring of an actor; undefined if it gossips unencrypted. */
+/** The keyring of a member; undefined if it gossips unencrypted. */
 export function keyringOf(seal: GossipSeal): Keyring | undefined {
   return seal.kind === "key"
     ? new Keyring(MARKS, [new Secret(sha256(bytesFromText(seal.identity)))])
     : undefined;
 }
 
-/** The same actors, where an unknown key is the one that its pool has, or else the others: then it is no barrier. */
-export function withKnownSeals(actors: readonly Actor[]): readonly Actor[] {
-  const known = actors.filter(({ seal }) => seal.kind !== "any");
-  return actors.map((actor) => {
-    if (actor.seal.kind !== "any") return actor;
-    const like = known.find(({ pool }) => pool === actor.pool) ?? known[0];
-    return { ...actor, seal: like?.seal ?? { kind: "none" } };
+/** The same members, where an unknown key is the one that its pool has, or else the others: then it is no barrier. */
+export function withKnownSeals(members: readonly SimulatedMember[]): readonly SimulatedMember[] {
+  const known = members.filter(({ seal }) => seal.kind !== "any");
+  return members.map((member) => {
+    if (member.seal.kind !== "any") return member;
+    const like = known.find(({ pool }) => pool === member.pool) ?? known[0];
+    return { ...member, seal: like?.seal ?? { kind: "none" } };
   });
 }
 

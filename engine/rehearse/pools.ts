@@ -1,13 +1,11 @@
 /** The gossip pool that each agent is meant to be in: its cluster's; for Nomad the one of all regions that join each other. */
-import type { Agent, Product } from "../lint/model/agent.ts";
-import { agentName } from "../lint/model/agentName.ts";
+import { agentName, clusterOf, type Agent, type Product } from "../lint/model/agent.ts";
 import type { Cluster } from "../lint/model/clusters.ts";
+import { addTo } from "../lint/model/collections.ts";
 import type { Fleet } from "../lint/model/fleet.ts";
 import { understandEachOther } from "../lint/model/gossipSeal.ts";
 import { areTwoSystems, systemName } from "../lint/model/memberlistSystem.ts";
-import { addTo } from "../lint/model/multimap.ts";
-import { clusterOf } from "../lint/model/naming.ts";
-import type { Pool } from "./stage.ts";
+import type { Pool } from "./plan.ts";
 
 /** Product names for people. */
 export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {

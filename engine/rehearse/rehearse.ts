@@ -1,9 +1,9 @@
-/** Plays what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
+/** Simulates what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
 import type { Fleet } from "../lint/model/fleet.ts";
 import type { Where } from "../lint/model/located.ts";
-import { play, playOften, type Played } from "./play.ts";
-import { setStage } from "./contacts.ts";
-import type { Actor, Contact, Pool } from "./stage.ts";
+import { planRehearsal } from "./contacts.ts";
+import type { SimulatedMember, Contact, Pool } from "./plan.ts";
+import { simulate, medianRun, type JoinResult } from "./simulate.ts";
 
 /** What kept two pools apart although one contacted the other. */
 export type Barrier =
@@ -21,18 +21,18 @@ export interface Crossing {
   readonly at: Where;
   /** `merged`: some member has one of the other pool in its list. `held`: they met, and a barrier kept them apart. */
   readonly outcome: "merged" | "held";
-  readonly played: Played;
+  readonly played: JoinResult;
   /** Whether it merges only if the two meet before anyone else of their pools is there, whom a guard would refuse. */
   readonly isEarly: boolean;
   /** If held: by what, and what would happen without any barrier. */
   readonly barriers: readonly Barrier[];
-  readonly unguarded: Played | undefined;
+  readonly unguarded: JoinResult | undefined;
 }
 
-/** Pools that become one when all contacts are played together. */
+/** Pools that become one when all contacts are simulated together. */
 export interface Merge {
   readonly pools: readonly Pool[];
-  readonly played: Played;
+  readonly played: JoinResult;
   readonly places: readonly string[];
 }
 
@@ -45,35 +45,36 @@ export interface Rehearsal {
 }
 
 /** Members of one pool that take part; more of the same kind only take time. */
-const POOL_ACTORS_MAX = 24;
-/** Contacts that are played; a fleet with more has one mistake many times. */
+const POOL_MEMBERS_MAX = 24;
+/** Contacts that are simulated; a fleet with more has one mistake many times. */
 const CROSSINGS_MAX = 60;
 const UNPLAYED_MAX = 200;
 
 export function rehearse(fleet: Fleet): Rehearsal {
-  const { actors, crossings: contacts, unplayed, assumptions } = setStage(fleet);
+  const { members, crossings: contacts, unplayed, assumptions } = planRehearsal(fleet);
   const met = contacts.slice(0, CROSSINGS_MAX);
-  const crossings = met.map((contact) => crossing(contact, actors, fleet));
+  const crossings = met.map((contact) => crossing(contact, members, fleet));
   const left = contacts.length - met.length;
   const placed = unplayed
     .slice(0, UNPLAYED_MAX)
     .map(({ at, text, why }) => ({ place: fleet.describe(at), text, why }));
   return {
-    pools: poolsOf(actors),
+    pools: poolsOf(members),
     crossings,
-    merges: mergesOf(met, crossings, actors, fleet),
+    merges: mergesOf(met, crossings, members, fleet),
     unplayed: placed,
     assumptions:
-      left === 0 ? assumptions : [...assumptions, `${left} more contacts between pools were not played.`],
+      left === 0 ? assumptions : [...assumptions, `${left} more contacts between pools were not simulated.`],
   };
 }
 
-function crossing(contact: Contact, actors: readonly Actor[], fleet: Fleet): Crossing {
+function crossing(contact: Contact, members: readonly SimulatedMember[], fleet: Fleet): Crossing {
   const { from, to, at, text } = contact;
-  const cast = castOf([from.pool, to.pool], [contact], actors);
-  const late = play(cast, [contact], true);
+  const sample = sampleOf([from.pool, to.pool], [contact], members);
+  const late = simulate(sample, [contact], true);
   // Agents start in any order, so the two may also meet while they are alone.
-  const early = late.firstMs === undefined && cast.length > 2 ? play([from, to], [contact], true) : undefined;
+  const early =
+    late.firstMs === undefined && sample.length > 2 ? simulate([from, to], [contact], true) : undefined;
   const isEarly = early?.firstMs !== undefined;
   const played = isEarly ? early : late;
   const isHeld = played.firstMs === undefined;
@@ -89,18 +90,22 @@ function crossing(contact: Contact, actors: readonly Actor[], fleet: Fleet): Cro
     place: fleet.describe(at),
     outcome: isHeld ? "held" : "merged",
     barriers: isHeld ? barriersIn(played.refusals, contact) : [],
-    unguarded: isHeld ? play(cast, [contact], false) : undefined,
+    unguarded: isHeld ? simulate(sample, [contact], false) : undefined,
   };
 }
 
-/** Chooses actors from each pool: those that make a contact, and some more. */
-function castOf(pools: readonly Pool[], contacts: readonly Contact[], actors: readonly Actor[]): Actor[] {
+/** Chooses members from each pool: those that make a contact, and some more. */
+function sampleOf(
+  pools: readonly Pool[],
+  contacts: readonly Contact[],
+  members: readonly SimulatedMember[],
+): SimulatedMember[] {
   const needed = new Set(contacts.flatMap(({ from, to }) => [from, to]));
   return pools.flatMap((pool) => {
-    const members = actors.filter((actor) => actor.pool === pool);
-    const first = members.filter((actor) => needed.has(actor));
-    const rest = members.filter((actor) => !needed.has(actor));
-    return [...first, ...rest].slice(0, Math.max(POOL_ACTORS_MAX, first.length));
+    const own = members.filter((member) => member.pool === pool);
+    const first = own.filter((member) => needed.has(member));
+    const rest = own.filter((member) => !needed.has(member));
+    return [...first, ...rest].slice(0, Math.max(POOL_MEMBERS_MAX, first.length));
   });
 }
 
@@ -123,11 +128,11 @@ function barriersIn(refusals: readonly string[], { from, to }: Contact): Barrier
   return [...found];
 }
 
-/** Groups the pools that merging contacts connect, and plays each group once more as a whole. */
+/** Groups the pools that merging contacts connect, and simulates each group once more as a whole. */
 function mergesOf(
   contacts: readonly Contact[],
   crossings: readonly Crossing[],
-  actors: readonly Actor[],
+  members: readonly SimulatedMember[],
   fleet: Fleet,
 ): Merge[] {
   const merged = contacts.filter((_, index) => crossings[index]?.outcome === "merged");
@@ -144,19 +149,19 @@ function mergesOf(
   const early = new Set(contacts.filter((_, index) => crossings[index]?.isEarly));
   return groups.map(({ pools, contacts: own }) => ({
     pools: [...pools],
-    played: playOften(
+    played: medianRun(
       own.every((contact) => early.has(contact))
         ? [...new Set(own.flatMap(({ from, to }) => [from, to]))]
-        : castOf([...pools], own, actors),
+        : sampleOf([...pools], own, members),
       own,
     ),
     places: [...new Set(own.map(({ at }) => fleet.describe(at)))],
   }));
 }
 
-function poolsOf(actors: readonly Actor[]): Rehearsal["pools"] {
+function poolsOf(members: readonly SimulatedMember[]): Rehearsal["pools"] {
   const found = new Map<Pool, { pool: Pool; members: number; strangers: number }>();
-  for (const { pool, agent } of actors) {
+  for (const { pool, agent } of members) {
     const row = found.get(pool) ?? { pool, members: 0, strangers: 0 };
     if (agent === undefined) row.strangers += 1;
     else row.members += 1;

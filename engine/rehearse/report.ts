@@ -1,8 +1,8 @@
 /** A rehearsal in words: text for a terminal, Markdown for an editor, and the published JSON. */
 import { markdownCode, markdownText } from "../base/markdown.ts";
 import { visible } from "../base/visible.ts";
+import type { Pool } from "./plan.ts";
 import type { Barrier, Crossing, Merge, Rehearsal } from "./rehearse.ts";
-import type { Pool } from "./stage.ts";
 import type { RehearsedTwice } from "./withFixes.ts";
 
 interface Marks {

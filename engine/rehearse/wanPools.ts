@@ -2,36 +2,36 @@
  * Finds the WAN pools, by who reaches whom. Servers of one LAN pool find each other in the WAN pool by themselves
  * (consul agent/consul/flood.go); servers of two LAN pools need a WAN join.
  */
+import { UnionFind } from "../lint/model/collections.ts";
 import type { Fleet } from "../lint/model/fleet.ts";
-import { UnionFind } from "../lint/model/graph.ts";
-import { inSite } from "./pools.ts";
 import { tagValue } from "../serf/tags.ts";
-import type { Actor, Contact, Pool } from "./stage.ts";
+import type { SimulatedMember, Contact, Pool } from "./plan.ts";
+import { inSite } from "./pools.ts";
 
 const NAMES_MAX = 3;
 
-/** The same actors and contacts, but each WAN member is in its real WAN pool. */
+/** The same members and contacts, but each WAN member is in its real WAN pool. */
 export function apartWanPools(
-  actors: readonly Actor[],
+  members: readonly SimulatedMember[],
   contacts: readonly Contact[],
   fleet: Fleet,
-): { readonly actors: readonly Actor[]; readonly contacts: readonly Contact[] } {
-  const sides = actors.filter(({ pool }) => pool.plane === "wan");
-  const links = linksOf(sides, actors, contacts, fleet);
-  const groups = new Map<number, Actor[]>();
+): { readonly members: readonly SimulatedMember[]; readonly contacts: readonly Contact[] } {
+  const sides = members.filter(({ pool }) => pool.plane === "wan");
+  const links = linksOf(sides, members, contacts, fleet);
+  const groups = new Map<number, SimulatedMember[]>();
   sides.forEach((side, index) => {
     const root = links.find(index);
     groups.set(root, [...(groups.get(root) ?? []), side]);
   });
-  if (groups.size < 2) return { actors, contacts };
-  const moved = new Map<Actor, Actor>();
+  if (groups.size < 2) return { members, contacts };
+  const moved = new Map<SimulatedMember, SimulatedMember>();
   for (const group of groups.values()) {
     const pool = poolOf(group);
     for (const side of group) moved.set(side, { ...side, pool });
   }
-  const inPlace = (actor: Actor): Actor => moved.get(actor) ?? actor;
+  const inPlace = (member: SimulatedMember): SimulatedMember => moved.get(member) ?? member;
   return {
-    actors: actors.map(inPlace),
+    members: members.map(inPlace),
     contacts: contacts.map((contact) => ({
       ...contact,
       from: inPlace(contact.from),
@@ -41,16 +41,16 @@ export function apartWanPools(
 }
 
 function linksOf(
-  sides: readonly Actor[],
-  actors: readonly Actor[],
+  sides: readonly SimulatedMember[],
+  members: readonly SimulatedMember[],
   contacts: readonly Contact[],
   fleet: Fleet,
 ): UnionFind {
   const links = new UnionFind(sides.length);
   const index = new Map(sides.map((side, at) => [side, at]));
-  // On this stage each agent has its own address, which leads from its WAN member to its LAN pool.
+  // In the simulation each agent has its own address, which leads from its WAN member to its LAN pool.
   const lanPools = new Map(
-    actors.flatMap(({ pool, address }) => (pool.plane === "lan" ? [[address.ip, pool] as const] : [])),
+    members.flatMap(({ pool, address }) => (pool.plane === "lan" ? [[address.ip, pool] as const] : [])),
   );
   const first = new Map<Pool | undefined, number>();
   sides.forEach(({ address }, at) => {
@@ -72,14 +72,18 @@ function linksOf(
 }
 
 /** Two clusters with one datacenter name cannot be federated: Consul would take one for the other. */
-function areNamesakes(one: Actor, other: Actor, lanPools: ReadonlyMap<string, Pool>): boolean {
+function areNamesakes(
+  one: SimulatedMember,
+  other: SimulatedMember,
+  lanPools: ReadonlyMap<string, Pool>,
+): boolean {
   const isApart = lanPools.get(one.address.ip) !== lanPools.get(other.address.ip);
   return isApart && tagValue(one.tags, "dc") === tagValue(other.tags, "dc");
 }
 
 function areFederated(
-  one: Actor | undefined,
-  other: Actor | undefined,
+  one: SimulatedMember | undefined,
+  other: SimulatedMember | undefined,
   fleet: Fleet,
   lanPools: ReadonlyMap<string, Pool>,
 ): boolean {
@@ -90,7 +94,7 @@ function areFederated(
   return a !== undefined && b !== undefined && fleet.federates(a, b);
 }
 
-function poolOf(group: readonly Actor[]): Pool {
+function poolOf(group: readonly SimulatedMember[]): Pool {
   const datacenters = [
     ...new Set(group.flatMap(({ tags }) => tags.flatMap(([key, dc]) => (key === "dc" ? [dc] : [])))),
   ];

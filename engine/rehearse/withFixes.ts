@@ -1,7 +1,6 @@
 /** Rehearses files as they are, and again with the quick fixes for lines that reach another pool. Writes nothing. */
 import { applyFixes } from "../lint/applyFixes.ts";
-import { judge } from "../lint/config/judge.ts";
-import type { Refine } from "../lint/config/refine.ts";
+import { judge, type Refine } from "../lint/config/judge.ts";
 import type { Finding } from "../lint/finding.ts";
 import { FixProof } from "../lint/proof.ts";
 import { sessionOf, type SessionOptions } from "../lint/session.ts";

@@ -141,7 +141,8 @@ function lintsAgain(name: string, text: string): () => unknown {
   let turn = 0;
   return () => {
     session.open(name, turn++ % 2 === 0 ? text : `${text}# again\n`);
-    return session.update();
+    session.update();
+    return session.findings();
   };
 }
 
@@ -202,7 +203,8 @@ function throughput(): void {
   const run = (): unknown => {
     const session = new FleetSession(options);
     for (const [name, text] of files) session.open(name, text);
-    return session.update();
+    session.update();
+    return session.findings();
   };
   for (let i = 0; i < WARM_UP; i += 1) run();
   const ms = median(Array.from({ length: pairs }, () => cpuMs(1, run)));
@@ -227,7 +229,8 @@ function tenfold(): void {
     return cpuMs(1, () => {
       const session = new FleetSession(options);
       for (const [name, text] of files) session.open(name, text);
-      return session.update();
+      session.update();
+      return session.findings();
     });
   };
   cpuOf(1_000);
@@ -262,7 +265,8 @@ function keystrokes(lines: number, mostMs: number): void {
     const edited = text.slice(0, at) + "x" + text.slice(at);
     const before = process.cpuUsage();
     open("edited.hcl", edited);
-    for (const findings of session.update().values()) findings.map((finding) => editorFinding(finding));
+    session.update();
+    session.findings().forEach((finding) => editorFinding(finding));
     fleetSummary(session.fleet, session.findings(), sourceOf);
     const { user, system } = process.cpuUsage(before);
     return (user + system) / 1_000;

@@ -9,20 +9,15 @@ import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { visible } from "../../base/visible.ts";
 import { newerBaseline, writeBaseline, type BaselineEntry } from "../../lint/config/baseline.ts";
-import { oncePerCause } from "../../lint/config/causes.ts";
-import { judge, type Judgement } from "../../lint/config/judge.ts";
+import { judge, oncePerCause, type Judgement } from "../../lint/config/judge.ts";
 import type { Finding, Severity } from "../../lint/finding.ts";
 import { unifiedDiff } from "../../lint/report/unifiedDiff.ts";
 import { sessionOf, type FleetSession } from "../../lint/session.ts";
-import type { LintArguments } from "../lint/arguments.ts";
-import { type Workspace } from "../lint/discover.ts";
-import { fixAll, type FixedWorkspace } from "../lint/fixAll.ts";
-import { prepareRun, type LintRun } from "../lint/prepareRun.ts";
-import { provenFixes } from "../lint/provenFixes.ts";
-import { render } from "../lint/render.ts";
-import { shownFrom } from "../lint/repository.ts";
+import { prepareRun, type LintArguments, type LintRun } from "../lint/prepareRun.ts";
+import type { Workspace } from "../lint/discover.ts";
+import { fixAll, provenFixes, writeFixes, type FixedWorkspace } from "../lint/fixes.ts";
+import { render, shownFrom } from "../lint/render.ts";
 import { ALL_RULES } from "../lint/ruleCatalogue.ts";
-import { writeFixes } from "../lint/writeFixes.ts";
 
 export interface LintStreams {
   readonly stdin: Readable;

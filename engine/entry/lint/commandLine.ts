@@ -2,9 +2,9 @@
 import { Option, type Command } from "commander";
 import { runLint } from "../commands/lint.ts";
 import { formatOption } from "../commands/options.ts";
-import type { LintArguments } from "./arguments.ts";
 import type { RehearseOptions } from "../commands/rehearse.ts";
 import { runRules } from "../commands/rules.ts";
+import type { LintArguments } from "./prepareRun.ts";
 import { FORMATS } from "./render.ts";
 
 type GivenOptions = Omit<LintArguments, "places" | "show"> & { readonly show?: LintArguments["show"] };

@@ -1,11 +1,11 @@
 /** Finds and reads the files that may configure an agent, and reports those that can't be read. */
-import { reasonOf } from "../../host/fileReason.ts";
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
+import { reasonOf } from "../../host/fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/agents/snapshots.ts";
 import { FOLDERS_IGNORED } from "../../lint/fileNames.ts";
 import { isToldByText, isUnnamed, mayMatter } from "../../lint/session.ts";
-import { textOf } from "./textFile.ts";
+import { decoderFor, encodeText, encodingOf } from "../decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
 const FILE_BYTES_MAX = 2 * 1_048_576;
@@ -135,4 +135,19 @@ async function mayBeAgents(place: string): Promise<boolean> {
 async function isFolder(place: string): Promise<boolean> {
   const found = await stat(place).catch(() => undefined);
   return found?.isDirectory() === true;
+}
+
+/** A byte order mark is left in place: offsets count it, and a fix keeps it. Undefined for what is no text. */
+export function textOf(bytes: Buffer): string | undefined {
+  const encoding = encodingOf(bytes);
+  const isWide = encoding.startsWith("utf-16");
+  if (isWide ? bytes.length % 2 === 1 : bytes.includes(0)) return undefined;
+  return decoderFor(bytes, true).decode(bytes);
+}
+
+/** The text in the encoding of `like`; undefined if `like` is in none that we know, so that writing would damage it. */
+export function bytesOf(text: string, like: Buffer): Buffer | undefined {
+  const encoding = encodingOf(like);
+  const isSafe = encodeText(textOf(like) ?? "", encoding)?.equals(like) === true;
+  return isSafe ? encodeText(text, encoding) : undefined;
 }

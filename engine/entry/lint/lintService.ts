@@ -2,17 +2,13 @@
  * The linter of one editor: reads the workspace, keeps a session of it, and tells what changed. Texts of open documents
  * count instead of their files. A round waits as long as the last one took, so that typing piles up no work.
  */
-import { reasonOf } from "../../host/fileReason.ts";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { unreachable } from "../../base/assert.ts";
+import { reasonOf } from "../../host/fileReason.ts";
 import { readBaseline, writeBaseline, type BaselineEntry } from "../../lint/config/baseline.ts";
-import { DEFAULT_CONFIG, type LintConfig } from "../../lint/config/config.ts";
-import { globs } from "../../lint/config/globs.ts";
-import { judge, type Judgement } from "../../lint/config/judge.ts";
-import { readConfig } from "../../lint/config/readConfig.ts";
-import { refiner } from "../../lint/config/refine.ts";
-import { ignores } from "../../lint/config/severity.ts";
+import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../lint/config/config.ts";
+import { globs, ignores, judge, refiner, type Judgement } from "../../lint/config/judge.ts";
 import { editorFinding, editorFix } from "../../lint/editor/editorFinding.ts";
 import { fleetSummary } from "../../lint/editor/fleetSummary.ts";
 import type {

@@ -1,20 +1,48 @@
 /** What one run of `lanekeeper lint` works on: the files, how to judge them, and the baseline. */
-import { reasonOf } from "../../host/fileReason.ts";
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { reasonOf } from "../../host/fileReason.ts";
+import { resolveHost } from "../../host/resolve.ts";
 import { readBaseline, type BaselineEntry } from "../../lint/config/baseline.ts";
-import { refiner, type Refine } from "../../lint/config/refine.ts";
-import { ignores } from "../../lint/config/severity.ts";
+import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../lint/config/config.ts";
+import { ignores, refiner, type Refine } from "../../lint/config/judge.ts";
+import type { RuleNames } from "../../lint/config/ruleNames.ts";
+import type { Severity } from "../../lint/finding.ts";
+import { resolvableNames } from "../../lint/model/fleet.ts";
+import { Source } from "../../lint/model/source.ts";
+import { parseYaml } from "../../lint/parse/yaml.ts";
 import { RULES } from "../../lint/rules/index.ts";
-import type { SessionOptions } from "../../lint/session.ts";
-import type { LintArguments } from "./arguments.ts";
-import { loadConfig, type ConfigFile } from "./configFile.ts";
-import { discover, rootOf, type Workspace } from "./discover.ts";
-import { resolveNames } from "./resolveNames.ts";
-import { RULE_NAMES } from "./ruleCatalogue.ts";
+import { sessionOf, type SessionOptions } from "../../lint/session.ts";
 import { readStream } from "../readStream.ts";
+import { discover, rootOf, type Workspace } from "./discover.ts";
+import type { Format } from "./render.ts";
+import { RULE_NAMES } from "./ruleCatalogue.ts";
+
+export interface LintArguments {
+  /** Folders and files; `-` is standard input. */
+  readonly places: readonly string[];
+  readonly format: Format;
+  readonly failOn: "error" | "warning";
+  /** Less severe findings are not shown. */
+  readonly show: Severity;
+  readonly baseline?: string | undefined;
+  readonly writeBaseline?: string | undefined;
+  readonly fix: boolean;
+  /** With `fix`: print the differences, and write nothing. */
+  readonly dryRun?: boolean | undefined;
+  readonly config?: string | undefined;
+  /** The path that standard input stands for. */
+  readonly stdinFilename: string;
+  /** Gossip address of a member of a live pool to compare with, and how to read it. */
+  readonly against?: string | undefined;
+  readonly plane?: "lan" | "wan" | undefined;
+  readonly keyFile?: string | undefined;
+  readonly label?: string | undefined;
+  /** Ask DNS for the names in join lists. */
+  readonly resolve: boolean;
+}
 
 export interface LintRun {
   readonly workspace: Workspace;
@@ -87,4 +115,65 @@ function withStdin(workspace: Workspace, filename: string, text: string): Worksp
   const { texts, root, named } = workspace;
   const name = path.relative(root, path.resolve(filename)).split(path.sep).join("/");
   return { ...workspace, texts: new Map([...texts, [name, text]]), named: new Set([...named, name]) };
+}
+
+const NAMES = ["lanekeeper.yaml", "lanekeeper.yml"];
+
+export interface ConfigFile {
+  readonly config: LintConfig;
+  /** The folder that globs are relative to: the file's own, or the workspace if there is no file. */
+  readonly folder: string;
+}
+
+/** The named file, else the nearest one from the workspace upwards; problems are lines of `file:line:column: what`. */
+export async function loadConfig(
+  named: string | undefined,
+  root: string,
+  names: RuleNames,
+): Promise<Result<ConfigFile, string>> {
+  const file = named ?? (await nearestConfig(root));
+  if (file === undefined) return ok({ config: DEFAULT_CONFIG, folder: root });
+  const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
+  if (typeof text !== "string") return fail(`cannot read ${file}: ${reasonOf(text)}`);
+  const source = new Source(file, text);
+  const { config, problems } = readConfig(parseYaml(source.text), names);
+  const lines = problems.map(({ message, span }) => {
+    const { line, column } = source.position(span.start);
+    return `${file}:${line}:${column}: ${message}`;
+  });
+  return lines.length === 0
+    ? ok({ config, folder: path.dirname(path.resolve(file)) })
+    : fail(lines.join("\n"));
+}
+
+async function nearestConfig(folder: string): Promise<string | undefined> {
+  for (const name of NAMES) {
+    const file = path.join(folder, name);
+    const found = await stat(file).catch(() => undefined);
+    if (found?.isFile() === true) return file;
+  }
+  const above = path.dirname(folder);
+  // Configs above the root of a repository don't count.
+  const isTop = (await stat(path.join(folder, ".git")).catch(() => undefined)) !== undefined;
+  return above === folder || isTop ? undefined : nearestConfig(above);
+}
+
+/** Each name has its own round trip; more at once only fill a resolver's queue. */
+const NAMES_AT_ONCE = 8;
+
+/** What DNS answers for each name that no file explains: all its addresses, IPv4 first, or none. */
+export async function resolveNames(
+  texts: ReadonlyMap<string, string>,
+  options: SessionOptions,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const names = [...resolvableNames(sessionOf(texts, { ...options, rules: [] }).fleet)];
+  const answers = new Map<string, readonly string[]>();
+  const ask = async (): Promise<void> => {
+    for (let name = names.shift(); name !== undefined; name = names.shift()) {
+      const found = await resolveHost(name);
+      answers.set(name, found.ok ? found.value : []);
+    }
+  };
+  await Promise.all(Array.from({ length: NAMES_AT_ONCE }, ask));
+  return answers;
 }

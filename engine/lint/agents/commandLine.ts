@@ -1,7 +1,6 @@
 /** A command line of an agent, `consul agent -server …`, or of `consul join …`, read into settings. */
 import type { Product } from "../model/agent.ts";
-import { assignmentsOf, type Assignment } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import type { Where } from "../model/located.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";

@@ -1,12 +1,10 @@
 /** Compose files: each service that runs an agent, with the names it has on the project's networks. */
 import { folderOf } from "../fileNames.ts";
-import type { AgentAddress } from "../model/agent.ts";
-import type { Assignment } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import type { AgentAddress, Mount } from "../model/agent.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import type { Launch, NameRecord } from "../model/facts.ts";
 import { canonicalHost } from "../model/host.ts";
 import type { Where } from "../model/located.ts";
-import type { Mount } from "../model/mount.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, ObjectNode } from "../parse/tree.ts";
 import { wordAssignment } from "./commandLine.ts";

@@ -1,8 +1,7 @@
 /** Consul's settings read into an agent, with Consul's defaults. Source: consul agent/config/default.go, builder.go. */
 import type { Agent, AgentAddress, AgentPorts } from "../model/agent.ts";
-import { Assignments } from "../model/assignments.ts";
+import { Assignments, scalarOf } from "../model/assignments.ts";
 import { autoJoinOf } from "../model/autoJoin.ts";
-import { scalarOf } from "../model/document.ts";
 import type { Draft } from "../model/draft.ts";
 import { readGossipKey } from "../model/gossipKey.ts";
 import type { Join } from "../model/join.ts";

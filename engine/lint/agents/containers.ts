@@ -1,6 +1,5 @@
 /** A container, wherever it is described: its image, its command and its variables tell which agent it starts. */
-import type { Assignment } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import type { Where } from "../model/located.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, StringNode } from "../parse/tree.ts";

@@ -1,6 +1,5 @@
 /** Config text inside a string of another file: `CONSUL_LOCAL_CONFIG`, `server.extraConfig`, a ConfigMap's entry. */
-import { assignmentsOf, type Assignment } from "../model/assignments.ts";
-import { innerSpan, type Document } from "../model/document.ts";
+import { assignmentsOf, innerSpan, type Assignment, type Document } from "../model/assignments.ts";
 import type { Source } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, Span, StringNode } from "../parse/tree.ts";

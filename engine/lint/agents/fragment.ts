@@ -1,6 +1,5 @@
 /** Makes a fragment of a config file, or of config text inside another file. */
-import { assignmentsOf } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import { mayBePart, productsOf } from "./detect.ts";

@@ -1,7 +1,7 @@
 /** Services and workloads of memberlist's systems, from the manifests of Kubernetes. */
 import { RING_SYSTEMS } from "../../lanes/detect/ringSystems.ts";
-import type { Document } from "../model/document.ts";
-import type { HeadlessService, LabelledPods, Labels } from "../model/gossipService.ts";
+import type { Document } from "../model/assignments.ts";
+import type { HeadlessService, LabelledPods, Labels } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { entryOf, itemsOf, nodeAt, textOf } from "./nodes.ts";

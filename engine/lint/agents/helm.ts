@@ -1,7 +1,5 @@
 /** Values of the Consul chart: one release is up to two kinds of agents, its servers and its clients. */
-import type { Assignment } from "../model/assignments.ts";
-import { assignmentsOf } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, Entry, ObjectNode } from "../parse/tree.ts";

@@ -1,7 +1,7 @@
 /** Names with addresses beside them: `/etc/hosts` and the hosts of an Ansible inventory. */
-import { canonicalHost, ipOfHost } from "../model/host.ts";
+import type { Document } from "../model/assignments.ts";
 import type { NameRecord } from "../model/facts.ts";
-import type { Document } from "../model/document.ts";
+import { canonicalHost, ipOfHost } from "../model/host.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, Span } from "../parse/tree.ts";
 import { entryOf, itemsOf, textOf } from "./nodes.ts";

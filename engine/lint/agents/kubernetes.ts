@@ -1,15 +1,15 @@
 /** Manifests of Kubernetes: pods that run an agent, the ConfigMaps they read, the names their services give them. */
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
-import type { Document } from "../model/document.ts";
+import type { Document } from "../model/assignments.ts";
 import type { Fragment, Launch } from "../model/facts.ts";
-import { fragmentOf } from "./fragment.ts";
 import type { Source } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode } from "../parse/tree.ts";
 import { startedBy, variablesOf } from "./containers.ts";
-import { readMemberlist } from "./memberlist.ts";
 import { embeddedDocument, embeddedText, placed } from "./embedded.ts";
+import { fragmentOf } from "./fragment.ts";
+import { readMemberlist } from "./memberlist.ts";
 import { entryOf, itemsOf, nodeAt, objectOf, textOf } from "./nodes.ts";
 import { commandsOf } from "./nodeWords.ts";
 

@@ -1,7 +1,6 @@
 /** The `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values. */
 import { RING_SYSTEMS } from "../../lanes/detect/ringSystems.ts";
-import { assignmentsOf } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { Entry, ObjectNode } from "../parse/tree.ts";

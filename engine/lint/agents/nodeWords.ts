@@ -1,5 +1,5 @@
 /** Command lines that stand in YAML: a string, a block, or a list with one word an item. */
-import { innerSpan, type Document } from "../model/document.ts";
+import { innerSpan, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";

@@ -2,9 +2,8 @@
  * What starts or configures an agent inside of any tree: data of Hiera, Salt and Ansible, jobs of Nomad, Terraform, Puppet,
  * Nix. Containers, flags and settings are known by what they hold, not by where they stand.
  */
-import { assignmentsOf, type Assignment } from "../model/assignments.ts";
 import type { Product } from "../model/agent.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment, Launch } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, Entry, ObjectNode } from "../parse/tree.ts";

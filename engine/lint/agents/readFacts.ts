@@ -2,12 +2,12 @@
 import { unreachable } from "../../base/assert.ts";
 import { COMPUTING_ENDINGS, endsIn, SAMPLE_ENDINGS, SCRIPT_ENDINGS } from "../fileNames.ts";
 import type { Product } from "../model/agent.ts";
-import { fileDocument } from "../model/document.ts";
+import { fileDocument } from "../model/assignments.ts";
 import { NOTHING, type FileFacts, type Unread } from "../model/facts.ts";
 import { isFilledInByScript, isPlaceholderAddress } from "../model/placeholder.ts";
 import type { Source } from "../model/source.ts";
-import { isForeignHcl, languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
+import { isForeignHcl, languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { parseLiterals } from "../parse/literals.ts";
 import { isTemplateName, withoutTemplateEnding } from "../parse/template.ts";
 import type { Comment, ObjectNode, Parsed, SyntaxProblem } from "../parse/tree.ts";

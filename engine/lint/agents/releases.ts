@@ -1,5 +1,5 @@
 /** Releases of Helm charts, as Argo CD, Flux, Helmfile and Terraform keep them: a chart's name with the values it gets. */
-import type { Document } from "../model/document.ts";
+import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";

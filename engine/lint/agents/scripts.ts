@@ -1,12 +1,12 @@
 /** Unit files, programs of supervisord, Dockerfiles, shell scripts and texts that hold one: whatever starts an agent or joins. */
 import { assignmentsOf } from "../model/assignments.ts";
 import type { Launch } from "../model/facts.ts";
-import { hostFolderOf } from "../model/machine.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
+import { hostFolderOf } from "../model/relation.ts";
 import type { Source } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
-import { mountOf } from "./compose.ts";
 import { readCommand, type CommandLine } from "./commandLine.ts";
+import { mountOf } from "./compose.ts";
 import { settingsOf, startedBy, type Variable } from "./containers.ts";
 import { mayBePart } from "./detect.ts";
 import { placed } from "./embedded.ts";

@@ -2,7 +2,7 @@
  * Config that is written on a machine when it is set up: heredocs of user data and other scripts, wherever they stand (a
  * shell script, Terraform, CloudFormation), and texts that cloud-init, Ansible or Butane put into a file.
  */
-import type { Document } from "../model/document.ts";
+import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Where } from "../model/located.ts";
 import type { Source } from "../model/source.ts";

@@ -1,6 +1,9 @@
-/** What `lanekeeper.yaml` may say, with its defaults. `readConfig.ts` reads it. */
-import { NO_SETTINGS, type FleetSettings } from "../model/settings.ts";
+/** What `lanekeeper.yaml` may say, and its reader: every mistake is a problem with its place; what is right still counts. */
+import { newerFormat } from "../../base/newerFormat.ts";
+import { NO_SETTINGS, type FleetSettings } from "../model/facts.ts";
+import type { ConfigNode, Entry, ObjectNode, Parsed, SyntaxProblem } from "../parse/tree.ts";
 import type { Preset } from "../rule.ts";
+import { nearest, type RuleNames } from "./ruleNames.ts";
 
 /** `default` is the rule's own severity; an override uses it to undo a setting. */
 export type RuleSetting = "off" | "information" | "warning" | "error" | "default";
@@ -48,4 +51,181 @@ export const DEFAULT_CONFIG: LintConfig = {
 /** `strict` wants a reason for every comment that disables a rule. */
 export function commentPolicyOf(preset: Preset): CommentPolicy {
   return { requireReason: preset === "strict", noInlineConfig: false, reportUnusedDisables: true };
+}
+
+const PRESETS: readonly Preset[] = ["recommended", "strict"];
+const SETTINGS: readonly RuleSetting[] = ["off", "information", "warning", "error", "default"];
+const VERSION = 1;
+const KEYS = [
+  "version",
+  "extends",
+  "rules",
+  "overrides",
+  "ignore",
+  "requireReason",
+  "noInlineConfig",
+  "reportUnusedDisables",
+  "federations",
+  "splitHorizonNames",
+  "separateWanKeyring",
+];
+
+export interface ConfigReading {
+  readonly config: LintConfig;
+  readonly problems: readonly SyntaxProblem[];
+}
+
+/** The version of the file's format, and why this release doesn't read it; a file without one has version 1. */
+export function newerConfig({ root }: Pick<Parsed, "root">): SyntaxProblem | undefined {
+  const value = root.entries.find(({ keys }) => keys[0]?.text === "version")?.value;
+  const message = value?.kind === "number" ? newerFormat(value.value, VERSION) : undefined;
+  return value === undefined || message === undefined ? undefined : { message, span: value.span };
+}
+
+/** An empty file is the default, and so is one of a newer format. */
+export function readConfig({ root, problems }: Parsed, names: RuleNames): ConfigReading {
+  const newer = newerConfig({ root });
+  if (newer !== undefined) return { config: DEFAULT_CONFIG, problems: [newer] };
+  const reader = new ConfigReader(names, [...problems]);
+  return { config: reader.config(root), problems: reader.problems };
+}
+
+class ConfigReader {
+  constructor(
+    private readonly names: RuleNames,
+    readonly problems: SyntaxProblem[],
+  ) {}
+
+  config(root: ObjectNode): LintConfig {
+    const at = this.entries(root, KEYS);
+    const version = at.get("version")?.value;
+    if (version !== undefined && !(version.kind === "number" && version.value === VERSION))
+      this.problem(version, `\`version\` must be ${VERSION}, or left out`);
+    const preset = this.word(at.get("extends"), PRESETS) ?? DEFAULT_CONFIG.extends;
+    return {
+      extends: preset,
+      rules: this.rules(at.get("rules")),
+      overrides: this.list(at.get("overrides")).flatMap((node) => this.override(node)),
+      ignore: this.texts(at.get("ignore")),
+      comments: this.comments(at, commentPolicyOf(preset)),
+      settings: this.settings(at),
+    };
+  }
+
+  private comments(at: ReadonlyMap<string, Entry>, defaults: CommentPolicy): CommentPolicy {
+    return {
+      requireReason: this.flag(at.get("requireReason")) ?? defaults.requireReason,
+      noInlineConfig: this.flag(at.get("noInlineConfig")) ?? defaults.noInlineConfig,
+      reportUnusedDisables: this.flag(at.get("reportUnusedDisables")) ?? defaults.reportUnusedDisables,
+    };
+  }
+
+  private settings(at: ReadonlyMap<string, Entry>): FleetSettings {
+    return {
+      federations: this.list(at.get("federations")).map((node) => this.federation(node)),
+      splitHorizonNames: this.texts(at.get("splitHorizonNames")).map((name) => name.toLowerCase()),
+      separateWanKeyring: this.flag(at.get("separateWanKeyring")) ?? false,
+    };
+  }
+
+  private federation(node: ConfigNode): readonly string[] {
+    const datacenters = this.textsOf(node, "a federation must be a list of datacenters, such as [dc1, dc2]");
+    if (datacenters.length === 1) this.problem(node, "a federation needs at least two datacenters");
+    return datacenters.map((name) => name.toLowerCase());
+  }
+
+  private override(node: ConfigNode): Override[] {
+    if (node.kind !== "object") {
+      this.problem(node, "an override must be an object with `files` and `rules`");
+      return [];
+    }
+    const at = this.entries(node, ["files", "rules"]);
+    if (!at.has("files")) this.problem(node, "this override has no `files`; add a list of globs");
+    if (!at.has("rules")) this.problem(node, "this override has no `rules`; add at least one");
+    return [{ files: this.texts(at.get("files")), rules: this.rules(at.get("rules")) }];
+  }
+
+  private rules(entry: Entry | undefined): ReadonlyMap<string, RuleSetting> {
+    const settings = new Map<string, RuleSetting>();
+    if (entry === undefined) return settings;
+    if (entry.value.kind !== "object") {
+      if (entry.value.kind !== "null")
+        this.problem(entry.value, "`rules` must be an object that gives each rule a severity");
+      return settings;
+    }
+    for (const rule of entry.value.entries) {
+      const [key] = rule.keys;
+      if (key === undefined) continue;
+      const id = this.names.find(key.text);
+      const setting = this.word(rule, SETTINGS);
+      if (id === undefined) this.problem(key, this.names.unknown(key.text));
+      else if (setting !== undefined) settings.set(id, setting);
+    }
+    return settings;
+  }
+
+  /** The entries of an object by key; keys that mean nothing here are problems. */
+  private entries(node: ObjectNode, known: readonly string[]): ReadonlyMap<string, Entry> {
+    const found = new Map<string, Entry>();
+    for (const entry of node.entries) {
+      const [key] = entry.keys;
+      // After a syntax mistake, which is reported already, YAML leaves an empty key.
+      if (key === undefined || key.text === "") continue;
+      if (known.includes(key.text)) found.set(key.text, entry);
+      else this.problem(key, unknownKey(key.text, known));
+    }
+    return found;
+  }
+
+  private word<T extends string>(entry: Entry | undefined, words: readonly T[]): T | undefined {
+    if (entry === undefined) return undefined;
+    const { value } = entry;
+    // YAML 1.1 reads a bare `off` as false; whatever the parser says, the operator wrote off.
+    const text =
+      value.kind === "boolean" && !value.value ? "off" : value.kind === "string" ? value.value : "";
+    const word = words.find((candidate) => candidate === text);
+    if (word === undefined) {
+      this.problem(value, `\`${entry.keys[0]?.text ?? ""}\` must be one of ${words.join(", ")}`);
+    }
+    return word;
+  }
+
+  private flag(entry: Entry | undefined): boolean | undefined {
+    if (entry === undefined) return undefined;
+    if (entry.value.kind === "boolean") return entry.value.value;
+    this.problem(entry.value, `\`${entry.keys[0]?.text ?? ""}\` must be true or false`);
+    return undefined;
+  }
+
+  private list(entry: Entry | undefined): readonly ConfigNode[] {
+    if (entry === undefined || entry.value.kind === "null") return [];
+    if (entry.value.kind === "list") return entry.value.items;
+    this.problem(entry.value, `\`${entry.keys[0]?.text ?? ""}\` must be a list`);
+    return [];
+  }
+
+  private texts(entry: Entry | undefined): readonly string[] {
+    if (entry === undefined || entry.value.kind === "null") return [];
+    return this.textsOf(entry.value, `\`${entry.keys[0]?.text ?? ""}\` must be a list of strings`);
+  }
+
+  /** A single text is a list of one. */
+  private textsOf(node: ConfigNode, wanted: string): readonly string[] {
+    const items = node.kind === "list" ? node.items : [node];
+    return items.flatMap((item) => {
+      if (item.kind === "string") return [item.value];
+      this.problem(item, wanted);
+      return [];
+    });
+  }
+
+  private problem({ span }: Pick<SyntaxProblem, "span">, message: string): void {
+    this.problems.push({ message, span });
+  }
+}
+
+function unknownKey(key: string, known: readonly string[]): string {
+  const guess = nearest(key, known);
+  const hint = guess === undefined ? `use one of ${known.join(", ")}` : `did you mean \`${guess}\`?`;
+  return `\`${key}\` isn't a setting here; ${hint}`;
 }

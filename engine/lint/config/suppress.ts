@@ -1,14 +1,62 @@
-/** Takes away the findings that comments excuse, and says which of those comments excuse nothing. */
-import type { Finding, PlacedFix } from "../finding.ts";
+/**
+ * A comment that switches rules off or on, in any language's comment marks:
+ *
+ *     lanekeeper-disable-next-line <rule>[, <rule>…] [-- reason]
+ *     lanekeeper-disable-line      <rule>[, <rule>…] [-- reason]
+ *     lanekeeper-disable           <rule>[, <rule>…] [-- reason]    until the next enable, or the end
+ *     lanekeeper-enable            [<rule>[, <rule>…]]              without a rule: all
+ *
+ * A rule is named by its id or its code.
+ */
+import type { Finding, PlacedFix, TextEdit } from "../finding.ts";
 import type { Source } from "../model/source.ts";
-import type { Span } from "../parse/tree.ts";
+import type { Comment, Span } from "../parse/tree.ts";
 import type { ReportedRule } from "../report/report.ts";
 import type { LintedFile } from "../session.ts";
 import type { CommentPolicy } from "./config.ts";
-import { directiveOf, type Directive, type DirectiveRule } from "./directive.ts";
 import { DIFFERS_FROM_LIVE_POOL, INVALID_SUPPRESSION, UNUSED_SUPPRESSION } from "./housekeeping.ts";
-import { removalOf } from "./removal.ts";
 import type { RuleNames } from "./ruleNames.ts";
+
+export type DirectiveKind = "disable-next-line" | "disable-line" | "disable" | "enable";
+
+export interface Directive {
+  readonly kind: DirectiveKind;
+  /** As written. */
+  readonly rules: readonly DirectiveRule[];
+  /** `undefined` when there is none, or an empty one. */
+  readonly reason: string | undefined;
+  /** The whole comment. */
+  readonly span: Span;
+}
+
+export interface DirectiveRule {
+  readonly name: string;
+  readonly span: Span;
+}
+
+const FORM = /^(\W*lanekeeper-(disable-next-line|disable-line|disable|enable)(?=\s|\*|$))([\s\S]*)$/;
+
+/** The directive of a comment; undefined for every other comment. */
+export function directiveOf(text: string, { span }: Comment): Directive | undefined {
+  const match = FORM.exec(text.slice(span.start, span.end));
+  if (match === null) return undefined;
+  const [, head = "", kind = "", rest = ""] = match;
+  const [list = "", ...reasons] = rest.replace(/\s*\*\/\s*$/, "").split(/(?:^|\s)--(?:\s|$)/);
+  const reason = reasons.join(" -- ").trim();
+  return {
+    kind: kind as DirectiveKind,
+    rules: ruleNames(list, span.start + head.length),
+    reason: reason === "" ? undefined : reason,
+    span,
+  };
+}
+
+function ruleNames(list: string, offset: number): DirectiveRule[] {
+  return [...list.matchAll(/[^\s,]+/g)].map((match) => ({
+    name: match[0],
+    span: { start: offset + match.index, end: offset + match.index + match[0].length },
+  }));
+}
 
 const LOOKS_OUTSIDE = new Set([DIFFERS_FROM_LIVE_POOL.id, "join-name-unresolved"]);
 
@@ -151,4 +199,31 @@ class CommentReading {
       related: [],
     };
   }
+}
+
+/** Removes the rule's name where the comment is needed for others; else the comment, with its line if it is alone there. */
+export function removalOf(
+  { path, source: { text } }: LintedFile,
+  { span }: Directive,
+  written: DirectiveRule,
+  isCommentNeeded: boolean,
+): TextEdit {
+  return { path, span: isCommentNeeded ? nameIn(text, written.span) : commentIn(text, span), text: "" };
+}
+
+function commentIn(text: string, { start, end }: Span): Span {
+  const lineStart = text.lastIndexOf("\n", start - 1) + 1;
+  const before = text.slice(lineStart, start);
+  const after = /^[ \t]*(\n|$)/.exec(text.slice(end));
+  if (after === null) return { start, end };
+  if (before.trim() === "") return { start: lineStart, end: end + after[0].length };
+  return { start: start - (before.length - before.trimEnd().length), end };
+}
+
+/** A name in a list, with the comma and blanks that separate it from the next. */
+function nameIn(text: string, { start, end }: Span): Span {
+  const after = /^\s*,\s*/.exec(text.slice(end))?.[0];
+  if (after !== undefined) return { start, end: end + after.length };
+  const before = /\s*,?\s*$/.exec(text.slice(0, start))?.[0] ?? "";
+  return { start: start - before.length, end };
 }

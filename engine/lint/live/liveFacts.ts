@@ -4,13 +4,12 @@
  */
 import { visible } from "../../base/visible.ts";
 import type { Severity } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { Lane } from "../model/lane.ts";
 import type { Where } from "../model/located.ts";
-import { clusterNoun } from "../model/naming.ts";
 import { lanesPool } from "./lanesPool.ts";
 import { ageText, type LiveMember, type LivePool } from "./livePool.ts";
 

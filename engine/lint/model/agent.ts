@@ -3,11 +3,10 @@
  * Cortex). Every setting knows where it was written; one that nobody wrote is `undefined`. Only `cluster`, `isServer`
  * and `ports` include the product's defaults.
  */
-import type { Assignments } from "./assignments.ts";
+import { scalarOf, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";
-import type { Known, Located, Where } from "./located.ts";
-import type { Mount } from "./mount.ts";
+import { known, type Known, type Located, type Origin, type Scalar, type Where } from "./located.ts";
 
 export type Product = "consul" | "nomad" | "serf" | "memberlist";
 
@@ -89,4 +88,118 @@ export interface AgentAddress {
   /** Where it is valid: a Compose project, a Kubernetes cluster; `""` for everywhere. */
   readonly scope: string;
   readonly at: Where;
+}
+
+/** A file or folder of the workspace that the agent sees under another path. */
+export interface Mount {
+  /** A path in the workspace if the Compose file has a relative one; else as written, such as a volume's name. */
+  readonly from: string;
+  readonly isVolume: boolean;
+  readonly to: string;
+  readonly at: Where;
+}
+
+/** Its node name, else a name under which others find it, else its file's name with its folder. */
+export function agentName({ nodeName, addresses, files, product }: Agent): string {
+  const written = known(nodeName) ?? addresses.find(({ isName }) => isName)?.host;
+  if (written !== undefined) return written;
+  const [file = product] = files;
+  const [base = product, folder] = file.split("/").reverse();
+  return folder === undefined ? base : `${folder}/${base}`;
+}
+
+/** Consul's datacenter, Nomad's region, Serf's cluster. */
+export function clusterNoun(product: Product): string {
+  return product === "consul" ? "datacenter" : product === "nomad" ? "region" : "cluster";
+}
+
+/** The name that the agent's cluster has for its product; `undefined` where nobody can know it. */
+export function clusterOf({ cluster }: Agent): string | undefined {
+  return cluster.kind === "unknown" ? undefined : cluster.name;
+}
+
+/** Where the cluster's name is written, or else the agent as a whole. */
+export function clusterPlace({ cluster, home }: Agent): Where {
+  return cluster.kind === "implicit" ? home : (cluster.setting?.at ?? home);
+}
+
+/** The key of a setting, or the flag's name. */
+export function keyPlace({ entry, written }: Origin): Where {
+  const { start, end } = entry.span;
+  const name = written.split(" › ").at(-1) ?? written;
+  return { path: entry.path, span: { start, end: Math.min(end, start + name.length) } };
+}
+
+/** Names that differ in nothing but capitals, `-` and `_`: a person means one, a product reads two. */
+export function isSpellingVariant(one: string, other: string): boolean {
+  return one !== other && bare(one) === bare(other);
+}
+
+function bare(name: string): string {
+  return name.toLowerCase().replace(/[-_]/g, "");
+}
+
+/** The default ports of LAN gossip. */
+export const LAN_PORT: Readonly<Record<Product, number>> = {
+  consul: 8301,
+  nomad: 4648,
+  serf: 7946,
+  memberlist: 7946,
+};
+
+/** The agent's own port, or the default where a placeholder hides it. */
+export function lanPortOf({ ports, product }: Agent): number {
+  return ports.lan ?? LAN_PORT[product];
+}
+
+/** Why the agent has no WAN pool, for the end of a sentence; `undefined` when it has one, or may have. */
+export function whyNoWanPool({ isServer, ports, settings }: Agent): string | undefined {
+  if (isServer === false) return "this agent is a client, and only servers are in the WAN pool";
+  if (ports.wan !== undefined && ports.wan <= 0)
+    return `its WAN pool is off (\`ports.serf_wan\` is ${ports.wan})`;
+  const gateways = settings.scalar("connect.enable_mesh_gateway_wan_federation");
+  return known(gateways) === true
+    ? "Consul refuses to start with it when mesh gateway federation is on"
+    : undefined;
+}
+
+/** `segments` of a Consul server: more LAN pools beside the default one, each on a port of its own. */
+export interface Segment {
+  readonly name: string;
+  /** The address it listens on, where the segment says so. */
+  readonly bind: string | undefined;
+  readonly port: Known<number>;
+}
+
+/** Segments whose name and port are known; others cannot be compared. */
+export function segmentsOf(agent: Agent): readonly Segment[] {
+  return agent.settings.history("segments").flatMap((assignment) => {
+    const { node, document, entry } = assignment;
+    const items = node.kind === "list" ? node.items : [node];
+    return items.flatMap((item) => {
+      if (item.kind !== "object") return [];
+      const at = (key: string): Located<Scalar> | undefined => {
+        const found = item.entries.filter(({ keys }) => keys.length === 1 && keys[0]?.text === key).at(-1);
+        return found === undefined ? undefined : scalarOf(found.value, document, entry, `segments › ${key}`);
+      };
+      const name = known(at("name"));
+      const port = at("port");
+      const number = Number(known(port));
+      if (name === undefined || port === undefined || !Number.isInteger(number) || number < 1) return [];
+      const bind = known(at("bind"));
+      return [
+        {
+          name: String(name),
+          bind: bind === undefined ? undefined : String(bind),
+          port: {
+            known: true,
+            value: number,
+            at: port.at,
+            entry: port.entry,
+            written: port.written,
+          } as const,
+        },
+      ];
+    });
+  });
 }

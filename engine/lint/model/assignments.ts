@@ -1,7 +1,56 @@
 /** All settings of one agent after merging: the last scalar wins, lists grow. Source: consul agent/config/merge.go. */
-import type { ConfigNode, Entry, Key } from "../parse/tree.ts";
-import { scalarOf, type Document } from "./document.ts";
+import type { ConfigNode, Entry, Key, ObjectNode, Span } from "../parse/tree.ts";
 import type { Located, Origin, Scalar, Where } from "./located.ts";
+import { hasPlaceholder } from "./placeholder.ts";
+import type { Source } from "./source.ts";
+
+/** A tree with the place of each part in the file; it is made from a whole file, a string in it, or a command line. */
+export interface Document {
+  /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
+  readonly text: string;
+  readonly root: ObjectNode;
+  place(span: Span): Where;
+}
+
+/** The tree of a whole file. */
+export function fileDocument(source: Source, root: ObjectNode): Document {
+  return { text: source.text, root, place: ({ start, end }) => source.where(start, end) };
+}
+
+/** The span without the quotes around it, or without the mark and first line of a heredoc or a YAML block. */
+export function innerSpan(text: string, { start, end }: Span): Span {
+  const first = text[start];
+  const isQuoted = (first === '"' || first === "'") && end - start >= 2 && text[end - 1] === first;
+  if (isQuoted) return { start: start + 1, end: end - 1 };
+  if (first !== "|" && first !== ">" && first !== "<") return { start, end };
+  const line = text.indexOf("\n", start);
+  return line === -1 || line >= end ? { start, end } : { start: line + 1, end };
+}
+
+/** Reads a scalar; `undefined` for null, lists and objects. A value with a placeholder in it is unknown. */
+export function scalarOf(
+  node: ConfigNode,
+  document: Document,
+  entry: Where,
+  written: string,
+): Located<Scalar> | undefined {
+  const at = document.place(innerSpan(document.text, node.span));
+  const origin = { at, entry, written };
+  switch (node.kind) {
+    case "string":
+      if (hasPlaceholder(node.value)) return { known: false, text: node.value, ...origin };
+      return { known: true, value: node.value, ...origin };
+    case "number":
+    case "boolean":
+      return { known: true, value: node.value, ...origin };
+    case "unknown":
+      return { known: false, text: node.text, ...origin };
+    case "null":
+    case "list":
+    case "object":
+      return undefined;
+  }
+}
 
 /** One setting as one file, flag or variable gives it. */
 export interface Assignment extends Origin {
@@ -124,4 +173,26 @@ function joined(prefix: string, keys: readonly Key[]): string {
   let key = prefix;
   for (const { text } of keys) if (text !== "") key = key === "" ? text : `${key}.${text}`;
   return key.toLowerCase();
+}
+
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  us: 1e-3,
+  µs: 1e-3,
+  μs: 1e-3,
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+};
+
+/** `72h`, `1h30m`, `500ms`; undefined for what Go would refuse. Source: Go time.ParseDuration. */
+export function parseGoDurationMs(text: string): number | undefined {
+  const match = /^([+-]?)((?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/.exec(text.trim());
+  if (match === null) return text.trim() === "0" ? 0 : undefined;
+  let sum = 0;
+  for (const [, amount = "", unit = ""] of text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g)) {
+    sum += Number(amount) * (UNIT_MS[unit] ?? 0);
+  }
+  return match[1] === "-" ? -sum : sum;
 }

@@ -3,18 +3,14 @@
  * belong together, except for sets that stand by themselves: those of two environments, two sets of servers that each
  * elect a leader without the other, Serf pools in folders of their own, and who cannot read the other's gossip.
  */
-import type { Agent } from "./agent.ts";
 import { folderOf } from "../fileNames.ts";
-import { agentName } from "./agentName.ts";
-import type { Contacts } from "./contacts.ts";
+import { agentName, type Agent } from "./agent.ts";
+import { addTo, circlesOf, UnionFind } from "./collections.ts";
+import type { Contacts, Ownership } from "./contacts.ts";
 import { understandEachOther } from "./gossipSeal.ts";
-import { circlesOf, UnionFind } from "./graph.ts";
 import type { Join } from "./join.ts";
 import { known } from "./located.ts";
-import { placeOf } from "./machine.ts";
-import { addTo } from "./multimap.ts";
-import type { Ownership } from "./ownership.ts";
-import type { Relation } from "./relation.ts";
+import { placeOf, type Relation } from "./relation.ts";
 import { areTwoEnvironments } from "./site.ts";
 
 export interface Cluster {

@@ -3,9 +3,9 @@
  * `hosts/ams-1/etc/consul.d` beside it. The longest equal end of the path wins, then the nearest folder.
  */
 import { withoutTemplateEnding } from "../parse/template.ts";
-import { addTo } from "./multimap.ts";
+import type { Mount } from "./agent.ts";
+import { addTo } from "./collections.ts";
 import type { Fragment } from "./facts.ts";
-import type { Mount } from "./mount.ts";
 
 /** The config files of a workspace by path and by folder. */
 export interface ConfigIndex {

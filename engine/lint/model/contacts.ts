@@ -1,11 +1,136 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
-import type { Agent } from "./agent.ts";
-import { isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
+import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
+import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
+import { addTo } from "./collections.ts";
+import type { FleetSettings, NameRecord } from "./facts.ts";
+import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
-import type { Ownership } from "./ownership.ts";
-import { dependsOnPlace, isIncomparable } from "./providers.ts";
-import type { FleetSettings } from "./settings.ts";
+import type { Relation } from "./relation.ts";
 import { areOneFleet, exampleOfSite } from "./site.ts";
+
+interface Claim {
+  readonly agent: Agent;
+  readonly address: AgentAddress;
+}
+
+/** Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services, hosts files. */
+export class Ownership {
+  private readonly byHost = new Map<string, Claim[]>();
+  private readonly byLabel = new Map<string, Claim[]>();
+  private readonly ips = new Map<string, string[]>();
+  /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
+  private readonly isolated = new Set<string>();
+
+  constructor(
+    agents: readonly Agent[],
+    records: readonly NameRecord[],
+    resolved: FleetSettings["resolved"] = new Map(),
+  ) {
+    for (const agent of agents) {
+      for (const address of agent.addresses) {
+        addTo(this.byHost, address.host, { agent, address });
+        if (address.isName) addTo(this.byLabel, firstLabel(address.host), { agent, address });
+      }
+      for (const { bind, port } of agent.product === "consul" ? segmentsOf(agent) : []) {
+        if (bind === undefined || agent.addresses.some(({ host }) => host === bind)) continue;
+        const address = {
+          host: bind,
+          isName: false,
+          plane: "lan",
+          scope: agent.nameScope,
+          at: port.at,
+        } as const;
+        addTo(this.byHost, bind, { agent, address });
+      }
+    }
+    for (const { name, ip, nameScope } of records) addTo(this.ips, `${nameScope}|${name}`, ip);
+    for (const [name, ips] of resolved) for (const ip of ips) addTo(this.ips, `|${name}`, ip);
+    for (const claims of this.byHost.values()) this.noteIsolation(claims);
+  }
+
+  /** The agents that the join reaches, perhaps the joiner itself; empty if no file describes one. */
+  ownersOf(join: Join, joiner: Agent): readonly Agent[] {
+    if (join.target.kind !== "host") return [];
+    const { host, isName, port } = join.target;
+    const claims = this.claimsOn(host, isName, joiner).filter((claim) => isVisible(claim, host, joiner));
+    const here = claims.filter(({ agent }) => agent.site === joiner.site);
+    const near = here.length > 0 ? here : claims.filter((claim) => this.reachesAcross(claim, joiner));
+    return byPort([...new Set(near.map(({ agent }) => agent))], join, port);
+  }
+
+  /** How sure it is that the join reaches these agents: a short name may belong to another machine than a full one. */
+  certaintyOf({ target }: Join, owners: readonly Agent[]): Relation {
+    const isExact =
+      target.kind !== "host" ||
+      !target.isName ||
+      owners.some(({ addresses }) => addresses.some(({ host }) => host === target.host)) ||
+      [...this.ips.keys()].some((key) => key.endsWith(`|${target.host}`));
+    return isExact
+      ? { certainty: "certain", because: "the agent has this address" }
+      : { certainty: "likely", because: "the agent's name begins alike" };
+  }
+
+  /** Whether the two sites use the same addresses for different machines, so that no join leads from one to the other. */
+  areIsolated(site: string, other: string): boolean {
+    return this.isolated.has(pair(site, other));
+  }
+
+  private claimsOn(host: string, isName: boolean, joiner: Agent): readonly Claim[] {
+    const exact = this.byHost.get(host) ?? [];
+    if (!isName) return exact;
+    const scopes = new Set([joiner.nameScope, ""]);
+    const ips = [...scopes].flatMap((scope) => this.ips.get(`${scope}|${host}`) ?? []);
+    const resolved = ips.flatMap((ip) => this.byHost.get(ip) ?? []);
+    if (exact.length + resolved.length > 0) return [...exact, ...resolved];
+    // Within one site, a short name matches the first label of a full one.
+    const alike = this.byLabel.get(firstLabel(host)) ?? [];
+    return alike.filter(
+      ({ agent, address }) => agent.site === joiner.site && isShortName(host) !== isShortName(address.host),
+    );
+  }
+
+  /** Another environment's machine is reached only by an address that means one machine in both. */
+  private reachesAcross({ agent, address: { host, isName } }: Claim, joiner: Agent): boolean {
+    if (isLoopbackHost(host) || (isName && isShortName(host))) return false;
+    if (!areOneFleet(agent.site, joiner.site)) return false;
+    return !this.areIsolated(agent.site, joiner.site);
+  }
+
+  /** If agents of two sites have the same address, the networks of these sites are separate. */
+  private noteIsolation(claims: readonly Claim[]): void {
+    const literal = claims.filter(({ address }) => !address.isName && !isLoopbackHost(address.host));
+    const sites = [...new Set(literal.map(({ agent }) => agent.site))];
+    for (const one of sites)
+      for (const other of sites) if (one !== other) this.isolated.add(pair(one, other));
+  }
+}
+
+/** Names and container addresses are valid only inside their project, loopback addresses only on one machine. */
+function isVisible({ agent, address }: Claim, host: string, joiner: Agent): boolean {
+  if (isLoopbackHost(host)) {
+    const isHere = agent.site === joiner.site && agent.nameScope === joiner.nameScope;
+    return isHere && joiner.addresses.some((own) => isLoopbackHost(own.host));
+  }
+  if (address.scope === joiner.nameScope || address.scope === "") {
+    return !address.isName || address.scope === joiner.nameScope || !isShortName(host);
+  }
+  return false;
+}
+
+/** If several agents share a host, picks by port; without one, by the pool's default port. */
+function byPort(owners: readonly Agent[], join: Join, port: number | undefined): readonly Agent[] {
+  if (owners.length < 2) return owners;
+  const fits = owners.filter(({ ports, product }) => {
+    if (port !== undefined) return ports.lan === port || ports.wan === port || ports.others.has(port);
+    if (product !== "consul") return true;
+    return join.list === "wan" ? ports.wan === 8302 : ports.lan === 8301;
+  });
+  return fits.length > 0 ? fits : owners;
+}
+
+function pair(one: string, other: string): string {
+  return one < other ? `${one}|${other}` : `${other}|${one}`;
+}
 
 export interface Contact {
   readonly join: Join;

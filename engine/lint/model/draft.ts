@@ -1,9 +1,12 @@
 /** An agent before its settings are interpreted: the files that form it, and its settings in merge order. */
-import type { AgentAddress, Product } from "./agent.ts";
+import { folderOf } from "../fileNames.ts";
+import type { AgentAddress, Mount, Product } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import type { Fragment, Launch } from "./facts.ts";
+import { addTo } from "./collections.ts";
+import { mountedFiles, placesByName, placesOf, type ConfigIndex } from "./configPaths.ts";
+import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import type { Where } from "./located.ts";
-import type { Mount } from "./mount.ts";
+import { hostFolderOf } from "./relation.ts";
 
 export interface Draft {
   readonly id: string;
@@ -89,6 +92,214 @@ function isComplete(product: Product, assignments: readonly Assignment[]): boole
   return assignments.some(({ key }) => COMPLETE[product].test(key));
 }
 
-function unique(paths: readonly string[]): string[] {
-  return [...new Set(paths)];
+function unique<T>(items: readonly T[]): T[] {
+  return [...new Set(items)];
+}
+
+/** Which files form one agent: command lines first, then config directories, then single files. In the order of paths. */
+export function groupFiles(files: readonly FileFacts[]): Draft[] {
+  const fragments = files.flatMap((file) => file.fragments);
+  const index = indexOf(files, fragments);
+  const used = new Set<string>();
+  const launches = apartVariants(files.flatMap((file) => file.launches));
+  const started = launches.filter(isAgent).flatMap((launch) => draftsOf(launch, index, fragments, used));
+  const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
+  const drafts = [...started, ...single];
+  for (const launch of launches.filter((each) => !isAgent(each))) adopt(launch, drafts);
+  return drafts.sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
+}
+
+/**
+ * `compose.override.yaml` and `compose.prod.yaml` beside `compose.yaml` describe the same services again, not further
+ * ones, so each file gets a name scope of its own.
+ */
+function apartVariants(launches: readonly Launch[]): Launch[] {
+  const first = new Map<string, string>();
+  return launches.map((launch) => {
+    const { nameScope, names, path } = launch;
+    const service = names[0];
+    if (!nameScope.startsWith("compose:") || service === undefined) return launch;
+    const key = `${nameScope}|${service.host}`;
+    const original = first.get(key) ?? path;
+    first.set(key, original);
+    if (original === path) return launch;
+    const scope = `${nameScope}#${path}`;
+    return { ...launch, nameScope: scope, host: scope, names: names.map((name) => ({ ...name, scope })) };
+  });
+}
+
+function isAgent({ lines }: Launch): boolean {
+  return lines.some(({ kind }) => kind === "agent");
+}
+
+function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): ConfigIndex {
+  const whole = fragments.filter(({ id, path }) => id === path);
+  const byFolder = new Map<string, Fragment[]>();
+  for (const fragment of whole) {
+    const folder = folderOf(fragment.path);
+    addTo(byFolder, folder, fragment);
+  }
+  const configs = files.filter(({ source }) => /\.(?:hcl|json)(?:\.\w+)?$/.test(source.path));
+  const paths = new Set(configs.map(({ source }) => source.path));
+  const folders = new Set(
+    [...configs.map(({ source }) => source.path), ...whole.map(({ path }) => path)].map(folderOf),
+  );
+  const ofRings = fragments.filter(({ id, path }) => id === `${path}#memberlist`);
+  const byPath = new Map([...whole, ...ofRings].map((fragment) => [fragment.path, fragment]));
+  return { byPath, byFolder, paths, folders, byName: placesByName(folders, byPath.keys()) };
+}
+
+/** One agent for each place where its config may be: a unit file for many hosts starts many agents. */
+function draftsOf(
+  launch: Launch,
+  index: ConfigIndex,
+  fragments: readonly Fragment[],
+  used: Set<string>,
+): Draft[] {
+  const paths = launch.lines.flatMap((line) => line.configPaths.map(({ path }) => path));
+  const mapped = fragments.filter(
+    ({ path, configMap, writtenTo }) =>
+      (configMap !== undefined && launch.configMaps.includes(configMap)) ||
+      (writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read))),
+  );
+  const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
+  const mounted = unique(inImage.flatMap(({ files }) => files));
+  const places =
+    mounted.length > 0 || mapped.length > 0
+      ? []
+      : paths.map((path) => placesOf(path, launch.path, index).flatMap(apartMachines));
+  const foundAll =
+    inImage.every(({ isWhole }) => isWhole) &&
+    (mounted.length > 0 || mapped.length > 0 || places.every((place) => place.length > 0));
+  const alternatives = places.find((place) => place.length > 1) ?? places[0] ?? [[]];
+  return (alternatives.length === 0 ? [[]] : alternatives).map((alternative) => {
+    const files = unique([
+      ...places.flatMap((place) => (place.includes(alternative) ? alternative : (place[0] ?? []))),
+      ...mounted,
+      ...mapped,
+    ]);
+    for (const { id } of files) used.add(id);
+    return launchedDraft(withHost(launch, files), files, foundAll);
+  });
+}
+
+/** Files of one folder that name several machines: each machine gets one of them, and all that name none. */
+function apartMachines(files: readonly Fragment[]): (readonly Fragment[])[] {
+  const isOfOne = ({ assignments }: Fragment): boolean =>
+    assignments.some(({ key }) => MACHINES_OWN.has(key));
+  const own = files.filter(isOfOne);
+  const isContradiction = [...MACHINES_OWN].some((key) => valuesOf(key, files).size > 1);
+  if (!isContradiction || own.length < 2) return [files];
+  return own.map((file) => files.filter((each) => each === file || !isOfOne(each)));
+}
+
+/** Whether an agent reads `file` if its command line names `path`, a file or directory. */
+function isRead(file: string, path: string): boolean {
+  const place = path.replace(/\/+$/, "");
+  return file === place || folderOf(file) === place;
+}
+
+/** Takes the host from the launch's own path, else from its first config file's. */
+function withHost(launch: Launch, files: readonly Fragment[]): Launch {
+  return { ...launch, host: launch.host ?? hostFolderOf(files[0]?.path ?? "") };
+}
+
+/** A script that only runs `consul join` belongs to the single agent in its folder, else to an unknown agent. */
+function adopt(launch: Launch, drafts: Draft[]): void {
+  const draft = launchedDraft(launch, [], false);
+  const folder = folderOf(launch.path);
+  // Another script that joins is no agent.
+  const beside = drafts.filter(
+    ({ product, home, assignments }) =>
+      product === draft.product &&
+      folderOf(home.path) === folder &&
+      assignments.some(({ from }) => from !== "command"),
+  );
+  const [only] = beside;
+  if (beside.length !== 1 || only === undefined) drafts.push(draft);
+  else {
+    drafts[drafts.indexOf(only)] = {
+      ...only,
+      files: [...only.files, launch.path],
+      assignments: [...draft.assignments, ...only.assignments],
+    };
+  }
+}
+
+/** Folders whose files are read together. In any other folder, each file is an agent. */
+const CONFIG_FOLDER = /^(?:.*\.d|consul|config|conf|server.*|client.*)$/;
+
+function groupFolders(fragments: readonly Fragment[]): Draft[] {
+  const byFolder = new Map<string, Fragment[]>();
+  for (const fragment of fragments) {
+    addTo(byFolder, folderIdOf(fragment), fragment);
+  }
+  return [...byFolder].flatMap(([folder, files]) => folderDrafts(folder, files));
+}
+
+function folderIdOf({ id, path, writtenTo }: Fragment): string {
+  if (writtenTo !== undefined) return `${path}#${folderOf(writtenTo)}`;
+  return id === path ? folderOf(path) : id;
+}
+
+function folderDrafts(folder: string, files: readonly Fragment[]): Draft[] {
+  const certain = new Set(files.flatMap(({ products }) => (products.length === 1 ? products : [])));
+  const byProduct = new Map<Product, Fragment[]>();
+  for (const file of files) {
+    const product = productOf(file, certain);
+    addTo(byProduct, product, file);
+  }
+  const name = folder.slice(folder.lastIndexOf("/") + 1).toLowerCase();
+  return [...byProduct].flatMap(([product, own]) => {
+    const sorted = [...own].sort((a, b) => compare(a.path, b.path));
+    const isOne = sorted.length > 1 && CONFIG_FOLDER.test(name) && !contradict(sorted);
+    const agents = isOne ? [sorted] : sorted.filter(({ alone }) => alone !== "part").map((file) => [file]);
+    return agents.flatMap((group) => fileDraft(product, group, hostFolderOf(group[0]?.path ?? "")) ?? []);
+  });
+}
+
+/** If a file's keys fit several products, its name decides, then the files beside it, then its folders. */
+function productOf({ products, path, writtenTo }: Fragment, neighbours: ReadonlySet<Product>): Product {
+  const [first = "consul"] = products;
+  const place = (writtenTo ?? path).toLowerCase();
+  const name = place.slice(place.lastIndexOf("/") + 1);
+  const near = products.filter((product) => neighbours.has(product));
+  return (
+    products.find((product) => name.includes(product)) ??
+    (near.length === 1 ? near[0] : undefined) ??
+    products.find((product) => place.includes(product)) ??
+    first
+  );
+}
+
+/** No two machines have the same. */
+const MACHINES_OWN = new Set(["node_name", "bind_addr", "advertise_addr"]);
+/** An agent has one value for each of these settings: two values mean two agents. */
+const ONE_EACH = [
+  "node_name",
+  "name",
+  "node_id",
+  "bind_addr",
+  "advertise_addr",
+  "datacenter",
+  "region",
+  "server",
+];
+
+function contradict(files: readonly Fragment[]): boolean {
+  const withData = files.filter(({ assignments }) => assignments.some(({ key }) => key === "data_dir"));
+  return withData.length > 1 || ONE_EACH.some((key) => valuesOf(key, files).size > 1);
+}
+
+function valuesOf(key: string, files: readonly Fragment[]): ReadonlySet<string> {
+  const values = files.flatMap(({ assignments }) =>
+    assignments.flatMap(({ key: own, node }) =>
+      own === key && (node.kind === "string" || node.kind === "boolean") ? [String(node.value)] : [],
+    ),
+  );
+  return new Set(values);
+}
+
+function compare(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
 }

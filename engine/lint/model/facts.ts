@@ -1,11 +1,9 @@
 /** What one file contributes to the fleet, before it is known which files form one agent. */
-import type { SyntaxProblem } from "../parse/tree.ts";
 import type { CommandLine } from "../agents/commandLine.ts";
-import type { AgentAddress, Product } from "./agent.ts";
+import type { SyntaxProblem } from "../parse/tree.ts";
+import type { AgentAddress, Mount, Product } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import type { HeadlessService, LabelledPods } from "./gossipService.ts";
 import type { Where } from "./located.ts";
-import type { Mount } from "./mount.ts";
 import type { Source } from "./source.ts";
 
 export interface FileFacts {
@@ -94,3 +92,48 @@ export const NOTHING = {
   labelledPods: [],
   unread: [],
 } as const;
+
+export type Labels = ReadonlyMap<string, string>;
+
+export interface HeadlessService {
+  readonly name: string;
+  /** Undefined if the manifest names none; then the command that applies it decides. */
+  readonly namespace: string | undefined;
+  readonly selector: Labels;
+  /** Its selector. */
+  readonly at: Where;
+}
+
+export interface LabelledPods {
+  /** `loki`, `tempo`, …, by the image that they run. */
+  readonly system: string;
+  readonly namespace: string | undefined;
+  readonly labels: Labels;
+  /** The name of the workload. */
+  readonly at: Where;
+}
+
+/** Whether the service's name leads to the pods. A selector without labels selects nothing. */
+export function selects({ selector, namespace }: HeadlessService, pods: LabelledPods): boolean {
+  if (selector.size === 0) return false;
+  if (namespace !== undefined && pods.namespace !== undefined && namespace !== pods.namespace) return false;
+  return [...selector].every(([key, value]) => pods.labels.get(key) === value);
+}
+
+/** What a person says about the fleet as a whole; read from lanekeeper.yaml by the caller. */
+export interface FleetSettings {
+  /** Datacenters that are federated although no file shows it, one group an item. */
+  readonly federations: readonly (readonly string[])[];
+  /** DNS names that mean another host in each datacenter, on purpose. */
+  readonly splitHorizonNames: readonly string[];
+  /** Whether `remote.keyring` is provisioned by hand, so that LAN keys of federated datacenters may differ. */
+  readonly separateWanKeyring: boolean;
+  /** DNS answers by name, with `--resolve` only. An empty list: the name has no address. */
+  readonly resolved?: ReadonlyMap<string, readonly string[]>;
+}
+
+export const NO_SETTINGS: FleetSettings = {
+  federations: [],
+  splitHorizonNames: [],
+  separateWanKeyring: false,
+};

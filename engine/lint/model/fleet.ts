@@ -1,14 +1,15 @@
 /** All that the files describe: agents, the lanes they form, and which agent has an address. */
-import type { Agent } from "./agent.ts";
-import type { Clusters } from "./clusters.ts";
-import type { Contacts } from "./contacts.ts";
-import type { HeadlessService, LabelledPods } from "./gossipService.ts";
-import type { Rejoin } from "./facts.ts";
+import { clusterOf, type Agent, type AgentAddress } from "./agent.ts";
+import { Clusters } from "./clusters.ts";
+import { Contacts, Ownership } from "./contacts.ts";
+import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin } from "./facts.ts";
+import { isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
 import type { Join } from "./join.ts";
-import type { Lane } from "./lane.ts";
+import { Federation, lanesOf, type Lane } from "./lane.ts";
 import type { Where } from "./located.ts";
 import type { Relation } from "./relation.ts";
-import type { FleetSettings } from "./settings.ts";
+import { exampleOfSite } from "./site.ts";
+import type { Source } from "./source.ts";
 
 export interface Fleet {
   /** In the order of their first files' paths; includes `-dev` agents. */
@@ -39,4 +40,149 @@ export interface Fleet {
   textAt(where: Where): string;
   /** All of a file, for a fix that must see what stands around a value. */
   text(path: string): string;
+}
+
+export interface FleetParts {
+  readonly agents: readonly Agent[];
+  readonly records: readonly NameRecord[];
+  readonly headlessServices: Fleet["headlessServices"];
+  readonly labelledPods: Fleet["labelledPods"];
+  readonly rejoins: Fleet["rejoins"];
+  readonly settings: FleetSettings;
+  readonly shownPath: (path: string) => string;
+  readonly source: (path: string) => Source | undefined;
+}
+
+export function buildFleet(parts: FleetParts): Fleet {
+  const { agents, records, settings, source, headlessServices, labelledPods } = parts;
+  const ownership = new Ownership(agents, records, settings.resolved);
+  const contacts = new Contacts(agents, ownership, settings);
+  const clusters = new Clusters(agents, contacts, ownership);
+  const lanes = lanesOf(agents, clusters);
+  const laneByAgent = new Map<Agent, Lane>(
+    lanes.flatMap((lane) => lane.agents.map((agent) => [agent, lane])),
+  );
+  const laneOf = (agent: Agent): Lane | undefined => laneByAgent.get(agent);
+  const federation = new Federation(lanes, laneOf, ownership, settings);
+  const counts = new Map<string, Set<string>>();
+  const countedWith = ({ product, site }: Pick<Lane, "product" | "site">): string =>
+    `${product}|${exampleOfSite(site)}`;
+  for (const lane of lanes) {
+    const key = countedWith(lane);
+    counts.set(key, (counts.get(key) ?? new Set()).add(`${lane.name}|${lane.site}`));
+  }
+  // Many rules ask for the same owners. A join belongs to one agent, so it is key enough.
+  const owners = new Map<Join, readonly Agent[]>();
+  const ownersOf: Fleet["ownersOf"] = (join, joiner) => {
+    const known = owners.get(join);
+    if (known !== undefined) return known;
+    const found = ownership.ownersOf(join, joiner);
+    owners.set(join, found);
+    return found;
+  };
+  const positionOf = ({ path, span }: Where): number => source(path)?.position(span.start).line ?? 1;
+  return {
+    agents,
+    lanes,
+    settings,
+    headlessServices,
+    labelledPods,
+    rejoins: parts.rejoins,
+    clusters,
+    contacts,
+    laneOf,
+    ownersOf,
+    reaches: (join, owners) => ownership.certaintyOf(join, owners),
+    federates: (one, other) => federation.federates(one, other),
+    clusterCount: (agent) => counts.get(countedWith(agent))?.size ?? 0,
+    describe: (where) => `${parts.shownPath(where.path)}:${positionOf(where)}`,
+    text: (path) => source(path)?.text ?? "",
+    textAt: ({ path, span }) => source(path)?.slice(span) ?? "",
+  };
+}
+
+/** By `datacenterKey`. A fleet never changes, so it is worked out once. */
+const KNOWN = new WeakMap<Fleet, ReadonlyMap<string, readonly Agent[]>>();
+
+/** Agents of the same product, cluster name and environment, the agent itself included; empty where its name is unknown. */
+export function agentsOfDatacenter(agent: Agent, fleet: Fleet): readonly Agent[] {
+  const key = datacenterKey(agent);
+  return key === undefined ? [] : (datacentersOf(fleet).get(key) ?? []);
+}
+
+/** Equal for agents of one datacenter and environment; undefined where the agent's is unknown. */
+export function datacenterKey({ product, site, cluster }: Agent): string | undefined {
+  return cluster.kind === "unknown" ? undefined : [product, site, cluster.name].join("\n");
+}
+
+/** Whether these agents are in the datacenter of the first one; undefined where a name is unknown, or some are and some not. */
+export function areInDatacenterOf(agent: Agent, others: readonly Agent[]): boolean | undefined {
+  const [own, ...names] = [agent, ...others].map(clusterOf);
+  if (own === undefined || names.length === 0 || names.includes(undefined)) return undefined;
+  if (names.every((name) => name === own)) return true;
+  return names.includes(own) ? undefined : false;
+}
+
+export function datacentersOf(fleet: Fleet): ReadonlyMap<string, readonly Agent[]> {
+  const before = KNOWN.get(fleet);
+  if (before !== undefined) return before;
+  const found = new Map<string, Agent[]>();
+  for (const agent of fleet.agents) {
+    const key = agent.isDev ? undefined : datacenterKey(agent);
+    if (key === undefined) continue;
+    const group = found.get(key);
+    if (group === undefined) found.set(key, [agent]);
+    else group.push(agent);
+  }
+  KNOWN.set(fleet, found);
+  return found;
+}
+
+/**
+ * Finds the agents at an address in all environments, for rules about clusters that must not meet. Only literal
+ * addresses and full names count; a short name means another machine in each place.
+ */
+export class AddressBook {
+  private readonly agents = new Map<string, Agent[]>();
+
+  constructor(fleet: Fleet) {
+    for (const agent of fleet.agents) {
+      for (const address of agent.addresses) {
+        if (address.scope === "" && meansOneMachine(address)) this.add(address.host, agent);
+      }
+    }
+  }
+
+  ownersOf(host: string): readonly Agent[] {
+    return this.agents.get(host) ?? [];
+  }
+
+  private add(host: string, agent: Agent): void {
+    const owners = this.agents.get(host);
+    if (owners === undefined) this.agents.set(host, [agent]);
+    else if (!owners.includes(agent)) owners.push(agent);
+  }
+}
+
+export function meansOneMachine({ host, isName }: Pick<AgentAddress, "host" | "isName">): boolean {
+  if (isLoopbackHost(host) || isUnspecified(host)) return false;
+  return !isName || !(isShortName(host) || /\.svc(\.|$)/.test(host));
+}
+
+/** Endings that mean something inside one cluster only: Kubernetes, Consul's own DNS, and what never resolves. */
+const LOCAL_ENDING = /\.(?:svc|cluster\.local|consul|internal|local|invalid|localhost)$/;
+
+/** Names in join lists, without repetition, in the order of their agents. */
+export function resolvableNames(fleet: Fleet): readonly string[] {
+  const names = new Set<string>();
+  for (const agent of fleet.agents) {
+    for (const join of agent.joins) {
+      if (join.target.kind !== "host" || !join.target.isName) continue;
+      const { host } = join.target;
+      if (isShortName(host) || LOCAL_ENDING.test(host) || /\.svc\./.test(host) || isLoopbackHost(host))
+        continue;
+      if (fleet.ownersOf(join, agent).length === 0) names.add(host);
+    }
+  }
+  return [...names];
 }

@@ -4,7 +4,6 @@ import { keyFingerprint } from "../../base/keyFingerprint.ts";
 import { sha256 } from "../../base/sha256.ts";
 import type { Located, Origin, Scalar } from "./located.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
-import { PUBLISHED_KEYS } from "./publishedKeys.ts";
 
 export type GossipKey = LiteralKey | { readonly kind: "unknown"; readonly setting: Origin };
 
@@ -77,3 +76,17 @@ function isPlaceholderWord(text: string): boolean {
     /redacted|change.?me|replace|insert|example|placeholder|keygen|todo|xxxx|\*\*\*|\.\.\.|^your/i.test(text)
   );
 }
+
+/** Keys that public documentation, cookbooks or roles print. They protect nothing, so they may stand here. */
+const PUBLISHED_KEYS: ReadonlySet<string> = new Set([
+  "cg8StVXbQJ0gPvMd9o7yrg==",
+  "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=",
+  "p1c6tzMpKFBA5TcHaCzJWMxxU4dTreuxBGhRE/iocA8=",
+  "aPuGh+5UDskRAbkLaXRzFoSOcSM+5vAK+NEYOWHJH7w=",
+  "Luj2FZWwlt8475wD1WtwUQ==",
+  "X4SYOinf2pTAcAHRhpj7dA==",
+  "qDOPBEr+/oUVeOFQOnVypxwDaHzLrD+lvjo5vCEBbZ0=",
+  "p4T1eTQtKji/Df3VrMMLzg==",
+  "9aBBNjSGurSYNUpvpjAh3Q==",
+  "qNW/bw3npTuVTviwYrDoKQ==",
+]);

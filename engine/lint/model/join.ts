@@ -1,10 +1,29 @@
 /** One entry of a join list: an address that an agent contacts to enter its pool. */
 import type { ListItem } from "./assignments.ts";
-import { looksLikeAutoJoin, readAutoJoin } from "./autoJoin.ts";
-import { addressesIn, readJoinAddress } from "./joinAddress.ts";
-import type { JoinTarget } from "./joinTarget.ts";
+import { looksLikeAutoJoin, readAutoJoin, type AutoJoin } from "./autoJoin.ts";
+import { canonicalHost, ipOfHost } from "./host.ts";
 import type { Origin, Where } from "./located.ts";
-import { isPlaceholderAddress } from "./placeholder.ts";
+import { isPlaceholderAddress, isSockaddrTemplate } from "./placeholder.ts";
+
+export type JoinTarget =
+  /** `host` canonical as in `AgentAddress`; the port as written. */
+  | {
+      readonly kind: "host";
+      readonly host: string;
+      readonly isName: boolean;
+      readonly port: number | undefined;
+    }
+  /** A go-discover string, `provider=aws …`. */
+  | { readonly kind: "autoJoin"; readonly autoJoin: AutoJoin }
+  /** Nothing that an agent could join; `repair` is what to write instead, where that is certain. */
+  | {
+      readonly kind: "malformed";
+      readonly reason: string;
+      readonly severity: "error" | "warning";
+      readonly repair?: readonly string[];
+    }
+  /** A placeholder; its port may be known all the same. */
+  | { readonly kind: "unknown"; readonly port: number | undefined };
 
 /** lan, wan: gossip. rpc: the server list of a Nomad client, which talks RPC and joins no pool. */
 export type JoinList = "lan" | "wan" | "rpc";
@@ -70,4 +89,107 @@ function portAfterTag(text: string): number | undefined {
 /** The port that the entry names, even if its host is unknown. */
 export function portOf({ target }: Join): number | undefined {
   return target.kind === "host" || target.kind === "unknown" ? target.port : undefined;
+}
+
+/** Reads `host` or `host:port` as memberlist would, and says what is wrong with it. Source: memberlist resolveAddr. */
+export function readJoinAddress(text: string): JoinTarget {
+  const trimmed = text.trim();
+  return problemOf(trimmed) ?? split(trimmed);
+}
+
+/** Ports that people append to a bare IPv6 address by mistake. */
+const KNOWN_PORTS = /^(?<host>.+):(?<port>830[0-2]|850[0-3]|8600|464[6-8]|7946|7373|8[34]0[1-2]|930[1-2])$/;
+
+function problemOf(text: string): JoinTarget | undefined {
+  if (text === "") return malformed("is empty");
+  // Nomad runs the command and joins what it prints. Source: nomad command/agent/retry_join.go, autoDiscover.
+  if (text.startsWith("exec=")) return { kind: "unknown", port: undefined };
+  if (isSockaddrTemplate(text)) {
+    // `math` computes another host's address from this one's.
+    if (/\|\s*math\b/.test(text)) return { kind: "unknown", port: undefined };
+    return {
+      kind: "malformed",
+      severity: "warning",
+      reason: "is an address of this host, so the agent joins itself",
+    };
+  }
+  const bare = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "").replace(/\/+$/, "");
+  if (bare !== text && !bare.includes("/"))
+    return malformed("has a URL scheme or a slash; it must be HOST or HOST:PORT", [bare]);
+  if (text.includes("/")) return malformed("has a path; it must be HOST or HOST:PORT");
+  if (/^provider=/i.test(text))
+    return malformed("isn't a valid auto-join string. Write `provider=` in lower case");
+  if (/[\s,;]/.test(text))
+    return malformed("has several words. Write one address per entry", addressesIn(text));
+  return colonProblem(text);
+}
+
+/**
+ * The addresses that stand in one string. Undefined where another reading is possible: a note behind an address, or a word
+ * with `=`, is no address.
+ */
+export function addressesIn(text: string): readonly string[] | undefined {
+  const parts = text.split(/[\s,;]+/).filter((part) => part !== "");
+  const hosts = parts.map((part) => part.replace(/:\d+$/, ""));
+  if (hosts.every((host) => ipOfHost(host) !== undefined)) return parts;
+  const areNames = hosts.every((host) => /^[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?$/i.test(host));
+  const hasCommas = /^[^\s,;]+(?:\s*[,;]\s*[^\s,;]+)*$/.test(text);
+  const areAlike = hasCommas || [/\./, /\d/].some((mark) => hosts.every((host) => mark.test(host)));
+  const isMixed = hosts.some((host) => ipOfHost(host) !== undefined);
+  return areNames && (parts.length === 1 || (areAlike && !isMixed)) ? parts : undefined;
+}
+
+function colonProblem(text: string): JoinTarget | undefined {
+  if (/[^:]:$/.test(text)) return malformed("ends with a colon but has no port", [text.slice(0, -1)]);
+  if (text.startsWith("[") !== text.includes("]")) {
+    const host = text.replace(/[[\]]/g, "").replace(/:\d{4,5}$/, "");
+    const port = /\]:(\d+)$/.exec(text)?.[1];
+    const repair = port === undefined ? `[${host}]` : `[${host}]:${port}`;
+    return malformed("has one bracket only", ipOfHost(host) !== undefined ? [repair] : undefined);
+  }
+  const groups = text.split(":").length;
+  if (groups > 2 && !text.startsWith("[")) {
+    const { host, port } = KNOWN_PORTS.exec(text)?.groups ?? {};
+    if (host !== undefined && port !== undefined && ipOfHost(host) !== undefined) {
+      return malformed(`is read as an IPv6 address without a port. Put the address in brackets`, [
+        `[${host}]:${port}`,
+      ]);
+    }
+    return ipOfHost(text) !== undefined
+      ? undefined
+      : malformed("has several colons but isn't an IPv6 address");
+  }
+  return portProblem(text) ?? ipv4Problem(text);
+}
+
+function portProblem(text: string): JoinTarget | undefined {
+  const port = /^(?:\[[^\]]*\]|[^:[]*):(.+)$/.exec(text)?.[1];
+  if (port === undefined) return undefined;
+  if (!/^\d+$/.test(port)) return malformed(`has the port "${port}", which isn't a number`);
+  if (Number(port) < 1 || Number(port) > 65_535)
+    return malformed(`has the port ${port}. Ports range from 1 to 65535`);
+  return undefined;
+}
+
+function ipv4Problem(text: string): JoinTarget | undefined {
+  const host = text.replace(/:\d+$/, "");
+  const looksLikeIpv4 = /^\d+(?:\.\d+){3}$/.test(host);
+  return looksLikeIpv4 && ipOfHost(host) === undefined
+    ? malformed("looks like an IPv4 address but isn't valid")
+    : undefined;
+}
+
+function split(text: string): JoinTarget {
+  if (ipOfHost(text) !== undefined) return { kind: "host", ...canonicalHost(text), port: undefined };
+  const match = /^(\[[^\]]+\]|[^:]+):(\d+)$/.exec(text);
+  const host = match?.[1] ?? text;
+  return {
+    kind: "host",
+    ...canonicalHost(host),
+    port: match?.[2] === undefined ? undefined : Number(match[2]),
+  };
+}
+
+function malformed(reason: string, repair?: readonly string[]): JoinTarget {
+  return { kind: "malformed", severity: "error", reason, ...(repair === undefined ? {} : { repair }) };
 }

@@ -1,6 +1,12 @@
 /** A lane: the agents and files that are meant to be one gossip pool. */
+import { folderOf } from "../fileNames.ts";
 import type { Agent, Product } from "./agent.ts";
+import type { Clusters } from "./clusters.ts";
+import { addTo, UnionFind } from "./collections.ts";
+import { seedOf, type Ownership } from "./contacts.ts";
+import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";
+import { known } from "./located.ts";
 
 export interface Lane {
   /** Stable while product, cluster name, site and first agent stay the same. */
@@ -16,4 +22,145 @@ export interface Lane {
   readonly servers: readonly Agent[];
   /** The addresses that its agents join first. */
   readonly seeds: readonly Join[];
+}
+
+/** All lanes, in the order of their first agents. */
+export function lanesOf(agents: readonly Agent[], clusters: Clusters): Lane[] {
+  const groups = new Map<string, Agent[]>();
+  for (const agent of agents)
+    if (!agent.isDev && agent.cluster.kind !== "unknown")
+      addTo(groups, `${clusters.componentOf(agent)}|${agent.site}`, agent);
+  return [...groups.values()].flatMap((group) => laneOf(group, clusters) ?? []);
+}
+
+function laneOf(agents: readonly Agent[], clusters: Clusters): Lane | undefined {
+  const [first] = agents;
+  if (first === undefined || first.cluster.kind === "unknown") return undefined;
+  const { product, site, cluster } = first;
+  return {
+    id: `${product}|${cluster.name}|${site}|${first.id}`,
+    product,
+    name: cluster.name,
+    site,
+    component: clusters.componentOf(first),
+    agents,
+    servers: agents.filter(({ isServer }) => isServer === true),
+    seeds: agents.flatMap(({ joins }) => joins.filter(({ list }) => list !== "wan")),
+  };
+}
+
+/** A server that WAN-joins an agent of another lane. */
+export interface WanEdge {
+  readonly from: Agent;
+  readonly to: Agent;
+}
+
+/**
+ * Which lanes are WAN-joined, or meant to be: by WAN join addresses, shared WAN seeds and selectors, mesh gateways, an
+ * equal primary datacenter, or because the operator says so. Federated lanes share a gossip key; others must not.
+ */
+export class Federation {
+  private readonly index: ReadonlyMap<Lane, number>;
+  private readonly links: UnionFind;
+
+  constructor(
+    lanes: readonly Lane[],
+    laneOf: (agent: Agent) => Lane | undefined,
+    ownership: Ownership,
+    settings: FleetSettings,
+  ) {
+    this.index = new Map(lanes.map((lane, index) => [lane, index]));
+    this.links = new UnionFind(lanes.length);
+    for (const lane of lanes) {
+      for (const { to } of wanEdgesOf(lane, ownership)) {
+        const other = laneOf(to);
+        if (other !== undefined) this.join(lane, other);
+      }
+      for (const primary of primariesOf(lane, lanes)) this.join(lane, primary);
+    }
+    const primaries = new Set(lanes.flatMap(primaryNames));
+    this.joinAlike(lanes, (lane) => marksOf(lane, primaries));
+    this.joinAlike(lanes, (lane) => groupsOf(lane, settings));
+  }
+
+  federates(one: Lane, other: Lane): boolean {
+    const [a, b] = [this.index.get(one), this.index.get(other)];
+    return a !== undefined && b !== undefined && this.links.find(a) === this.links.find(b);
+  }
+
+  private join(one: Lane, other: Lane): void {
+    const [a, b] = [this.index.get(one), this.index.get(other)];
+    if (a !== undefined && b !== undefined && one.product === other.product) this.links.join(a, b);
+  }
+
+  private joinAlike(lanes: readonly Lane[], marks: (lane: Lane) => Iterable<string>): void {
+    const seen = new Map<string, Lane>();
+    for (const lane of lanes) {
+      for (const mark of marks(lane)) {
+        const other = seen.get(`${lane.product} ${mark}`);
+        if (other === undefined) seen.set(`${lane.product} ${mark}`, lane);
+        else this.join(lane, other);
+      }
+    }
+  }
+}
+
+/** Nomad has one pool for all regions, so each of its server joins counts as a WAN join. */
+export function wanEdgesOf(lane: Lane, ownership: Ownership): WanEdge[] {
+  const list = lane.product === "nomad" ? "lan" : "wan";
+  return lane.agents.flatMap((from) =>
+    from.joins
+      .filter((join) => join.list === list)
+      .flatMap((join) => ownership.ownersOf(join, from).map((to) => ({ from, to }))),
+  );
+}
+
+/** Lanes with an equal mark are federated: a WAN seed or selector, or mesh gateways with the same primary. */
+function marksOf(lane: Lane, primaries: ReadonlySet<string>): string[] {
+  const { product, agents } = lane;
+  if (product === "nomad")
+    return agents.flatMap((agent) =>
+      agent.joins.flatMap((join) => (join.list === "lan" ? (seedOf(join, agent) ?? []) : [])),
+    );
+  if (product !== "consul") return [];
+  const wan = agents.flatMap((agent) =>
+    agent.joins.filter(({ list }) => list === "wan").map((join) => ({ join, agent })),
+  );
+  const centre = primaryNames(lane)[0] ?? (primaries.has(lane.name) ? lane.name : "");
+  const gateways = agents.some(
+    ({ settings }) => known(settings.scalar("connect.enable_mesh_gateway_wan_federation")) === true,
+  );
+  return [
+    ...wan.flatMap(({ join, agent }) => seedOf(join, agent) ?? []),
+    ...(gateways ? [`mesh gateways ${centre}`] : []),
+  ];
+}
+
+function primaryNames({ servers }: Lane): string[] {
+  return [...new Set(servers.flatMap(({ primary }) => known(primary)?.toLowerCase() ?? []))];
+}
+
+/** The lanes that its servers name as primary. Of several clusters with that name, those in the same folder. */
+function primariesOf(lane: Lane, lanes: readonly Lane[]): readonly Lane[] {
+  return primaryNames(lane).flatMap((name) => {
+    const all = lanes.filter((other) => other.product === lane.product && other.name === name);
+    // Clients whose servers no file joins to them are no cluster of their own.
+    const serving = all.filter(({ servers }) => servers.length > 0);
+    const named = serving.length > 0 ? serving : all;
+    const near = named.filter(({ site }) => site === lane.site);
+    const meant = near.length > 0 ? near : named;
+    if (new Set(meant.map(({ component }) => component)).size < 2) return meant;
+    const folders = foldersOf(lane);
+    return meant.filter((other) => [...foldersOf(other)].some((folder) => folders.has(folder)));
+  });
+}
+
+function foldersOf({ agents }: Lane): ReadonlySet<string> {
+  return new Set(agents.map(({ home: { path } }) => folderOf(path)));
+}
+
+function groupsOf(lane: Lane, { federations }: FleetSettings): string[] {
+  return federations.flatMap((group, index) =>
+    group.some((name) => name.toLowerCase() === lane.name.toLowerCase()) ? [String(index)] : [],
+  );
 }

@@ -1,4 +1,8 @@
-/** What two agents or files have to do with each other, how sure that is, and by what it shows. */
+/** What two agents have to do with each other, such as sharing a machine; how sure that is, and by what it shows. */
+import { folderOf } from "../fileNames.ts";
+import type { Agent } from "./agent.ts";
+import { boundAddress, ipOf } from "./gossipAddress.ts";
+import { isLoopbackHost, isUnspecified } from "./host.ts";
 
 export type Certainty = "certain" | "likely" | "unknown";
 
@@ -11,4 +15,55 @@ export interface Relation {
 /** Only what rests on certain relations alone is certain. */
 export function areCertain(relations: readonly Relation[]): boolean {
   return relations.every(({ certainty }) => certainty === "certain");
+}
+
+const PARENTS = new Set(["hosts", "host_vars", "nodes", "machines", "vms"]);
+/** `server-2`, `node1`, `client`: such folders hold one machine of a cluster each. */
+const MACHINE =
+  /^(?:agent|client|consul|host|machine|master|member|node|nomad|serf|server|srv|vm|worker)(?:[-_]?[a-z0-9]{1,3})?$/i;
+
+/** The machine that a file belongs to, where its path tells: `hosts/ams-1/etc/consul.d` is on ams-1. */
+export function hostFolderOf(path: string): string | undefined {
+  const folders = path.split("/").slice(0, -1);
+  const parent = parentOfHosts(folders);
+  return parent === -1 ? undefined : folders[parent + 1]?.toLowerCase();
+}
+
+/** Where the machines of the agent's cluster have their files: a folder, a Compose project or a Helm release. */
+export function placeOf({ nameScope, home }: Agent): string {
+  if (nameScope !== "") return nameScope;
+  const folders = home.path.split("/").slice(0, -1);
+  const parent = parentOfHosts(folders);
+  if (parent !== -1) return folders.slice(0, parent + 1).join("/");
+  const isMachine = MACHINE.test(folders.at(-1) ?? "");
+  return isMachine ? folders.slice(0, -1).join("/") : folderOf(home.path);
+}
+
+function parentOfHosts(folders: readonly string[]): number {
+  return folders.findIndex((folder) => PARENTS.has(folder.toLowerCase()));
+}
+
+/**
+ * If the ports of two agents at one address are equal too, they are not on one machine: the address was assigned twice.
+ */
+export function machineRelation(one: Agent, other: Agent): Relation {
+  const apart: Relation = { certainty: "unknown", because: "no file says that they share a machine" };
+  if (one.site !== other.site) return apart;
+  if (one.host !== undefined && other.host !== undefined)
+    return one.host === other.host ? { certainty: "certain", because: `both run on ${one.host}` } : apart;
+  const [ip, otherIp] = [one, other].map((agent) => ipOf(boundAddress(agent)));
+  if (ip === undefined || otherIp === undefined || isUnspecified(ip)) return apart;
+  if (isLoopbackHost(ip))
+    return isLoopbackHost(otherIp) ? { certainty: "certain", because: "both listen on loopback" } : apart;
+  return ip === otherIp && one.ports.lan !== other.ports.lan
+    ? { certainty: "certain", because: `both listen at ${ip}, with ports of their own` }
+    : apart;
+}
+
+/** Agents on one machine have a mark in common, so only agents with equal marks need to be compared. */
+export function machineMarks(agent: Agent): readonly string[] {
+  const ip = ipOf(boundAddress(agent));
+  const name = agent.host === undefined ? [] : [`${agent.site}|name ${agent.host}`];
+  if (ip === undefined || isUnspecified(ip)) return name;
+  return [...name, `${agent.site}|${isLoopbackHost(ip) ? "loopback" : ip}`];
 }

@@ -2,8 +2,7 @@
 import { ipToBytes } from "../../base/address.ts";
 import type { Agent, AgentAddress } from "../model/agent.ts";
 import { allowListOf, covers, type AllowList, type AllowListEntry } from "../model/allowList.ts";
-import { agentsOfDatacenter, datacenterKey } from "../model/datacenter.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Where } from "../model/located.ts";
 import type { Report, Rule } from "../rule.ts";

@@ -2,8 +2,7 @@
 import type { TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import { allowListOf, allows, textOf, type AllowList, type AllowListKey } from "../model/allowList.ts";
-import { agentsOfDatacenter, datacenterKey } from "../model/datacenter.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { reachableIp } from "../model/gossipAddress.ts";
 import type { Where } from "../model/located.ts";
 import type { Report, Rule } from "../rule.ts";

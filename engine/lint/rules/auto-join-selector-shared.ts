@@ -1,12 +1,11 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
 import type { Agent } from "../model/agent.ts";
-import type { AutoJoin } from "../model/autoJoin.ts";
+import { dependsOnPlace, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossipSeal.ts";
 import type { Join } from "../model/join.ts";
-import { dependsOnPlace, isIncomparable } from "../model/providers.ts";
-import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 import type { Rule } from "../rule.ts";
+import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 
 export const autoJoinSelectorShared: Rule = {
   code: "GM503",

@@ -1,10 +1,9 @@
 /** GM501: a provider string that finds more machines than those of one pool. */
 import { setValue } from "../edits.ts";
 import type { Product } from "../model/agent.ts";
-import type { AutoJoin } from "../model/autoJoin.ts";
+import { isKnownProvider, missingSelectors, type AutoJoin } from "../model/autoJoin.ts";
 import type { Join } from "../model/join.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import { isKnownProvider, missingSelectors } from "../model/providers.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 export const autoJoinUnfiltered: Rule = {

@@ -1,7 +1,7 @@
 /** GM504: the selector that finds the servers of all datacenters, in a LAN list. */
-import type { Where } from "../model/located.ts";
+import { isIncomparable } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { isIncomparable } from "../model/providers.ts";
+import type { Where } from "../model/located.ts";
 import type { Rule } from "../rule.ts";
 
 export const autoJoinWanSelectorInLan: Rule = {

@@ -1,15 +1,15 @@
 /** GM502: a selector that would find the next datacenter's machines just as well. */
 import type { Agent } from "../model/agent.ts";
-import type { AutoJoin } from "../model/autoJoin.ts";
-import { expectedServers } from "../model/clusters.ts";
-import type { Fleet } from "../model/fleet.ts";
 import {
+  isIncomparable,
   isKnownProvider,
   isScoped,
-  isIncomparable,
   missingSelectors,
   selectingValues,
-} from "../model/providers.ts";
+  type AutoJoin,
+} from "../model/autoJoin.ts";
+import { expectedServers } from "../model/clusters.ts";
+import type { Fleet } from "../model/fleet.ts";
 import type { Report, Rule } from "../rule.ts";
 import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 

@@ -1,9 +1,9 @@
 /** GM305: servers that wait for different numbers of servers. */
 import { setValue } from "../edits.ts";
+import { clusterNoun } from "../model/agent.ts";
+import { majorityOf } from "../model/collections.ts";
 import type { Lane } from "../model/lane.ts";
 import type { Known } from "../model/located.ts";
-import { majorityOf } from "../model/majority.ts";
-import { clusterNoun } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const bootstrapExpectMismatch: Rule = {

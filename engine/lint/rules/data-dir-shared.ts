@@ -1,9 +1,9 @@
 /** GM701: two agents of one machine keep their state in one place. */
-import { addTo } from "../model/multimap.ts";
 import type { Agent, Product } from "../model/agent.ts";
+import { addTo } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known, type Where } from "../model/located.ts";
-import { machineMarks, machineRelation } from "../model/machine.ts";
+import { machineMarks, machineRelation } from "../model/relation.ts";
 import type { Rule } from "../rule.ts";
 
 export const dataDirShared: Rule = {

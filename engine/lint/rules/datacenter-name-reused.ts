@@ -1,11 +1,10 @@
 /** GM104: two clusters that nothing connects, under one name. */
-import { addTo } from "../model/multimap.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
+import { addTo } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { isLoopbackHost, isShortName } from "../model/host.ts";
 import { haveDifferentKeys } from "../model/gossipSeal.ts";
+import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Lane } from "../model/lane.ts";
-import { clusterNoun, clusterPlace } from "../model/naming.ts";
 import { areTwoEnvironments } from "../model/site.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,10 +1,9 @@
 /** GM302: two spellings of one datacenter name. */
 import { setValue } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
+import type { Fleet } from "../model/fleet.ts";
 import type { Known } from "../model/located.ts";
-import { clusterNoun, isSpellingVariant } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const datacenterNameVariant: Rule = {

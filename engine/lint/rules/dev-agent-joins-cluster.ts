@@ -1,8 +1,7 @@
 /** GM107: an agent for trying things out that joins a real cluster. */
 import { removeJoin } from "../edits.ts";
-import { agentName } from "../model/agentName.ts";
+import { agentName, clusterNoun, clusterOf } from "../model/agent.ts";
 import { letsIn } from "../model/gossipSeal.ts";
-import { clusterNoun, clusterOf } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const devAgentJoinsCluster: Rule = {

@@ -1,9 +1,8 @@
 /** GM303: two agents that their cluster takes for one. */
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, type Agent } from "../model/agent.ts";
+import { addTo } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Known, Located } from "../model/located.ts";
-import { addTo } from "../model/multimap.ts";
-import { clusterNoun } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const duplicateNodeIdentity: Rule = {

@@ -1,10 +1,9 @@
 /** GM402: one pool, several keys. */
 import { copyKey } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
+import { majorityOf } from "../model/collections.ts";
 import type { Lane } from "../model/lane.ts";
 import type { Origin, Where } from "../model/located.ts";
-import { majorityOf } from "../model/majority.ts";
-import { clusterNoun, clusterPlace } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionInconsistentInDatacenter: Rule = {

@@ -1,10 +1,8 @@
 /** GM404: a federation whose datacenters cannot decrypt each other's gossip. */
 import { copyKey } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { clusterOf, clusterPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
-import { clusterOf, clusterPlace } from "../model/naming.ts";
-import { whyNoWanPool } from "../model/wanPool.ts";
+import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionKeyDiffersInFederation: Rule = {

@@ -1,9 +1,8 @@
 /** GM403: one key for clusters that have nothing to do with each other. */
-import type { Agent, Product } from "../model/agent.ts";
+import { clusterNoun, isSpellingVariant, type Agent, type Product } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import type { Lane } from "../model/lane.ts";
-import { clusterNoun, isSpellingVariant } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionKeySharedByUnrelatedClusters: Rule = {

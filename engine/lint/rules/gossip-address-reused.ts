@@ -1,10 +1,10 @@
 /** GM604: two clusters claim one gossip address. */
-import { addTo } from "../model/multimap.ts";
 import type { Agent } from "../model/agent.ts";
+import { addTo } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { reachableIp } from "../model/gossipAddress.ts";
-import { isLinkLocal } from "../model/host.ts";
 import { haveDifferentKeys } from "../model/gossipSeal.ts";
+import { isLinkLocal } from "../model/host.ts";
 import { known, type Known } from "../model/located.ts";
 import type { Report, Rule } from "../rule.ts";
 

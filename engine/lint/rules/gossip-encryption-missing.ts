@@ -1,11 +1,10 @@
 /** GM401: a cluster whose gossip anybody may join. */
-import { addBefore } from "../edits.ts";
 import { MISPLACED_KEY } from "../agents/helm.ts";
+import { addBefore } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, clusterOf, clusterPlace, keyPlace, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { clusterNoun, clusterOf, clusterPlace, keyPlace } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const gossipEncryptionMissing: Rule = {

@@ -1,9 +1,8 @@
 /** GM406: a key that no agent can use. */
 import { rename } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent, Product } from "../model/agent.ts";
+import { keyPlace, type Agent, type Product } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
-import { keyPlace } from "../model/naming.ts";
 import type { Rule, Texts } from "../rule.ts";
 
 export const gossipKeyInvalid: Rule = {

@@ -1,11 +1,9 @@
 /** GM405: gossip without encryption is accepted or sent. */
 import { removeEntry } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
-import { agentName } from "../model/agentName.ts";
+import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { letsIn } from "../model/gossipSeal.ts";
 import { known } from "../model/located.ts";
-import { clusterOf } from "../model/naming.ts";
 import type { Report, Rule } from "../rule.ts";
 
 export const gossipVerificationOff: Rule = {

@@ -1,12 +1,11 @@
 /** GM103: an agent that joins others under the default name. */
 import { addBefore } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { keyPlace, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { Origin } from "../model/located.ts";
-import { keyPlace } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const implicitDatacenterJoin: Rule = {

@@ -1,10 +1,9 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
 import { moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, clusterOf, clusterPlace, isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isSameEntry, type Join } from "../model/join.ts";
-import { clusterNoun, clusterOf, clusterPlace, isSpellingVariant } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinOtherDatacenter: Rule = {

@@ -1,10 +1,10 @@
 /** GM106: a LAN join into another environment, which nothing but the network may hold. */
-import { areTwoEnvironments } from "../model/site.ts";
+import { clusterNoun, clusterOf } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { letsIn } from "../model/gossipSeal.ts";
 import type { Where } from "../model/located.ts";
-import { clusterNoun, clusterOf } from "../model/naming.ts";
+import { areTwoEnvironments } from "../model/site.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinOtherEnvironment: Rule = {

@@ -1,12 +1,10 @@
 /** GM105: a LAN join that links two clusters which nothing else keeps apart. */
 import { removeJoin } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
-import { agentName } from "../model/agentName.ts";
+import { agentName, clusterNoun, clusterOf, type Agent } from "../model/agent.ts";
 import { expectedServers, type Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { letsIn } from "../model/gossipSeal.ts";
 import { isSameEntry } from "../model/join.ts";
-import { clusterNoun, clusterOf } from "../model/naming.ts";
 import { areTwoEnvironments } from "../model/site.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,12 +1,10 @@
 /** GM102: one LAN seed for two datacenters. */
-import { addTo } from "../model/multimap.ts";
-import type { Agent } from "../model/agent.ts";
-import type { Fleet } from "../model/fleet.ts";
-import { isLoopbackHost } from "../model/host.ts";
-import type { Join } from "../model/join.ts";
+import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { addTo } from "../model/collections.ts";
 import { seedOf } from "../model/contacts.ts";
-import { isAnsweredNearby } from "../model/host.ts";
-import { clusterNoun, clusterOf, isSpellingVariant } from "../model/naming.ts";
+import type { Fleet } from "../model/fleet.ts";
+import { isAnsweredNearby, isLoopbackHost } from "../model/host.ts";
+import type { Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinSharedSeed: Rule = {

@@ -2,8 +2,7 @@
 import { moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import { areInDatacenterOf } from "../model/datacenter.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
 import { portOf, type Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
 

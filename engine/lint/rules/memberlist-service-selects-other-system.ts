@@ -1,6 +1,5 @@
 /** GM1005: a headless service that answers with the pods of two systems. */
-import type { HeadlessService, LabelledPods } from "../model/gossipService.ts";
-import { selects } from "../model/gossipService.ts";
+import { selects, type HeadlessService, type LabelledPods } from "../model/facts.ts";
 import { capitalised } from "../model/memberlistSystem.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,8 +1,7 @@
 /** GM905: servers that wait for each other, each in a region of its own. */
-import type { Agent } from "../model/agent.ts";
+import { clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { clusterOf, clusterPlace } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const nomadRegionLacksServers: Rule = {

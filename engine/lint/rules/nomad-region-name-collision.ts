@@ -1,9 +1,9 @@
 /** GM902: two Nomad clusters of one region name that are about to meet. */
 import type { Agent } from "../model/agent.ts";
-import type { Join } from "../model/join.ts";
+import { AddressBook, meansOneMachine } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossipSeal.ts";
+import type { Join } from "../model/join.ts";
 import { known } from "../model/located.ts";
-import { AddressBook, meansOneMachine } from "../model/strangers.ts";
 import type { Rule } from "../rule.ts";
 
 /** Source: nomad command/agent/config.go, DefaultConfig. */

@@ -1,11 +1,10 @@
 /** GM307: a federation that disagrees about its primary. */
 import { setValue } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterPlace, type Agent } from "../model/agent.ts";
+import { majorityOf } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Lane } from "../model/lane.ts";
 import type { Where } from "../model/located.ts";
-import { majorityOf } from "../model/majority.ts";
-import { clusterPlace } from "../model/naming.ts";
 import type { Rule } from "../rule.ts";
 
 export const primaryDatacenterMismatch: Rule = {

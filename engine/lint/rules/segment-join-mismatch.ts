@@ -1,11 +1,9 @@
 /** GM607: a client of a network segment joins another segment's port. */
 import { setPort } from "../edits.ts";
-import type { Agent } from "../model/agent.ts";
-import { agentsOfDatacenter } from "../model/datacenter.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { segmentsOf, type Agent } from "../model/agent.ts";
+import { agentsOfDatacenter, type Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/located.ts";
-import { segmentsOf } from "../model/segments.ts";
 import type { Report, Rule } from "../rule.ts";
 
 const DEFAULT_PORT = 8301;

@@ -2,7 +2,7 @@
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known, type Located } from "../model/located.ts";
-import { machineRelation } from "../model/machine.ts";
+import { machineRelation } from "../model/relation.ts";
 import type { Rule } from "../rule.ts";
 
 export const serfSnapshotReused: Rule = {

@@ -1,9 +1,8 @@
 /** GM308: an unknown key that resembles a setting which decides who is in a pool. */
-import { rename } from "../edits.ts";
 import { CONSUL, SERF } from "../agents/productKeys.ts";
-import { nearest } from "../config/nearest.ts";
-import type { Agent, Product } from "../model/agent.ts";
-import { keyPlace } from "../model/naming.ts";
+import { nearest } from "../config/ruleNames.ts";
+import { rename } from "../edits.ts";
+import { keyPlace, type Agent, type Product } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
 export const settingMisspelt: Rule = {

@@ -1,11 +1,10 @@
 /** GM306: several servers that elect themselves. */
 import { setValue } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Lane } from "../model/lane.ts";
 import { known, type Known, type Where } from "../model/located.ts";
-import { clusterNoun } from "../model/naming.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 export const severalSelfBootstrappingServers: Rule = {

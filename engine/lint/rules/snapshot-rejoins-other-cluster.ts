@@ -3,10 +3,10 @@ import { subnetOf } from "../../lanes/words.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Cluster } from "../model/clusters.ts";
+import { addTo } from "../model/collections.ts";
 import type { Rejoin } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known } from "../model/located.ts";
-import { addTo } from "../model/multimap.ts";
 import type { Report, Rule } from "../rule.ts";
 
 export const snapshotRejoinsOtherCluster: Rule = {

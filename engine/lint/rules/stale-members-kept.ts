@@ -1,7 +1,7 @@
 /** GM703: failed members that stay for a long time, and their addresses with them. */
 import { removeEntry } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
-import { parseGoDurationMs } from "../model/goDuration.ts";
+import { parseGoDurationMs } from "../model/assignments.ts";
 import { gossipAddress } from "../model/gossipAddress.ts";
 import { known } from "../model/located.ts";
 import { isSockaddrTemplate } from "../model/placeholder.ts";

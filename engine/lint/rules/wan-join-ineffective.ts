@@ -1,13 +1,10 @@
 /** GM203: WAN joins of an agent that has no WAN pool. */
 import { removeEntry, setValue } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/located.ts";
-import { keyPlace } from "../model/naming.ts";
-import { whyNoWanPool } from "../model/wanPool.ts";
-import type { Texts } from "../rule.ts";
-import type { Rule } from "../rule.ts";
+import type { Rule, Texts } from "../rule.ts";
 
 export const wanJoinIneffective: Rule = {
   code: "GM203",

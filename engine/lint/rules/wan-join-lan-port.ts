@@ -1,11 +1,9 @@
 /** GM202: a WAN join to the LAN port. */
 import { moveJoin, setPort } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
-import { areInDatacenterOf } from "../model/datacenter.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { whyNoWanPool, type Agent } from "../model/agent.ts";
+import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
 import { portOf, type Join } from "../model/join.ts";
-import { whyNoWanPool } from "../model/wanPool.ts";
 import type { Rule } from "../rule.ts";
 
 export const wanJoinLanPort: Rule = {

@@ -1,9 +1,7 @@
 /** GM206: a WAN list that leads nowhere else. */
-import type { Agent } from "../model/agent.ts";
+import { clusterOf, keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
-import { clusterOf, keyPlace } from "../model/naming.ts";
-import { whyNoWanPool } from "../model/wanPool.ts";
 import type { Rule } from "../rule.ts";
 
 export const wanJoinOwnDatacenterOnly: Rule = {

@@ -8,7 +8,7 @@ import type { SideKey } from "../../firewall/sides.ts";
 import type { CaseMember, RunbookCase } from "../../unmix/case.ts";
 import type { RaftReading } from "../../unmix/observation.ts";
 import { serverTools } from "../../unmix/serverTools.ts";
-import type { Troupe } from "./troupe.ts";
+import type { SimulatedPool } from "./simulatedPool.ts";
 
 /** Time between two checks of a leader's list for servers to add, ms. */
 const RECONCILE_MS = 60_000;
@@ -20,7 +20,7 @@ export class Rafts {
   constructor(
     private readonly servers: readonly CaseMember[],
     private readonly own: RunbookCase,
-    private readonly troupe: Troupe,
+    private readonly pool: SimulatedPool,
   ) {
     const isMerged = own.kind === "R" || own.kind === "M";
     for (const { id, side } of servers)
@@ -32,7 +32,7 @@ export class Rafts {
 
   /** Updates the voters from the lists and the network as they are now. */
   look(): void {
-    const now = this.troupe.now;
+    const now = this.pool.now;
     const isReconciling = now - this.reconciledAt >= RECONCILE_MS;
     if (isReconciling) this.reconciledAt = now;
     for (const leader of new Set(this.servers.map(({ id }) => this.leaderFor(id)))) {
@@ -40,7 +40,7 @@ export class Rafts {
       const before = this.voters.get(leader) ?? new Set<number>();
       const home = this.servers.find(({ id }) => id === leader)?.datacenter;
       const after = this.servers.filter(({ id, datacenter }) => {
-        const state = this.troupe.stateOn(leader, id);
+        const state = this.pool.stateOn(leader, id);
         if (before.has(id)) return state !== "left" || id === leader;
         return isReconciling && datacenter === home && state === "alive" && this.hasRpc(leader, id);
       });
@@ -56,7 +56,7 @@ export class Rafts {
 
   readings(atMs: number): RaftReading[] {
     return this.servers
-      .filter(({ id }) => this.troupe.isRunning(id))
+      .filter(({ id }) => this.pool.isRunning(id))
       .map(({ id: server }) => {
         const leader = this.leaderFor(server);
         const peers = [...(this.voters.get(server) ?? [])].map((id) => ({
@@ -71,7 +71,7 @@ export class Rafts {
 
   /** The first electable server that this one reaches. All servers choose the same one, as with Raft's terms. */
   private leaderFor(server: number): number | undefined {
-    if (!this.troupe.isRunning(server)) return undefined;
+    if (!this.pool.isRunning(server)) return undefined;
     return [...(this.voters.get(server) ?? [])].find(
       (other) => this.hasRpc(server, other) && this.isElectable(other),
     );
@@ -79,7 +79,7 @@ export class Rafts {
 
   private isElectable(server: number): boolean {
     const voters = this.voters.get(server) ?? new Set<number>();
-    if (!this.troupe.isRunning(server) || !voters.has(server)) return false;
+    if (!this.pool.isRunning(server) || !voters.has(server)) return false;
     const reached = [...voters].filter(
       // A server whose configuration lacks this one does not vote for it.
       (other) => this.hasRpc(server, other) && (this.voters.get(other)?.has(server) ?? false),
@@ -88,8 +88,8 @@ export class Rafts {
   }
 
   private hasRpc(one: number, other: number): boolean {
-    if (!this.troupe.isRunning(one) || !this.troupe.isRunning(other)) return false;
-    const { network } = this.troupe;
+    if (!this.pool.isRunning(one) || !this.pool.isRunning(other)) return false;
+    const { network } = this.pool;
     const port = (id: number): number =>
       this.servers.find((server) => server.id === id)?.rpcPort || serverTools(this.own.poolKind).rpcPort;
     return (

@@ -1,5 +1,5 @@
 /**
- * Follows the runbook of a case to its end on a copy of the pool in virtual time. Or plays other steps or an incomplete
+ * Follows the runbook of a case to its end on a copy of the pool in virtual time. Or simulates other steps or an incomplete
  * cut, to show the consequences. Same case, same seed, same rehearsal. The result holds as far as the assumptions do.
  */
 import { ok, type Result } from "../../base/result.ts";
@@ -12,8 +12,8 @@ import { isMerged } from "../../unmix/raftChecks.ts";
 import { boardOf, isolated, observe, offer, say, type Board } from "../../unmix/runbook.ts";
 import { actionKey } from "../../unmix/step.ts";
 import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../unmix/windows.ts";
-import { companyOf, type Company } from "./company.ts";
-import { Hands } from "./hands.ts";
+import { RunbookOperator } from "./operator.ts";
+import { selectMembers, type RehearsalCase } from "./selection.ts";
 import { AS_ASKED, type Act, type RetryLoop, type WhatIf } from "./whatIf.ts";
 
 export interface RehearsedLine {
@@ -52,16 +52,19 @@ export function rehearseUnmix(
   runbookCase: RunbookCase,
   { seed, whatIf }: RehearsalOptions = { seed: 1, whatIf: AS_ASKED },
 ): Result<UnmixRehearsal, string> {
-  const company = companyOf(runbookCase, whatIf);
-  if (!company.ok) return company;
-  const performance = new Performance(company.value, seed);
+  const selection = selectMembers(runbookCase, whatIf);
+  if (!selection.ok) return selection;
+  const performance = new Performance(selection.value, seed);
   const rehearsal = performance.run();
-  return ok(rehearsal.holds || !performance.isOfKindR ? rehearsal : asKindR(rehearsal, company.value));
+  return ok(rehearsal.holds || !performance.isOfKindR ? rehearsal : asKindR(rehearsal, selection.value));
 }
 
 /** Adds what becomes of it if people follow the runbook that is right for it. */
-function asKindR(rehearsal: UnmixRehearsal, company: Company): UnmixRehearsal {
-  const other = new Performance({ ...company, case: { ...company.case, kind: "R" } }, rehearsal.seed).run();
+function asKindR(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
+  const other = new Performance(
+    { ...selection, case: { ...selection.case, kind: "R" } },
+    rehearsal.seed,
+  ).run();
   const end = other.holds ? "it holds" : `it would not hold either. ${other.verdict}`;
   const why = "A leader takes in every server of its own region or datacenter that gossip shows as alive.";
   return {
@@ -71,7 +74,7 @@ function asKindR(rehearsal: UnmixRehearsal, company: Company): UnmixRehearsal {
 }
 
 class Performance {
-  private readonly hands: Hands;
+  private readonly operator: RunbookOperator;
   private journal: Journal;
   private readonly lines: RehearsedLine[] = [];
   private startedAt: Instant = 0;
@@ -79,47 +82,47 @@ class Performance {
   private readonly reached = new Set<RetryLoop>();
 
   constructor(
-    private readonly company: Company,
+    private readonly selection: RehearsalCase,
     private readonly seed: number,
   ) {
-    this.hands = new Hands(company, seed);
-    this.journal = openJournal(company.case, company.case.openedAtMs);
+    this.operator = new RunbookOperator(selection, seed);
+    this.journal = openJournal(selection.case, selection.case.openedAtMs);
   }
 
   run(): UnmixRehearsal {
-    const { troupe } = this.hands;
-    const mixedMs = troupe.mix();
-    this.startedAt = troupe.now;
+    const { pool } = this.operator;
+    const mixedMs = pool.mix();
+    this.startedAt = pool.now;
     if (mixedMs === undefined)
       return this.result(false, "The simulated pool didn't form. Try another --seed.");
     this.tell(
-      `${this.company.case.members.length} members list each other, ${waitText(mixedMs)} after one join`,
+      `${this.selection.case.members.length} members list each other, ${waitText(mixedMs)} after one join`,
     );
     this.setOut();
-    this.journal = openJournal(this.company.case, this.nowMs);
-    for (const id of [...this.company.absent, ...this.company.whatIf.returners])
+    this.journal = openJournal(this.selection.case, this.nowMs);
+    for (const id of [...this.selection.absent, ...this.selection.whatIf.returners])
       this.journal = say(this.journal, { step: "evidence", what: "down", member: id }, this.nowMs);
-    return this.company.whatIf.order === undefined
+    return this.selection.whatIf.order === undefined
       ? this.follow()
-      : this.improvise(this.company.whatIf.order);
+      : this.improvise(this.selection.whatIf.order);
   }
 
   /** Stops the members that are away, and begins the retry loops. */
   private setOut(): void {
-    const { absent, whatIf } = this.company;
-    for (const id of [...absent, ...whatIf.returners]) this.hands.troupe.stop(id);
-    for (const loop of whatIf.retryLoops) this.hands.loop(loop.from, loop.to, () => this.hasReached(loop));
-    this.hands.pass(1_000);
+    const { absent, whatIf } = this.selection;
+    for (const id of [...absent, ...whatIf.returners]) this.operator.pool.stop(id);
+    for (const loop of whatIf.retryLoops) this.operator.loop(loop.from, loop.to, () => this.hasReached(loop));
+    this.operator.pass(1_000);
   }
 
   /** A loop ends with its first success after the rules were lifted. */
   private hasReached({ from, to }: RetryLoop): boolean {
-    return this.journal.liftedAtMs !== undefined && this.hands.troupe.stateOn(from, to) === "alive";
+    return this.journal.liftedAtMs !== undefined && this.operator.pool.stateOn(from, to) === "alive";
   }
 
   private noteRetries(): void {
-    const { members } = this.company.case;
-    for (const loop of this.company.whatIf.retryLoops) {
+    const { members } = this.selection.case;
+    for (const loop of this.selection.whatIf.retryLoops) {
       if (this.reached.has(loop) || !this.hasReached(loop)) continue;
       this.reached.add(loop);
       const where = loop.place === "" ? "" : ` (${loop.place})`;
@@ -131,12 +134,12 @@ class Performance {
 
   /** Whether this is the runbook of another kind, and the two sides share a Raft by now. */
   get isOfKindR(): boolean {
-    const context = { journal: this.journal, seen: this.hands.read(this.nowMs), nowMs: this.nowMs };
-    return this.company.case.kind === "P" && isMerged(context, 0);
+    const context = { journal: this.journal, seen: this.operator.read(this.nowMs), nowMs: this.nowMs };
+    return this.selection.case.kind === "P" && isMerged(context, 0);
   }
 
   private get nowMs(): number {
-    return this.company.case.openedAtMs + Math.floor(this.hands.troupe.now - this.startedAt);
+    return this.selection.case.openedAtMs + Math.floor(this.operator.pool.now - this.startedAt);
   }
 
   private follow(): UnmixRehearsal {
@@ -144,7 +147,7 @@ class Performance {
     let alarmAt: number | undefined;
     let before = "";
     for (;;) {
-      const seen = this.hands.read(this.nowMs);
+      const seen = this.operator.read(this.nowMs);
       this.noteRetries();
       const reopened = this.take(observe(this.journal, seen, this.nowMs));
       if (reopened !== undefined) return this.result(false, reopened);
@@ -161,7 +164,7 @@ class Performance {
           `The runbook stops at “${current.title}”. ${[`${board.check.progress}.`, ...board.check.missing].join(" ")}`,
         );
       if (alarm === "") this.act(board, seen);
-      this.hands.pass(READ_EVERY_MS);
+      this.operator.pass(READ_EVERY_MS);
     }
   }
 
@@ -180,11 +183,11 @@ class Performance {
       if (!boardOf(this.journal, seen, this.nowMs).actions.some((each) => actionKey(each) === key)) continue;
       done.add(key);
       this.take(offer(this.journal, seen, action, this.nowMs));
-      this.hands.do(action);
+      this.operator.do(action);
       if (action.kind === "cut") {
-        this.tell(this.hands.cutText);
-        this.hands.pass(1_000);
-        this.take(isolated(this.journal, this.hands.verify(), true, this.nowMs));
+        this.tell(this.operator.cutText);
+        this.operator.pass(1_000);
+        this.take(isolated(this.journal, this.operator.verify(), true, this.nowMs));
       }
     }
     this.speak(step);
@@ -192,7 +195,7 @@ class Performance {
 
   /** Reports a step as done, if that brings the runbook forward. */
   private speak(step: StepId): void {
-    const seen = this.hands.read(this.nowMs);
+    const seen = this.operator.read(this.nowMs);
     const { check } = boardOf(this.journal, seen, this.nowMs);
     const said = say(this.journal, { step, what: "done" }, this.nowMs);
     const after = boardOf(said, seen, this.nowMs).check;
@@ -211,14 +214,14 @@ class Performance {
     const news = journal.log.slice(this.told);
     this.told = journal.log.length;
     this.journal = journal;
-    for (const { atMs, text } of news) this.lines.push({ atMs: atMs - this.company.case.openedAtMs, text });
+    for (const { atMs, text } of news) this.lines.push({ atMs: atMs - this.selection.case.openedAtMs, text });
     return news.find(({ reopenedFor }) => reopenedFor !== undefined)?.reopenedFor;
   }
 
   private end(seen: Observation): UnmixRehearsal {
     const heard = this.heardIn(seen);
     if (heard !== "") return this.result(false, `The pools are still merged: ${heard}`);
-    const { kind } = this.company.case;
+    const { kind } = this.selection.case;
     const when =
       kind === "M"
         ? "two minutes after the start, no list shows a name twice."
@@ -236,44 +239,44 @@ class Performance {
     this.tell("two minutes of watching");
     let isApart = false;
     for (let passed = 0; passed < WATCH_MS; passed += READ_EVERY_MS) {
-      this.hands.pass(READ_EVERY_MS);
+      this.operator.pass(READ_EVERY_MS);
       this.noteRetries();
-      const heard = this.heardIn(this.hands.read(this.nowMs));
+      const heard = this.heardIn(this.operator.read(this.nowMs));
       if (heard !== "" && isApart) return this.result(false, `Members of the other side are back: ${heard}`);
       isApart ||= heard === "";
     }
-    return this.end(this.hands.read(this.nowMs));
+    return this.end(this.operator.read(this.nowMs));
   }
 
   private perform(act: Act): void {
     switch (act) {
       case "cut":
-        this.hands.cut("gossip");
-        return this.tell(this.hands.cutText);
+        this.operator.cut("gossip");
+        return this.tell(this.operator.cutText);
       case "wait":
         return this.waitFailed();
       case "leave":
         for (const on of ["a", "b"] as const)
-          this.hands.forceLeave(
+          this.operator.forceLeave(
             on,
-            this.company.case.members.filter(({ side }) => side !== on).map(({ id }) => id),
+            this.selection.case.members.filter(({ side }) => side !== on).map(({ id }) => id),
           );
         return;
       case "hold":
-        return this.hands.pass(HOLD_MS);
+        return this.operator.pass(HOLD_MS);
       case "lift":
         this.journal = { ...this.journal, liftedAtMs: this.nowMs };
-        return this.hands.lift();
+        return this.operator.lift();
     }
   }
 
   private waitFailed(): void {
-    const { plane } = this.company.case;
-    const [more, fewer] = largerFirst(this.company.case);
+    const { plane } = this.selection.case;
+    const [more, fewer] = largerFirst(this.selection.case);
     const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, plane);
-    while (this.nowMs < untilMs && this.heardIn(this.hands.read(this.nowMs)) !== "")
-      this.hands.pass(READ_EVERY_MS);
-    this.hands.pass(settleMs(plane));
+    while (this.nowMs < untilMs && this.heardIn(this.operator.read(this.nowMs)) !== "")
+      this.operator.pass(READ_EVERY_MS);
+    this.operator.pass(settleMs(plane));
   }
 
   private heardIn(seen: Observation): string {
@@ -284,11 +287,11 @@ class Performance {
   }
 
   private tell(text: string): void {
-    this.lines.push({ atMs: this.nowMs - this.company.case.openedAtMs, text });
+    this.lines.push({ atMs: this.nowMs - this.selection.case.openedAtMs, text });
   }
 
   private result(holds: boolean, verdict: string): UnmixRehearsal {
-    const { case: own, assumptions } = this.company;
+    const { case: own, assumptions } = this.selection;
     return {
       kind: own.kind,
       members: own.members.length,

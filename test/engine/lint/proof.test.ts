@@ -56,5 +56,6 @@ it("a trial leaves the session as it was", () => {
   expect(tried).not.toEqual(before[0]);
   expect([session.findings(), session.fleet]).toEqual(before.slice(0, 2));
   expect(session.files().map(({ source }) => source.text)).toEqual([SERVER]);
-  expect(session.update().size).toBe(0);
+  session.update();
+  expect(session.fleet).toBe(before[1]);
 });

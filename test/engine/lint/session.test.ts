@@ -11,14 +11,18 @@ const dc2 = 'datacenter = "dc2"\nserver = true\nretry_join = ["10.1.0.10"]\n';
 
 const session = (): FleetSession => new FleetSession({ rules: RULES });
 
+function updated(open: FleetSession): readonly string[] {
+  open.update();
+  return marks(open.findings());
+}
+
 describe("a session", () => {
   it("tells of a mistake when the second of its two files is opened", () => {
     const open = session();
     open.open("dc2.hcl", dc2);
-    expect(open.update()).toEqual(new Map());
+    expect(updated(open)).toEqual([]);
     open.open("dc1.hcl", dc1);
-    expect([...open.update().keys()]).toEqual(["dc2.hcl"]);
-    expect(marks(open.findings())).toEqual(["GM101 dc2.hcl:3"]);
+    expect(updated(open)).toEqual(["GM101 dc2.hcl:3"]);
   });
 
   it("takes a finding back when the other file changes, and when it closes", () => {
@@ -27,11 +31,11 @@ describe("a session", () => {
     open.open("dc2.hcl", dc2);
     open.update();
     open.open("dc1.hcl", dc1.replace("dc1", "dc2"));
-    expect(open.update().get("dc2.hcl")).toEqual([]);
+    expect(updated(open)).toEqual([]);
     open.open("dc1.hcl", dc1);
-    expect(open.update().get("dc2.hcl")).toHaveLength(1);
+    expect(updated(open)).toHaveLength(1);
     open.close("dc1.hcl");
-    expect(open.update().get("dc2.hcl")).toEqual([]);
+    expect(updated(open)).toEqual([]);
   });
 
   it("says nothing new when a comment is typed, but moves its findings along", () => {
@@ -40,9 +44,9 @@ describe("a session", () => {
     open.open("dc2.hcl", dc2);
     open.update();
     open.open("dc1.hcl", `${dc1}# a note\n`);
-    expect(open.update()).toEqual(new Map());
+    expect(updated(open)).toEqual(["GM101 dc2.hcl:3"]);
     open.open("dc2.hcl", `# a note\n${dc2}`);
-    expect(marks([...open.update().values()].flat())).toEqual(["GM101 dc2.hcl:4"]);
+    expect(updated(open)).toEqual(["GM101 dc2.hcl:4"]);
   });
 
   it("keeps the agents of files that nobody touched", () => {

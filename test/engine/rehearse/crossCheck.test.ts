@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../../engine/lint/finding.ts";
-import { isSpellingVariant } from "../../../engine/lint/model/naming.ts";
+import { isSpellingVariant } from "../../../engine/lint/model/agent.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import { sessionOf } from "../../../engine/lint/session.ts";
 import { rehearse } from "../../../engine/rehearse/rehearse.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readConfig } from "../../../engine/lint/config/readConfig.ts";
+import { readConfig } from "../../../engine/lint/config/config.ts";
 import { parseYaml } from "../../../engine/lint/parse/yaml.ts";
 import { RULE_NAMES } from "../../../engine/entry/lint/ruleCatalogue.ts";
 import {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { Readable, Writable } from "node:stream";
 import { afterEach, expect, it } from "vitest";
 import { runLint } from "../../../../engine/entry/commands/lint.ts";
-import type { LintArguments } from "../../../../engine/entry/lint/arguments.ts";
+import type { LintArguments } from "../../../../engine/entry/lint/prepareRun.ts";
 import { runRules } from "../../../../engine/entry/commands/rules.ts";
 import { VERSION } from "../../../../engine/entry/version.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesOf, textOf } from "../../../../engine/entry/lint/textFile.ts";
+import { bytesOf, textOf } from "../../../../engine/entry/lint/discover.ts";
 
 const TEXT = '# Büro in Köln – "nur intern"\nretry_join = ["10.1.0.3"]\n';
 const wide = Buffer.from(TEXT, "utf16le");

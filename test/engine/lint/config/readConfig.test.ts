@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
-import { readConfig } from "../../../../engine/lint/config/readConfig.ts";
+import { readConfig } from "../../../../engine/lint/config/config.ts";
 import { RuleNames } from "../../../../engine/lint/config/ruleNames.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";
 import { parseYaml } from "../../../../engine/lint/parse/yaml.ts";

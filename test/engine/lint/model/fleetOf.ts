@@ -2,7 +2,7 @@
 import type { Agent } from "../../../../engine/lint/model/agent.ts";
 import type { Fleet } from "../../../../engine/lint/model/fleet.ts";
 import { known } from "../../../../engine/lint/model/located.ts";
-import type { FleetSettings } from "../../../../engine/lint/model/settings.ts";
+import type { FleetSettings } from "../../../../engine/lint/model/facts.ts";
 import { sessionOf } from "../../../../engine/lint/session.ts";
 
 export function fleetOf(files: Readonly<Record<string, string>>, settings?: FleetSettings): Fleet {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseGoDurationMs } from "../../../../engine/lint/model/goDuration.ts";
+import { parseGoDurationMs } from "../../../../engine/lint/model/assignments.ts";
 
 const HOUR = 3_600_000;
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { readJoinAddress } from "../../../../engine/lint/model/joinAddress.ts";
+import { readJoinAddress } from "../../../../engine/lint/model/join.ts";
 
 it.each([
   ["10.0.0.1", "10.0.0.1", undefined],

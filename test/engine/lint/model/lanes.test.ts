@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NO_SETTINGS, type FleetSettings } from "../../../../engine/lint/model/settings.ts";
+import { NO_SETTINGS, type FleetSettings } from "../../../../engine/lint/model/facts.ts";
 import { fleetOf } from "./fleetOf.ts";
 
 const lanes = (files: Readonly<Record<string, string>>): string[] =>

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { readAutoJoin } from "../../../../engine/lint/model/autoJoin.ts";
 import {
   dependsOnPlace,
   isIncomparable,
   isScoped,
   missingSelectors,
-} from "../../../../engine/lint/model/providers.ts";
+  readAutoJoin,
+} from "../../../../engine/lint/model/autoJoin.ts";
 
 it.each([
   ["provider=aws tag_key=a tag_value=b", []],

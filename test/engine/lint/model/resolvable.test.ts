@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { resolvableNames } from "../../../../engine/lint/model/resolvable.ts";
-import { NO_SETTINGS } from "../../../../engine/lint/model/settings.ts";
+import { resolvableNames } from "../../../../engine/lint/model/fleet.ts";
+import { NO_SETTINGS } from "../../../../engine/lint/model/facts.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { FleetSession, lintFleet } from "../../../../engine/lint/session.ts";
 

@@ -16,8 +16,8 @@ export interface Pool {
 }
 
 /** One gossip member: an agent's in its LAN or WAN pool, or one that is known only from a join list. */
-export interface Actor {
-  /** Unique on the stage, and its name in gossip. */
+export interface SimulatedMember {
+  /** Unique in the rehearsal, and its name in gossip. */
   readonly name: string;
   readonly pool: Pool;
   /** Undefined for a seed that no file describes. */
@@ -30,28 +30,28 @@ export interface Actor {
   readonly seal: GossipSeal;
   readonly label: string;
   /** Whether its allow list admits an address, by the files' own addresses; undefined without a list. */
-  readonly admits: ((other: Actor) => boolean) | undefined;
+  readonly admits: ((other: SimulatedMember) => boolean) | undefined;
 }
 
-/** One actor would contact another, because a file says so. */
+/** One member would contact another, because a file says so. */
 export interface Contact {
-  readonly from: Actor;
-  readonly to: Actor;
+  readonly from: SimulatedMember;
+  readonly to: SimulatedMember;
   /** The entry of the join list. */
   readonly at: Where;
   /** As written there. */
   readonly text: string;
 }
 
-/** An entry that cannot be played, and why. */
+/** An entry that cannot be simulated, and why. */
 export interface Unplayed {
   readonly at: Where;
   readonly text: string;
   readonly why: string;
 }
 
-export interface Stage {
-  readonly actors: readonly Actor[];
+export interface RehearsalPlan {
+  readonly members: readonly SimulatedMember[];
   /** Contacts between two pools. */
   readonly crossings: readonly Contact[];
   readonly unplayed: readonly Unplayed[];

@@ -1,16 +1,15 @@
-/** Plays the actors in virtual time: each pool forms, the contacts happen, and we observe who lists whom. */
+/** Simulates the members in virtual time: each pool forms, the contacts happen, and we observe who lists whom. */
 import { parseHostPort } from "../base/address.ts";
 import { SeededRandom } from "../base/random.ts";
 import type { Instant } from "../base/time.ts";
 import type { SerfConfig } from "../serf/config.ts";
-import type { SerfCommand, SerfEvent } from "../serf/events.ts";
-import { SerfNode } from "../serf/node.ts";
+import type { SerfEvent } from "../serf/events.ts";
 import { Network, type Link } from "../simulator/network.ts";
+import { SerfProcess, type SerfWorld } from "../simulator/serfProcess.ts";
 import { World } from "../simulator/world.ts";
-import type { WorldNode } from "../simulator/worldNode.ts";
 import { agentConfig } from "./agentConfig.ts";
 import { keyringOf, withKnownSeals } from "./keys.ts";
-import type { Actor, Contact, Pool } from "./stage.ts";
+import type { SimulatedMember, Contact, Pool } from "./plan.ts";
 
 /** Agents never start at the same moment, or else all would gossip at the same moment too, and news be slower. */
 const START_EVERY_MS = 37;
@@ -31,7 +30,7 @@ const LINK: Link = {
 /** Whom gossip reaches next is chance: of several runs the middle one is told. */
 const SEEDS = [20, 21, 22] as const;
 
-export interface Played {
+export interface JoinResult {
   /** ms from the contact until a member first listed one of another pool; undefined if none ever did. */
   readonly firstMs: number | undefined;
   /** ms until all members listed all. */
@@ -43,59 +42,54 @@ export interface Played {
   readonly refusals: readonly string[];
 }
 
-/** Plays the contacts. `barriers: false` leaves out guards, keys and labels, as if only addresses kept pools apart. */
-export function play(
-  actors: readonly Actor[],
+/** Simulates the contacts. `barriers: false` leaves out guards, keys and labels, as if only addresses kept pools apart. */
+export function simulate(
+  members: readonly SimulatedMember[],
   contacts: readonly Contact[],
   barriers: boolean,
   seed: number = SEEDS[0],
-): Played {
-  return new Play(actors, barriers, new SeededRandom(seed)).run(contacts);
+): JoinResult {
+  return new JoinSimulation(members, barriers, new SeededRandom(seed)).run(contacts);
 }
 
-/** Plays the contacts several times, and gives the run that took neither the shortest nor the longest. */
-export function playOften(actors: readonly Actor[], contacts: readonly Contact[]): Played {
-  const runs = SEEDS.map((seed) => play(actors, contacts, true, seed));
+/** Simulates the contacts several times, and gives the run that took neither the shortest nor the longest. */
+export function medianRun(members: readonly SimulatedMember[], contacts: readonly Contact[]): JoinResult {
+  const runs = SEEDS.map((seed) => simulate(members, contacts, true, seed));
   const byTime = runs.sort((a, b) => (a.wholeMs ?? Infinity) - (b.wholeMs ?? Infinity) || 0);
-  return byTime[SEEDS.length >> 1] ?? play(actors, contacts, true);
+  return byTime[SEEDS.length >> 1] ?? simulate(members, contacts, true);
 }
 
-type Node = WorldNode<SerfCommand, SerfEvent>;
-
-interface Part {
-  readonly actor: Actor;
-  readonly node: Node;
-  readonly machine: SerfNode;
+interface RunningMember {
+  readonly member: SimulatedMember;
+  readonly serf: SerfProcess;
 }
 
-class Play {
-  private readonly world: World<SerfCommand, SerfEvent>;
-  private readonly parts: readonly Part[];
-  private readonly byName = new Map<string, Part>();
+class JoinSimulation {
+  private readonly world: SerfWorld;
+  private readonly running: readonly RunningMember[];
+  private readonly byName = new Map<string, RunningMember>();
   private readonly refusals = new Set<string>();
   private firstAt: Instant | undefined;
   private hasNews = false;
   private startedAt: Instant = Infinity;
 
-  constructor(actors: readonly Actor[], barriers: boolean, random: SeededRandom) {
+  constructor(members: readonly SimulatedMember[], barriers: boolean, random: SeededRandom) {
     this.world = new World(new Network(random, LINK));
-    this.parts = withKnownSeals(actors).map((actor) => {
-      const part = this.enter(actor, actors, barriers, random);
+    this.running = withKnownSeals(members).map((member) => {
+      const one = this.launch(member, members, barriers, random);
       this.world.run(this.world.now + START_EVERY_MS);
-      return part;
+      return one;
     });
-    for (const part of this.parts) this.byName.set(part.actor.name, part);
-    this.world.watch({ onEvent: (now, node, event) => this.hear(now, node, event) });
+    for (const one of this.running) this.byName.set(one.member.name, one);
+    this.world.watch({ onEvent: (now, node, event) => this.handle(now, node, event) });
   }
 
-  run(contacts: readonly Contact[]): Played {
+  run(contacts: readonly Contact[]): JoinResult {
     const { world } = this;
     this.form();
     world.run(world.now + FORM_MS);
     this.startedAt = world.now;
-    contacts.forEach(({ from, to }, join) =>
-      this.byName.get(from.name)?.node.command({ kind: "join", join: join + 1, addresses: [to.address] }),
-    );
+    for (const { from, to } of contacts) this.byName.get(from.name)?.serf.join(to.address);
     let wholeAt: Instant | undefined;
     const isOver = (): boolean => {
       if (!this.hasNews) return false;
@@ -108,47 +102,51 @@ class Play {
     return {
       firstMs: this.firstAt === undefined ? undefined : this.firstAt - this.startedAt,
       wholeMs: wholeAt === undefined ? undefined : wholeAt - this.startedAt,
-      mixed: this.parts.filter((part) => this.hasForeign(part)).length,
-      members: this.parts.length,
+      mixed: this.running.filter((one) => this.hasForeign(one)).length,
+      members: this.running.length,
       refusals: [...this.refusals],
     };
   }
 
-  private enter(actor: Actor, all: readonly Actor[], barriers: boolean, random: SeededRandom): Part {
-    const { name, address, tags, guard, seal, label } = actor;
+  private launch(
+    member: SimulatedMember,
+    all: readonly SimulatedMember[],
+    barriers: boolean,
+    random: SeededRandom,
+  ): RunningMember {
+    const { name, address, tags, guard, seal, label } = member;
     const keyring = barriers ? keyringOf(seal) : undefined;
-    const machine = new SerfNode({
+    const serf = new SerfProcess(this.world, random, {
       name,
       address,
       tags,
       tellsFirst: true,
-      random: new SeededRandom(random.uint32()),
       config: barriers
-        ? configOf(actor, all)
-        : agentConfig(actor.pool.product, actor.pool.plane, actor.agent),
+        ? configOf(member, all)
+        : agentConfig(member.pool.product, member.pool.plane, member.agent),
       ...(barriers && guard !== undefined ? { guard } : {}),
       ...(keyring === undefined ? {} : { keyring }),
       ...(barriers ? { label } : {}),
     });
-    return { actor, machine, node: this.world.add({ name, address }, machine) };
+    return { member, serf };
   }
 
   /** Lets the members of each pool join its first member, as their own seeds would make them do. */
   private form(): void {
-    const firsts = new Map<Pool, Part>();
-    this.parts.forEach((part, index) => {
-      const first = firsts.get(part.actor.pool);
-      if (first === undefined) return void firsts.set(part.actor.pool, part);
-      const join = { kind: "join", join: 0, addresses: [first.actor.address] } as const;
-      this.world.at(this.world.now + 100 + index * JOIN_EVERY_MS, () => part.node.command(join));
+    const firsts = new Map<Pool, RunningMember>();
+    this.running.forEach((one, index) => {
+      const first = firsts.get(one.member.pool);
+      if (first === undefined) return void firsts.set(one.member.pool, one);
+      const join = { kind: "join", join: 0, addresses: [first.member.address] } as const;
+      this.world.at(this.world.now + 100 + index * JOIN_EVERY_MS, () => one.serf.command(join));
     });
   }
 
-  private hear(now: Instant, node: Node, event: SerfEvent): void {
+  private handle(now: Instant, node: { readonly name: string }, event: SerfEvent): void {
     if (event.kind === "memberJoined") {
       this.hasNews = true;
       const [here, there] = [this.byName.get(node.name), this.byName.get(event.name)];
-      if (here?.actor.pool !== there?.actor.pool && there !== undefined) this.firstAt ??= now;
+      if (here?.member.pool !== there?.member.pool && there !== undefined) this.firstAt ??= now;
     }
     if (now < this.startedAt) return;
     if (event.kind === "mergeRefused") this.refusals.add(`${node.name}: ${event.refusal.reason}`);
@@ -163,31 +161,30 @@ class Play {
     return reason.replace(/198\.1[89]\.\d+\.\d+:\d+/g, (text) => {
       const place = parseHostPort(text, 0);
       const found = place.ok
-        ? this.parts.find(
-            ({ actor: { address } }) => address.ip === place.value.host && address.port === place.value.port,
+        ? this.running.find(
+            ({ member: { address } }) => address.ip === place.value.host && address.port === place.value.port,
           )
         : undefined;
-      return found?.actor.name ?? text;
+      return found?.member.name ?? text;
     });
   }
 
   private isWhole(): boolean {
-    return this.parts.every(({ machine }) => alive(machine).length === this.parts.length);
+    return this.running.every(({ serf }) => serf.aliveNames().length === this.running.length);
   }
 
-  private hasForeign({ actor, machine }: Part): boolean {
-    return alive(machine).some((name) => {
+  private hasForeign({ member, serf }: RunningMember): boolean {
+    return serf.aliveNames().some((name) => {
       const other = this.byName.get(name);
-      return other !== undefined && other.actor.pool !== actor.pool;
+      return other !== undefined && other.member.pool !== member.pool;
     });
   }
 }
 
-function alive({ members }: SerfNode): string[] {
-  return [...members.all()].filter(({ status }) => status === "alive").map(({ name }) => name);
-}
-
-function configOf({ pool, agent, seal, admits }: Actor, all: readonly Actor[]): SerfConfig {
+function configOf(
+  { pool, agent, seal, admits }: SimulatedMember,
+  all: readonly SimulatedMember[],
+): SerfConfig {
   const config = agentConfig(pool.product, pool.plane, agent);
   const admitted = admits === undefined ? undefined : all.filter(admits);
   return {

@@ -1,15 +1,15 @@
 /** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
 import { unreachable } from "../../base/assert.ts";
-import type { SideKey } from "../../firewall/sides.ts";
 import { mingled } from "../../firewall/refusal.ts";
+import type { SideKey } from "../../firewall/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../unmix/case.ts";
 import { planIsolation, type Round } from "../../unmix/isolation.ts";
 import type { IsolationRow, Observation } from "../../unmix/observation.ts";
 import { ruleSetOf, type CutPorts } from "../../unmix/ruleSet.ts";
 import type { Action } from "../../unmix/step.ts";
-import type { Company } from "./company.ts";
 import { Rafts } from "./rafts.ts";
-import { Troupe } from "./troupe.ts";
+import type { RehearsalCase } from "./selection.ts";
+import { SimulatedPool } from "./simulatedPool.ts";
 
 /** Time for one `force-leave` on an agent, ms: measured 200 to 400 with serf, 1,000 to 1,500 with consul. */
 const LEAVE_MS = { serf: 300, consul: 1_200 } as const;
@@ -17,31 +17,31 @@ const LEAVE_MS = { serf: 300, consul: 1_200 } as const;
 const RESTART_MS = 5_000;
 const RETRY_EVERY_MS = 30_000;
 
-export class Hands {
-  readonly troupe: Troupe;
+export class RunbookOperator {
+  readonly pool: SimulatedPool;
   private readonly rafts: Rafts;
   /** Kind M: the second entries of servers that are listed twice. */
   private readonly doubles: ReadonlySet<number>;
   private isCleaned = false;
 
   constructor(
-    private readonly company: Company,
+    private readonly selection: RehearsalCase,
     seed: number,
   ) {
-    const { case: own, addresses } = company;
-    this.troupe = new Troupe(own, seed, addresses);
+    const { case: own, addresses } = selection;
+    this.pool = new SimulatedPool(own, seed, addresses);
     this.doubles = new Set(mingled(caseRoster(own))?.members.map(({ id }) => id) ?? []);
     const servers = own.members.filter(({ isServer, id }) => isServer && !this.doubles.has(id));
-    this.rafts = new Rafts(own.poolKind === "serf" ? [] : servers, own, this.troupe);
+    this.rafts = new Rafts(own.poolKind === "serf" ? [] : servers, own, this.pool);
   }
 
   get members(): readonly CaseMember[] {
-    return this.company.case.members;
+    return this.selection.case.members;
   }
 
   /** Lets time pass, then updates Raft from the members' lists. */
   pass(ms: number): void {
-    this.troupe.run(ms);
+    this.pool.run(ms);
     this.rafts.look();
   }
 
@@ -49,12 +49,12 @@ export class Hands {
   read(atMs: number): Observation {
     const read = this.members.filter(
       ({ id, side }) =>
-        side !== "apart" && this.troupe.isRunning(id) && !(this.isCleaned && this.doubles.has(id)),
+        side !== "apart" && this.pool.isRunning(id) && !(this.isCleaned && this.doubles.has(id)),
     );
     return {
       atMs,
       lists: read.map(({ id: agent }) => {
-        const states = this.members.map(({ id }) => this.troupe.stateOn(agent, id));
+        const states = this.members.map(({ id }) => this.pool.stateOn(agent, id));
         return { agent, atMs, stateOf: (id: number) => states[id] };
       }),
       raft: this.rafts.readings(atMs),
@@ -78,10 +78,10 @@ export class Hands {
         return this.recover(action.on);
       case "stopAll":
         for (const { id } of this.members)
-          if (!this.company.whatIf.forgotten.includes(id)) this.troupe.stop(id);
+          if (!this.selection.whatIf.forgotten.includes(id)) this.pool.stop(id);
         return;
       case "clean":
-        for (const { id } of this.members) if (!this.troupe.isRunning(id)) this.troupe.clean(id);
+        for (const { id } of this.members) if (!this.pool.isRunning(id)) this.pool.clean(id);
         this.isCleaned = true;
         return;
       case "startServers":
@@ -90,7 +90,7 @@ export class Hands {
         return this.startThose((member) => !member.isServer);
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
-        return this.company.case.plane === "wan" ? this.rollingRestart() : undefined;
+        return this.selection.case.plane === "wan" ? this.rollingRestart() : undefined;
       case "saveSnapshots":
       case "restoreSnapshot":
       case "readSnapshots":
@@ -103,37 +103,37 @@ export class Hands {
 
   /** Applies the rules of the case to every host, except where `whatIf` says otherwise. */
   cut(ports: CutPorts): void {
-    const { case: own, whatIf } = this.company;
+    const { case: own, whatIf } = this.selection;
     const set = ruleSetOf(own, ports);
     if (!set.ok) return;
     const { policy } = set.value;
     for (const { id, side } of this.members) {
       const isOn = side !== "apart" && (whatIf.onlySide === undefined || whatIf.onlySide === side);
       if (isOn && !whatIf.forgotten.includes(id))
-        this.troupe.network.apply(id, { policy, protocols: whatIf.protocols });
+        this.pool.network.apply(id, { policy, protocols: whatIf.protocols });
     }
   }
 
   lift(): void {
-    this.troupe.network.lift();
-    for (const id of this.company.whatIf.returners) this.troupe.start(id);
+    this.pool.network.lift();
+    for (const id of this.selection.whatIf.returners) this.pool.start(id);
   }
 
   /** Like the script, runs on one agent of the side: one that sees a fellow member alive and still lists a target. */
   forceLeave(on: SideKey, members: readonly number[]): void {
-    const own = this.members.filter(({ side, id }) => side === on && this.troupe.isRunning(id));
+    const own = this.members.filter(({ side, id }) => side === on && this.pool.isRunning(id));
     const wants = (agent: number): number[] =>
       members.filter((id) => {
-        const state = this.troupe.stateOn(agent, id);
+        const state = this.pool.stateOn(agent, id);
         return state !== undefined && state !== "left";
       });
     const hasFriend = (agent: number): boolean =>
-      own.length === 1 || own.some(({ id }) => id !== agent && this.troupe.stateOn(agent, id) === "alive");
+      own.length === 1 || own.some(({ id }) => id !== agent && this.pool.stateOn(agent, id) === "alive");
     const agent = own.find(({ id }) => hasFriend(id) && wants(id).length > 0);
     if (agent === undefined) return;
-    const eachMs = this.company.case.poolKind === "consul" ? LEAVE_MS.consul : LEAVE_MS.serf;
+    const eachMs = this.selection.case.poolKind === "consul" ? LEAVE_MS.consul : LEAVE_MS.serf;
     for (const id of wants(agent.id)) {
-      this.troupe.forceLeave(agent.id, this.members[id]?.name ?? "");
+      this.pool.forceLeave(agent.id, this.members[id]?.name ?? "");
       this.pass(eachMs);
     }
   }
@@ -141,32 +141,32 @@ export class Hands {
   /** Restarts the servers of each side one by one, each without its memory of the WAN pool. */
   private rollingRestart(): void {
     for (const { id, side } of this.members) {
-      if (side === "apart" || !this.troupe.isRunning(id)) continue;
-      this.troupe.stop(id);
-      this.troupe.clean(id);
+      if (side === "apart" || !this.pool.isRunning(id)) continue;
+      this.pool.stop(id);
+      this.pool.clean(id);
       this.pass(RESTART_MS);
-      this.troupe.start(id);
+      this.pool.start(id);
       const friend = this.members.find(
-        (other) => other.side === side && other.id !== id && this.troupe.isRunning(other.id),
+        (other) => other.side === side && other.id !== id && this.pool.isRunning(other.id),
       );
-      if (friend !== undefined) this.troupe.join(id, friend.id);
+      if (friend !== undefined) this.pool.join(id, friend.id);
       this.pass(RESTART_MS);
     }
   }
 
   /** Joins again and again, as an agent's retry loop does, until `isOver`. */
   loop(from: number, to: number, isOver: () => boolean): void {
-    const { world } = this.troupe;
+    const { world } = this.pool;
     world.at(world.now + RETRY_EVERY_MS, () => {
       if (isOver()) return;
-      this.troupe.join(from, to);
+      this.pool.join(from, to);
       this.loop(from, to, isOver);
     });
   }
 
   /** On how many hosts the rules are, and what they drop there. */
   get cutText(): string {
-    const { forgotten, onlySide, protocols } = this.company.whatIf;
+    const { forgotten, onlySide, protocols } = this.selection.whatIf;
     const hosts = this.members.filter(({ side }) => side !== "apart");
     const ruled = hosts.filter(
       ({ id, side }) => !forgotten.includes(id) && (onlySide === undefined || onlySide === side),
@@ -176,7 +176,7 @@ export class Hands {
 
   /** The result of the isolation check that the members would make among themselves. */
   verify(): IsolationRow[] {
-    return planIsolation(caseSplit(this.company.case)).rounds.map((round) => {
+    return planIsolation(caseSplit(this.selection.case)).rounds.map((round) => {
       const verdict = this.judge(round);
       return {
         helper: round.helper.id,
@@ -188,9 +188,9 @@ export class Hands {
   }
 
   private judge({ helper, target, helperFriend, targetFriend }: Round): IsolationRow["verdict"] {
-    const { network } = this.troupe;
+    const { network } = this.pool;
     const needed = [helper, target, helperFriend, targetFriend];
-    if (needed.some((member) => member === undefined || !this.troupe.isRunning(member.id))) return "unknown";
+    if (needed.some((member) => member === undefined || !this.pool.isRunning(member.id))) return "unknown";
     const isOpen = network.passes(helper.id, target.id, "udp") && network.passes(target.id, helper.id, "udp");
     return isOpen ? "open" : "blocked";
   }
@@ -199,27 +199,27 @@ export class Hands {
     for (const id of members) {
       const { side } = this.members[id] ?? {};
       const friend = this.members.find((other) => other.side === side && other.id !== id);
-      if (friend !== undefined) this.troupe.join(id, friend.id);
+      if (friend !== undefined) this.pool.join(id, friend.id);
     }
   }
 
   private recover(side: SideKey): void {
     const servers = this.members.filter((member) => member.side === side && member.isServer);
-    for (const { id } of servers) this.troupe.stop(id);
+    for (const { id } of servers) this.pool.stop(id);
     this.pass(RESTART_MS);
     this.rafts.recover(side);
-    for (const { id } of servers) this.troupe.start(id);
+    for (const { id } of servers) this.pool.start(id);
   }
 
   /** Starts members again. LAN names join LAN names, WAN names join WAN names: so there are two pools again. */
   private startThose(wanted: (member: CaseMember) => boolean): void {
-    const started = this.members.filter((member) => wanted(member) && !this.troupe.isRunning(member.id));
-    for (const { id } of started) this.troupe.start(id);
+    const started = this.members.filter((member) => wanted(member) && !this.pool.isRunning(member.id));
+    for (const { id } of started) this.pool.start(id);
     for (const isDouble of [false, true]) {
       const pool = this.members.filter(({ id }) => this.doubles.has(id) === isDouble);
-      const first = pool.find(({ id }) => this.troupe.isRunning(id));
+      const first = pool.find(({ id }) => this.pool.isRunning(id));
       if (first === undefined) continue;
-      this.troupe.gather([
+      this.pool.gather([
         first.id,
         ...started.filter((member) => pool.includes(member) && member !== first).map(({ id }) => id),
       ]);

@@ -2,14 +2,11 @@
 import type { Address } from "../../base/address.ts";
 import { SeededRandom } from "../../base/random.ts";
 import type { Instant } from "../../base/time.ts";
-import type { SerfConfig } from "../../serf/config.ts";
-import type { SerfCommand, SerfEvent } from "../../serf/events.ts";
-import { SerfNode } from "../../serf/node.ts";
-import { readSnapshot } from "../../serf/snapshot.ts";
+import { SerfProcess, type SerfWorld } from "../../simulator/serfProcess.ts";
 import type { Tags } from "../../serf/tags.ts";
 import type { Link } from "../../simulator/network.ts";
 import { World } from "../../simulator/world.ts";
-import type { WorldNode } from "../../simulator/worldNode.ts";
+
 import { Identities } from "../../swim/identities.ts";
 import type { CaseMember, RunbookCase } from "../../unmix/case.ts";
 import type { MemberState } from "../../view/view.ts";
@@ -27,23 +24,11 @@ const JOIN_EVERY_MS = 20;
 /** A side that has not formed by then never will. */
 const FORM_MS_MAX = 120_000;
 
-interface Part {
-  readonly member: CaseMember;
-  readonly address: Address;
-  node: WorldNode<SerfCommand, SerfEvent> | undefined;
-  machine: SerfNode | undefined;
-  /** Its snapshot file. */
-  readonly file: { text: string };
-}
-
-export class Troupe {
+export class SimulatedPool {
   readonly network: RuledNetwork;
-  readonly world: World<SerfCommand, SerfEvent>;
-  private readonly parts: readonly Part[];
-  private readonly random: SeededRandom;
-  private readonly identities = new Identities();
-  private readonly config: SerfConfig;
-  private joins = 0;
+  readonly world: SerfWorld;
+  /** By the ids of the members. */
+  private readonly processes: readonly SerfProcess[];
 
   constructor(
     private readonly runbookCase: RunbookCase,
@@ -51,20 +36,24 @@ export class Troupe {
     /** `ip:port` of each member, by its id. */
     addresses: readonly Address[],
   ) {
-    const { members } = runbookCase;
-    this.random = new SeededRandom(seed);
-    this.config = agentConfig(runbookCase.poolKind, runbookCase.plane);
-    this.parts = members.map((member, id) => ({
-      member,
-      address: addresses[id] ?? { ip: member.ip, port: member.port },
-      node: undefined,
-      machine: undefined,
-      file: { text: "" },
-    }));
+    const { members, poolKind, plane } = runbookCase;
+    const random = new SeededRandom(seed);
+    const shared = { config: agentConfig(poolKind, plane), identities: new Identities() };
+    const addressOf = ({ id, ip, port }: CaseMember): Address => addresses[id] ?? { ip, port };
     // Rules match these addresses. They cannot name a member whose address the case does not know.
-    const places = this.parts.map(({ member: { side }, address: { ip, port } }) => ({ side, ip, port }));
-    this.network = new RuledNetwork(this.random, LINK, places);
+    const places = members.map((member) => ({ side: member.side, ...addressOf(member) }));
+    this.network = new RuledNetwork(random, LINK, places);
     this.world = new World(this.network);
+    this.processes = members.map(
+      (member) =>
+        new SerfProcess(this.world, random, {
+          ...shared,
+          name: member.name,
+          address: addressOf(member),
+          zone: String(member.id),
+          tags: tagsOf(member, runbookCase),
+        }),
+    );
   }
 
   get now(): Instant {
@@ -76,13 +65,12 @@ export class Troupe {
   }
 
   isRunning(id: number): boolean {
-    return this.parts[id]?.node !== undefined;
+    return this.processes[id]?.isRunning === true;
   }
 
   /** Forms each side alone, then joins one member to the other side: the accident. Returns the ms until all mixed. */
   mix(): number | undefined {
-    const all = this.parts.map(({ member: { id } }) => id);
-    for (const id of all) this.start(id);
+    const all = this.runbookCase.members.map(({ id }) => id);
     const sides = [all.filter((id) => this.sideOf(id) !== "b"), all.filter((id) => this.sideOf(id) === "b")];
     for (const side of sides) this.gather(side);
     if (!this.wait(() => sides.every((side) => this.areTogether(side)))) return undefined;
@@ -102,60 +90,35 @@ export class Troupe {
   }
 
   join(id: number, through: number): void {
-    const address = this.parts[through]?.address;
-    if (address === undefined) return;
-    this.joins += 1;
-    this.parts[id]?.node?.command({ kind: "join", join: this.joins, addresses: [address] });
+    const address = this.processes[through]?.node.address;
+    if (address !== undefined) this.processes[id]?.join(address);
   }
 
   forceLeave(on: number, name: string): void {
-    this.parts[on]?.node?.command({ kind: "forceLeave", node: name, prune: false });
+    this.processes[on]?.command({ kind: "forceLeave", node: name, prune: false });
   }
 
   /** Stops a member without a goodbye, as a kill would. */
   stop(id: number): void {
-    const part = this.parts[id];
-    if (part?.node === undefined) return;
-    this.world.remove(part.node);
-    part.node = undefined;
-    part.machine = undefined;
+    this.processes[id]?.kill();
   }
 
   /** Starts a member with what its snapshot remembers. */
   start(id: number): void {
-    const part = this.parts[id];
-    if (part === undefined || part.node !== undefined) return;
-    const { member, address, file } = part;
-    const machine = new SerfNode({
-      name: member.name,
-      address,
-      config: this.config,
-      identities: this.identities,
-      random: new SeededRandom(this.random.uint32()),
-      tags: tagsOf(member, this.runbookCase),
-      snapshot: {
-        state: readSnapshot(file.text).state,
-        sizeBytes: file.text.length,
-        file: {
-          append: (text: string) => void (file.text += text),
-          replace: (text: string) => void (file.text = text),
-        },
-      },
-    });
-    part.machine = machine;
-    part.node = this.world.add({ name: member.name, address, zone: String(id) }, machine);
+    if (!this.isRunning(id)) this.processes[id]?.restart();
   }
 
   /** Deletes a member's snapshot file. */
   clean(id: number): void {
-    const part = this.parts[id];
-    if (part !== undefined) part.file.text = "";
+    const file = this.processes[id]?.file;
+    if (file !== undefined) file.text = "";
   }
 
   /** The state of a member in one agent's list. */
   stateOn(agent: number, id: number): MemberState | undefined {
-    const name = this.parts[id]?.member.name ?? "";
-    const status = this.parts[agent]?.machine?.members.find(name)?.status;
+    if (!this.isRunning(agent)) return undefined;
+    const name = this.runbookCase.members[id]?.name ?? "";
+    const status = this.processes[agent]?.machine.members.find(name)?.status;
     return status === "none" ? "unknown" : status;
   }
 
@@ -170,7 +133,7 @@ export class Troupe {
   }
 
   private sideOf(id: number): CaseMember["side"] | undefined {
-    return this.parts[id]?.member.side;
+    return this.runbookCase.members[id]?.side;
   }
 }
 

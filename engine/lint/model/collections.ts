@@ -1,4 +1,20 @@
-/** Groups of things that belong together, and of things that all lead to each other. */
+/** Lists by key, majorities, and groups of things that are connected. */
+
+/** Appends to the key's list in place, because copying lists is slow in large fleets. */
+export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
+  const list = map.get(key);
+  if (list === undefined) map.set(key, [item]);
+  else list.push(item);
+}
+
+/** `undefined` if two values are equally frequent, or there is none. */
+export function majorityOf<T>(values: Iterable<T>): T | undefined {
+  const counts = new Map<T, number>();
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const [first, second] = [...counts].sort(([, a], [, b]) => b - a);
+  return first !== undefined && first[1] !== second?.[1] ? first[0] : undefined;
+}
+
 export class UnionFind {
   private readonly parents: number[];
 

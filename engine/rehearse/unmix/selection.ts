@@ -9,7 +9,7 @@ import type { PoolKind } from "../../view/view.ts";
 import { PRODUCT_NAMES } from "../pools.ts";
 import type { WhatIf } from "./whatIf.ts";
 
-export interface Company {
+export interface RehearsalCase {
   /** The case with only the members that take part, which get new ids. */
   readonly case: RunbookCase;
   readonly addresses: readonly Address[];
@@ -22,8 +22,8 @@ export interface Company {
 /** Members of a side that take part; more of the same kind only take time. */
 const SIDE_MAX = 24;
 
-/** The error says why this case can't be played. */
-export function companyOf(whole: RunbookCase, whatIf: WhatIf): Result<Company, string> {
+/** The error says why this case can't be simulated. */
+export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<RehearsalCase, string> {
   const refusal = refusalOf(whole);
   if (refusal !== undefined) return fail(refusal);
   const named = new Set([
@@ -98,7 +98,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
       : []),
     ...(left === 0
       ? []
-      : [`${left} members are left out, as they are more of the same; servers play first.`]),
+      : [`${left} members are left out, as they are more of the same. Servers are simulated first.`]),
     ...(unplaced.length === 0
       ? []
       : [`The rules don't include ${namesText(unplaced)}, because their addresses aren't known.`]),

@@ -2,21 +2,17 @@
 import type { Address } from "../base/address.ts";
 import { lanGuard, wanGuard } from "../consul/merge.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../consul/tags.ts";
-import type { Agent } from "../lint/model/agent.ts";
-import { agentName } from "../lint/model/agentName.ts";
-import type { Fleet } from "../lint/model/fleet.ts";
-import { lanPortOf } from "../lint/model/lanPort.ts";
+import { agentName, lanPortOf, segmentsOf, whyNoWanPool, type Agent } from "../lint/model/agent.ts";
 import { allowListOf, allows } from "../lint/model/allowList.ts";
+import type { Fleet } from "../lint/model/fleet.ts";
 import { reachableIp } from "../lint/model/gossipAddress.ts";
 import { sealOf, type GossipSeal } from "../lint/model/gossipSeal.ts";
 import { isUnspecified } from "../lint/model/host.ts";
 import { known } from "../lint/model/located.ts";
 import { clusterLabel } from "../lint/model/memberlistSystem.ts";
-import { segmentsOf } from "../lint/model/segments.ts";
-import { whyNoWanPool } from "../lint/model/wanPool.ts";
 import type { Tags } from "../serf/tags.ts";
+import type { SimulatedMember, Pool } from "./plan.ts";
 import { WAN, type Pools } from "./pools.ts";
-import type { Actor, Pool } from "./stage.ts";
 
 export const WAN_PORT = 8302;
 const RPC_PORT = 8300;
@@ -32,9 +28,9 @@ export interface Stranger {
   readonly label: string;
 }
 
-export class Cast {
-  readonly actors: Actor[] = [];
-  private readonly byAgent = new Map<Agent, Actor[]>();
+export class Roster {
+  readonly members: SimulatedMember[] = [];
+  private readonly byAgent = new Map<Agent, SimulatedMember[]>();
   private readonly names = new Set<string>();
   private hosts = 0;
 
@@ -46,12 +42,12 @@ export class Cast {
   }
 
   /** The agent's member in one pool. */
-  side(agent: Agent, plane: "lan" | "wan"): Actor | undefined {
+  side(agent: Agent, plane: "lan" | "wan"): SimulatedMember | undefined {
     return this.byAgent.get(agent)?.find(({ pool }) => pool.plane === plane);
   }
 
   /** The agent's member that listens at a port, and at an address if a segment has one of its own there. */
-  at(agent: Agent, port: number, host?: string): Actor | undefined {
+  at(agent: Agent, port: number, host?: string): SimulatedMember | undefined {
     const here = this.byAgent.get(agent)?.filter(({ address }) => address.port === port) ?? [];
     return (
       here.find(({ bind }) => bind !== undefined && bind === host) ??
@@ -60,7 +56,7 @@ export class Cast {
   }
 
   /** Adds the member behind an unknown seed; for Consul a server, with its member in the WAN pool. */
-  stranger(name: string, { pool, datacenter, lanPort, seal, label }: Stranger): Actor[] {
+  stranger(name: string, { pool, datacenter, lanPort, seal, label }: Stranger): SimulatedMember[] {
     const ip = this.nextIp();
     const shared = { agent: undefined, seal, label, bind: undefined };
     if (pool.product !== "consul") {
@@ -119,7 +115,7 @@ export class Cast {
     address: Address,
     tags: Tags,
     segment: string,
-  ): Actor {
+  ): SimulatedMember {
     const guard = lanGuard({ node, datacenter, id, segment });
     return this.add({
       ...shared,
@@ -131,19 +127,19 @@ export class Cast {
     });
   }
 
-  private consulWan(shared: Shared, server: ConsulServer, address: Address): Actor {
+  private consulWan(shared: Shared, server: ConsulServer, address: Address): SimulatedMember {
     const name = `${server.node}.${server.datacenter}`;
     return this.add({ ...shared, name, pool: WAN, address, tags: serverWanTags(server), guard: wanGuard() });
   }
 
-  private add(actor: Omit<Actor, "admits">): Actor {
-    let { name } = actor;
-    for (let i = 2; this.names.has(name); i += 1) name = `${actor.name}~${i}`;
+  private add(member: Omit<SimulatedMember, "admits">): SimulatedMember {
+    let { name } = member;
+    for (let i = 2; this.names.has(name); i += 1) name = `${member.name}~${i}`;
     this.names.add(name);
-    const added = { ...actor, name, admits: admission(actor) };
-    this.actors.push(added);
-    if (actor.agent !== undefined)
-      this.byAgent.set(actor.agent, [...(this.byAgent.get(actor.agent) ?? []), added]);
+    const added = { ...member, name, admits: admission(member) };
+    this.members.push(added);
+    if (member.agent !== undefined)
+      this.byAgent.set(member.agent, [...(this.byAgent.get(member.agent) ?? []), added]);
     return added;
   }
 
@@ -154,8 +150,8 @@ export class Cast {
   }
 }
 
-/** The allow list of the actor's pool. An address that no file names is taken to be on it. */
-function admission({ agent, pool }: Pick<Actor, "agent" | "pool">): Actor["admits"] {
+/** The allow list of the member's pool. An address that no file names is taken to be on it. */
+function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): SimulatedMember["admits"] {
   const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.plane}_allowed_cidrs`);
   if (list === undefined || !list.isComplete || list.entries.length === 0) return undefined;
   return (other) => {
@@ -164,7 +160,7 @@ function admission({ agent, pool }: Pick<Actor, "agent" | "pool">): Actor["admit
   };
 }
 
-type Shared = Pick<Actor, "agent" | "seal" | "label" | "bind">;
+type Shared = Pick<SimulatedMember, "agent" | "seal" | "label" | "bind">;
 
 /** Nomad's clients speak only RPC. */
 function gossips({ product, isServer }: Agent): boolean {
