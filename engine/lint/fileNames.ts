@@ -11,7 +11,19 @@ export const LANGUAGES: ReadonlyMap<string, "hcl" | "json" | "yaml"> = new Map([
 ]);
 /** Languages that compute, of which only literals are read. */
 export const COMPUTING_ENDINGS = ["tf", "pp", "nix", "jsonnet", "libsonnet"];
-export const SCRIPT_ENDINGS = ["service", "conf", "sh", "bash", "cmd", "bat", "ps1"];
+export const SCRIPT_ENDINGS = ["service", "conf", "sh", "bash", "cmd", "bat", "ps1", "env", "mk", "upstart"];
+/** Scripts whose names have no ending, or any. */
+export const SCRIPT_BEGINNINGS = [
+  "Procfile",
+  "Dockerfile",
+  "Makefile",
+  "Justfile",
+  "justfile",
+  "Jenkinsfile",
+  "upstart",
+];
+/** Endings that say nothing, so that the text has to. */
+export const VAGUE_ENDINGS = ["cfg", "txt", "ini", "init"];
 export const TEMPLATE_ENDINGS = [
   ...["tpl", "tmpl", "tftpl", "gotmpl", "ctmpl", "j2", "jinja", "jinja2", "erb", "template"],
 ];
@@ -25,10 +37,12 @@ export const LINTED_ENDINGS = [
   ...TEMPLATE_ENDINGS,
   ...SAMPLE_ENDINGS,
   ...COMPUTING_ENDINGS,
+  ...VAGUE_ENDINGS,
   ...["rb", "hosts", "snapshot"],
 ];
 export const LINTED_BEGINNINGS = [
-  ...["hosts", "inventory", "Procfile", "Dockerfile", "Vagrantfile", "README", ".env"],
+  ...["hosts", "inventory", "Vagrantfile", "README", ".env"],
+  ...SCRIPT_BEGINNINGS,
 ];
 
 /** Folders whose files other tools put there. */

@@ -11,7 +11,7 @@ import type { Agent } from "./model/agent.ts";
 import { groupFiles, type Draft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
-import { exampleFolders, siteOf } from "./model/site.ts";
+import { environmentsByName, exampleFolders, exampleOfSite, siteOf } from "./model/site.ts";
 import { Source } from "./model/source.ts";
 import { hasStatements } from "./parse/template.ts";
 import type { Comment } from "./parse/tree.ts";
@@ -209,10 +209,13 @@ export class FleetSession {
     const examples = exampleFolders([...this.openFiles.keys()]);
     const agents = new Map<string, { draft: Draft; site: string; agent: Agent }>();
     const sites = new Map<string, string>();
-    for (const { draft, place } of this.draftsOf(facts)) {
+    const drafts = this.draftsOf(facts);
+    const byName = environmentsByName(drafts.map(({ place }) => place));
+    for (const { draft, place } of drafts) {
       const folder = place.slice(0, place.lastIndexOf("/") + 1);
-      const site = sites.get(folder) ?? siteOf(place, examples);
-      sites.set(folder, site);
+      const ofFolder = sites.get(folder) ?? siteOf(place, examples);
+      sites.set(folder, ofFolder);
+      const site = ofFolder === exampleOfSite(ofFolder) ? ofFolder + (byName.get(place) ?? "") : ofFolder;
       const before = this.agents.get(draft.id);
       const isSame =
         before?.site === site &&

@@ -3,9 +3,9 @@
  * (consul agent/consul/flood.go); servers of two LAN pools need a WAN join.
  */
 import { UnionFind } from "../lint/model/collections.ts";
-import type { Fleet } from "../lint/model/fleet.ts";
+import { isStrayWanJoin, type Fleet } from "../lint/model/fleet.ts";
 import { tagValue } from "../serf/tags.ts";
-import type { SimulatedMember, Contact, Pool } from "./plan.ts";
+import type { Contact, Pool, SimulatedMember } from "./plan.ts";
 import { inSite } from "./pools.ts";
 
 const NAMES_MAX = 3;
@@ -61,7 +61,7 @@ function linksOf(
   });
   for (const { from, to } of contacts) {
     const [a, b] = [index.get(from), index.get(to)];
-    if (a !== undefined && b !== undefined && !areNamesakes(from, to, lanPools)) links.join(a, b);
+    if (a !== undefined && b !== undefined && !areStrangers(from, to, lanPools, fleet)) links.join(a, b);
   }
   // The settings or a common primary datacenter may say that two LAN pools are joined by hand.
   const leaders = [...first.values()];
@@ -71,12 +71,15 @@ function linksOf(
   return links;
 }
 
-/** Two clusters with one datacenter name cannot be federated: Consul would take one for the other. */
-function areNamesakes(
+/** Two environments aren't meant to be federated. Two clusters of one name can't be: Consul would take one for the other. */
+function areStrangers(
   one: SimulatedMember,
   other: SimulatedMember,
   lanPools: ReadonlyMap<string, Pool>,
+  fleet: Fleet,
 ): boolean {
+  if (one.agent !== undefined && other.agent !== undefined && isStrayWanJoin(one.agent, other.agent, fleet))
+    return true;
   const isApart = lanPools.get(one.address.ip) !== lanPools.get(other.address.ip);
   return isApart && tagValue(one.tags, "dc") === tagValue(other.tags, "dc");
 }
@@ -87,7 +90,7 @@ function areFederated(
   fleet: Fleet,
   lanPools: ReadonlyMap<string, Pool>,
 ): boolean {
-  if (one === undefined || other === undefined || areNamesakes(one, other, lanPools)) return false;
+  if (one === undefined || other === undefined || areStrangers(one, other, lanPools, fleet)) return false;
   const [a, b] = [one.agent, other.agent].map((agent) =>
     agent === undefined ? undefined : fleet.laneOf(agent),
   );

@@ -11,6 +11,7 @@ import { visible } from "../../base/visible.ts";
 import { newerBaseline, writeBaseline, type BaselineEntry } from "../../lint/config/baseline.ts";
 import { judge, oncePerCause, type Judgement } from "../../lint/config/judge.ts";
 import type { Finding, Severity } from "../../lint/finding.ts";
+import { computedJoins } from "../../lint/model/fleet.ts";
 import { unifiedDiff } from "../../lint/report/unifiedDiff.ts";
 import { sessionOf, type FleetSession } from "../../lint/session.ts";
 import { prepareRun, type LintArguments, type LintRun } from "../lint/prepareRun.ts";
@@ -142,6 +143,7 @@ async function report(
       .length,
     excused,
     unread: unread.map(({ place }) => place),
+    computed: computedJoins(session.fleet).map(visible),
   };
   // The other formats say nothing of fixes.
   const fixable = args.format === "stylish" || args.format === "sarif" ? shown : [];

@@ -18,6 +18,8 @@ export interface CommandLine extends Program {
   readonly configPaths: readonly ConfigPath[];
   /** Whether a variable or template hides flags. */
   readonly hidesFlags: boolean;
+  /** For a join that `ssh`, `docker exec` or an API address sends to another agent: the words that may name that agent. */
+  readonly sentTo?: readonly string[];
   readonly at: Where;
 }
 
@@ -34,18 +36,35 @@ export function readCommand(
   mayBeOwn = false,
 ): CommandLine | undefined {
   for (const [at, { text }] of words.entries()) {
-    const product = programOf(text)?.product;
+    const product = programOf(text.replace(/^@/, ""))?.product;
     if (product === undefined || product === "memberlist") continue;
     const read = readVerb(product, words.slice(at + 1), words);
     if (read !== undefined) return read;
   }
   const ring = readRing(words, image);
   if (ring !== undefined) return ring;
-  if (image === undefined) return mayBeOwn ? readUnnamed(words) : undefined;
+  const verb = words.findIndex(({ text }) => text === "agent");
+  if (image === undefined) {
+    const isOwn = verb === 0 ? mayBeOwn : /[/$]/.test(words[verb - 1]?.text ?? "");
+    return isOwn ? readUnnamed(words.slice(verb), words) : readImageFlags(words);
+  }
   if (image.product === "memberlist") return undefined;
   // In the images of Consul and Nomad, a command may be just `agent …`, or flags alone.
-  const areFlags = words.length > 0 && words.every(({ text }) => text.startsWith("-"));
-  return areFlags ? readAgent(image.product, words, words) : readVerb(image.product, words, words);
+  if (verb === -1 && /^--?[a-z]{2}/.test(words[0]?.text ?? "")) return readAgent(image.product, words, words);
+  const isWrapped = /entrypoint/.test(words[verb - 1]?.text ?? "");
+  return readVerb(image.product, isWrapped ? words.slice(verb) : words, words);
+}
+
+/** `docker run fen/consul -server`: the entry point of such an image has the verb, and may add settings. */
+function readImageFlags(words: readonly Word[]): CommandLine | undefined {
+  const image = words.findIndex(
+    ({ text }, at) =>
+      /^[\w.-]+\/(?:docker-)?consul(?:-server|-agent)?(?::[\w.-]+)?$/.test(text) &&
+      flagOf("consul", /^--?([\w-]+)/.exec(words[at + 1]?.text ?? "")?.[1] ?? "") !== undefined,
+  );
+  return image === -1
+    ? undefined
+    : { ...readAgent("consul", words.slice(image + 1), words), hidesFlags: true };
 }
 
 /** Flags that only one of the programs with a pool of memberlist has; `memberlist.…` are those of Loki and its kin. */
@@ -72,21 +91,29 @@ function readRing(words: readonly Word[], image: Program | undefined): CommandLi
 }
 
 /** What has no name, as in an image of one's own, is an agent if it is started like one: by flags that no other has. */
-function readUnnamed(words: readonly Word[]): CommandLine | undefined {
-  if (words[0]?.text !== "agent") return undefined;
-  return (["consul", "nomad"] as const)
+function readUnnamed(words: readonly Word[], whole: readonly Word[]): CommandLine | undefined {
+  const before = whole
+    .slice(0, -words.length)
+    .map(({ text }) => text.toLowerCase())
+    .join(" ");
+  const named = (["consul", "nomad", "serf"] as const).filter((product) => before.includes(product));
+  return (named.length > 0 ? named : (["consul", "nomad"] as const))
     .filter((product) => isWholly(product, words.slice(1)))
-    .map((product) => readAgent(product, words.slice(1), words))
+    .map((product) => readAgent(product, words.slice(1), whole))
     .find((line) => [...line.lists, ...line.scalars].some(({ key }) => TELLING.test(key)));
 }
 
 const TELLING = /join|^(?:datacenter|region|bootstrap_expect|encrypt)$|\.(?:bootstrap_expect|encrypt)$/;
 
+/** Flags of the agents that stand for no setting which the rules look at. */
+const OTHER_FLAGS =
+  /^(?:config(?:-file|-dir|-format)?|hcl|log-.*|(?:alt-)?domain|recursor|node-meta|pid-file|ui-.*|retry-.*|(?:raft-)?protocol)$/;
+
 function isWholly(product: Product, words: readonly Word[]): boolean {
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at];
     const given = word === undefined ? undefined : readFlag(word, words[at + 1], product);
-    if (given === undefined || (given.flag === undefined && !CONFIG_FLAGS.has(given.name))) return false;
+    if (given === undefined || (given.flag === undefined && !OTHER_FLAGS.test(given.name))) return false;
     if (given.usedNext) at += 1;
   }
   return true;
@@ -102,7 +129,7 @@ function readVerb(product: Product, words: readonly Word[], whole: readonly Word
   return undefined;
 }
 
-function readAgent(product: Product, words: readonly Word[], whole: readonly Word[]): CommandLine {
+export function readAgent(product: Product, words: readonly Word[], whole: readonly Word[]): CommandLine {
   const line = { lists: [] as Assignment[], scalars: [] as Assignment[], configPaths: [] as ConfigPath[] };
   let hidesFlags = false;
   for (let i = 0; i < words.length; i += 1) {
@@ -202,18 +229,27 @@ export function wordAssignment(
 }
 
 /** `consul join [-wan] A…`, `serf join A…`, `nomad server join A…`. */
-function readJoin(product: Product, words: readonly Word[], whole: readonly Word[]): CommandLine | undefined {
+function readJoin(product: Product, given: readonly Word[], whole: readonly Word[]): CommandLine | undefined {
+  const redirection = given.findIndex(({ text }) => /^\d?>/.test(text));
+  const words = redirection === -1 ? given : given.slice(0, redirection);
   // "consul join list empty, not trying": a message for people.
   if (words.filter(({ text }) => /^[a-z]+[,.:!]?$/i.test(text)).length > 2) return undefined;
   const isWan = words.some(({ text }) => /^--?wan(?:=true)?$/.test(text));
   const key = product === "nomad" ? "server.server_join.start_join" : isWan ? "start_join_wan" : "start_join";
   const written = `${product} join${isWan ? " -wan" : ""}`;
   const lists = words
-    .filter(({ text }) => !text.startsWith("-"))
+    .filter(({ text }, at) => !text.startsWith("-") && !TAKES_VALUE.test(words[at - 1]?.text ?? ""))
     .map(({ text, at, innerAt }) => wordAssignment(key, text, innerAt, at, written, "command"));
+  const sentTo = whole.slice(0, whole.length - given.length - 2).map(({ text }) => text);
+  const isSent =
+    sentTo.includes("ssh") ||
+    sentTo.indexOf("exec") > 0 ||
+    words.some(({ text }) => /^--?(?:http-addr|rpc-addr|address)\b/.test(text));
   const line = { lists, scalars: [], configPaths: [], hidesFlags: false, at: span(whole) };
-  return { product, system: product, kind: "join", ...line };
+  return { product, system: product, kind: "join", ...line, ...(isSent ? { sentTo } : {}) };
 }
+
+const TAKES_VALUE = /^--?(?!(?:wan|replay|no-color|tls-skip-verify)$)[a-z-]+$/;
 
 function span(words: readonly Word[]): Where {
   const [first] = words;

@@ -104,7 +104,20 @@ function namesOf(
     add(entryOf(value, "ipv6_address")?.value);
     itemsOf(entryOf(value, "aliases")?.value).forEach(add);
   }
-  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, at }));
+  const networks = networksOf(document, service);
+  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, networks, at }));
+}
+
+/** The service's networks that are meant for several projects: external ones, and those with a name of their own. */
+function networksOf({ root }: Document, service: ObjectNode): string[] {
+  const given = entryOf(service, "networks")?.value;
+  const keys = objectOf(given)?.entries.map(({ keys }) => keys[0]?.text) ?? itemsOf(given).map(textOf);
+  return (keys.length > 0 ? keys : ["default"]).flatMap((key = "") => {
+    const network = nodeAt(root, "networks", key);
+    const external = nodeAt(network, "external");
+    const name = textOf(nodeAt(network, "name") ?? nodeAt(external, "name"));
+    return name ?? (external?.kind === "boolean" && external.value ? key : []);
+  });
 }
 
 /** Volumes, `./a.json:/consul/config/a.json:ro` or `{ type, source, target }`, and the files that `configs` brings. */

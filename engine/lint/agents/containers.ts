@@ -34,12 +34,17 @@ export function startedBy(
   const { image, commands, variables, home } = container;
   const program = programOf(image);
   // A name without a slash is one of Docker's own images.
-  const mayBeOwn = image === "" || /[/$]/.test(image);
+  const mayBeOwn = image === "" || /[/$]|consul|nomad/.test(image);
   const embedded = settingsOf(source, variables);
   const line = commands
     .flatMap((words) => readCommand(words, program, mayBeOwn) ?? [])
     .find(({ kind }) => kind === "agent");
-  if (line !== undefined) return { line, embedded };
+  // An image of one's own may bring config files, such as one with the datacenter.
+  const isOpen =
+    program === undefined &&
+    line?.product === "consul" &&
+    ![...line.scalars, ...embedded].some(({ key }) => key === "datacenter");
+  if (line !== undefined) return { line: isOpen ? { ...line, hidesFlags: true } : line, embedded };
   // The images that are set up by variables start an agent without being told.
   const isSetUp = commands.length === 0 && embedded.some(({ from }) => from === "flag");
   if (program === undefined || !isSetUp) return undefined;

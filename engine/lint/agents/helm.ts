@@ -4,7 +4,7 @@ import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, Entry, ObjectNode } from "../parse/tree.ts";
 import { embeddedAssignments, embeddedText } from "./embedded.ts";
-import { entryOf, nodeAt, objectOf } from "./nodes.ts";
+import { entryOf, nodeAt, objectOf, textOf } from "./nodes.ts";
 
 /** Reads a values file, or the values of the release `within`; empty when they are of another chart. */
 export function readHelmValues(source: Source, document: Document, within = source.path): Fragment[] {
@@ -42,7 +42,9 @@ function isConsulChart(values: ObjectNode | undefined): boolean {
   const hasRole = ["server", "client", "connectInject", "syncCatalog"].some(
     (key) => entryOf(values, key) !== undefined,
   );
-  return hasRole && GLOBAL_KEYS.some((key) => entryOf(global, key) !== undefined);
+  const isNamed =
+    textOf(nodeAt(global, "name")) === "consul" || entryOf(values, "connectInject") !== undefined;
+  return hasRole && (isNamed || GLOBAL_KEYS.some((key) => entryOf(global, key) !== undefined));
 }
 
 /** Whether the chart starts that role; clients are off unless asked for, since 1.0 of the chart. */

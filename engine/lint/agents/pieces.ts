@@ -102,7 +102,15 @@ class PieceReader implements Pieces {
 
   /** `consul::config_hash`, `services.consul.extraConfig`: an agent's own settings. */
   private readSettings(object: ObjectNode, path: readonly string[]): boolean {
-    if (path.length === 0) return false;
+    // Providers and modules of Terraform have arguments of the same names.
+    if (
+      path.length === 0 ||
+      path[0] === "provider" ||
+      (path[0] === "module" &&
+        path.length === 2 &&
+        !object.entries.some(({ keys }) => /_join/.test(keys[0]?.text ?? "")))
+    )
+      return false;
     const named = productIn(path);
     const [product] = productsOf(object, named === "serf");
     if (product === undefined || named !== product) return false;

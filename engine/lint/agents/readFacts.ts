@@ -1,10 +1,17 @@
 /** One file → what it contributes to the fleet. The name tells the language, the text tells whether it matters. */
 import { unreachable } from "../../base/assert.ts";
-import { COMPUTING_ENDINGS, endsIn, SAMPLE_ENDINGS, SCRIPT_ENDINGS } from "../fileNames.ts";
+import {
+  COMPUTING_ENDINGS,
+  endsIn,
+  SAMPLE_ENDINGS,
+  SCRIPT_BEGINNINGS,
+  SCRIPT_ENDINGS,
+  VAGUE_ENDINGS,
+} from "../fileNames.ts";
 import type { Product } from "../model/agent.ts";
-import { fileDocument } from "../model/assignments.ts";
-import { NOTHING, type FileFacts, type Unread } from "../model/facts.ts";
-import { isFilledInByScript, isPlaceholderAddress } from "../model/placeholder.ts";
+import { fileDocument, type Document } from "../model/assignments.ts";
+import { NOTHING, type FileFacts, type Launch, type Unread } from "../model/facts.ts";
+import { hasPlaceholder, isFilledInByScript, isPlaceholderAddress } from "../model/placeholder.ts";
 import type { Source } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import { isForeignHcl, languageOf, parseConfig, type Language } from "../parse/language.ts";
@@ -22,9 +29,16 @@ import { isManifest, readConfigMap, readMemberlistMap, readWorkload } from "./ku
 import { readMemberlist } from "./memberlist.ts";
 import { entryOf } from "./nodes.ts";
 import { readPieces } from "./pieces.ts";
-import { readReleases } from "./releases.ts";
-import { readCarriedScripts, readDockerfile, readScript, withOwnVariables } from "./scripts.ts";
+import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
+import {
+  readCarriedScripts,
+  readDockerfile,
+  readLooseFlags,
+  readScript,
+  withOwnVariables,
+} from "./scripts.ts";
 import { readSnapshotFile, SNAPSHOT_PATH } from "./snapshots.ts";
+import { withoutCommentLines } from "./words.ts";
 import { readEchoes, readFileContents, readHeredocs } from "./writtenFiles.ts";
 
 /** A config language, or what else a file may do: start an agent, set up its machine, or name it. */
@@ -33,6 +47,10 @@ type Kind =
 
 const SAMPLE = endsIn(SAMPLE_ENDINGS);
 const SCRIPT = endsIn(SCRIPT_ENDINGS);
+const SCRIPT_NAME = new RegExp(`^(?:${SCRIPT_BEGINNINGS.join("|")})`, "i");
+const VAGUE = endsIn(VAGUE_ENDINGS);
+/** Variables that an init system gives to an agent. */
+const DEFAULTS = /(?:^|\/)(?:default|sysconfig|conf\.d)\/(?:consul|nomad|serf)$/;
 
 /** Languages of which only literals are read. */
 const COMPUTING = endsIn(COMPUTING_ENDINGS);
@@ -49,13 +67,14 @@ export function kindOf(path: string): Kind | undefined {
   const bare = withoutTemplateEnding(name.replace(SAMPLE, ""));
   const language = languageOf(bare, "");
   if (language !== undefined) return language;
-  if (SCRIPT.test(bare) || /^(?:procfile|dockerfile)/.test(bare)) return "script";
+  if (SCRIPT.test(bare) || SCRIPT_NAME.test(bare) || DEFAULTS.test(path)) return "script";
   if (/^(?:hosts|inventory)(?:\.(?:ini|cfg|txt))?$|\.hosts$/.test(bare)) return "names";
   if (isTemplateName(name)) return "template";
-  return name.includes(".") ? undefined : "unnamed";
+  if (!name.includes(".") && /(?:^|\/)(?:group|host)_vars\//.test(path)) return "yaml";
+  return name.includes(".") && !VAGUE.test(name) ? undefined : "unnamed";
 }
 
-const UNIT = /^\[(?:Unit|Service)\][ \t]*$/m;
+const UNIT = /^\[(?:Unit|Service|program:.+)\][ \t]*$/m;
 /** After comments, a document's mark or a key. */
 const YAML_START = /^(?:\s|#[^\n]*\n)*(?:---|[\w-]+:(?:\s|$))/;
 
@@ -65,9 +84,9 @@ function kindIn(text: string): Language | "script" {
   return YAML_START.test(text) ? "yaml" : "hcl";
 }
 
-/** Whether a file without an ending is a script or cloud-init's, by its first line. */
+/** Whether a file without an ending is a script, a unit or cloud-init's, by its text. */
 export function isToldByText(path: string, text: string): boolean {
-  return kindOf(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text);
+  return kindOf(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text) || UNIT.test(text);
 }
 
 export interface ReadFile {
@@ -82,6 +101,27 @@ export interface ReadFile {
  * reported even if nothing else shows that it is an agent's.
  */
 export function readFile(source: Source, isAgents = false, around: Around = ALONE): ReadFile {
+  const read = readKind(source, isAgents, around);
+  const { facts } = read;
+  const kind = kindOf(source.path);
+  if (kind === "readme" || kind === undefined || !/[-_]join|join_members/.test(source.text)) return read;
+  const launches = [...facts.launches, ...readLooseFlags(source, facts.launches)];
+  const isRead = [facts.fragments, launches, facts.unread, facts.problems].some(({ length }) => length > 0);
+  return { ...read, facts: { ...facts, launches, unread: isRead ? facts.unread : unreadJoin(source) } };
+}
+
+const JOIN_LIST =
+  /-retry-join(?:-wan)?(?:=| +\\?["'$])|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*[:=][ \t]*\[(?!\s*[\]{])|\bjoin_members:/;
+
+/** A join list in a file of which nothing was read. */
+function unreadJoin(source: Source): Unread[] {
+  const place = JOIN_LIST.exec(withoutCommentLines(source.text));
+  if (place === null) return [];
+  const at = source.where(place.index, place.index + place[0].length);
+  return [{ at, what: "this join list has a form that Lanekeeper can't read" }];
+}
+
+function readKind(source: Source, isAgents: boolean, around: Around): ReadFile {
   const named = kindOf(source.path);
   const isTold = named === "template" || (named === "unnamed" && isToldByText(source.path, source.text));
   const kind = isTold ? kindIn(source.text) : named;
@@ -155,13 +195,15 @@ function nothing(source: Source): FileFacts {
 function isSettings({ path, text }: Source): boolean {
   if (!path.endsWith(".conf") || !/^[ \t]*["']?(?:datacenter|data_dir|retry_join|encrypt)\b/im.test(text))
     return false;
-  return productsOf(parseHcl1(text).root, false).length > 0;
+  // Scripts of Upstart have variables of such names.
+  const { root, problems } = parseHcl1(text);
+  return problems.length <= 1 && productsOf(root, false).length > 0;
 }
 
 function readScriptFile(source: Source): ReadFile {
   const filled = withOwnVariables(source);
   const isImage = /(?:^|\/)dockerfile[^/]*$|\.dockerfile$/i.test(source.path);
-  const fragments = [...readHeredocs(filled), ...readEchoes(filled)];
+  const fragments = [...readHeredocs(filled), ...readEchoes(filled), ...readChartMentions(filled)];
   const launches = isImage ? readDockerfile(filled) : readScript(filled);
   return {
     facts: { ...nothing(source), fragments, launches },
@@ -181,7 +223,7 @@ function readForeign(source: Source): ReadFile {
     ...pieces.fragments,
     ...(releases.length > 0 ? releases : readMemberlist(source, document)),
   ];
-  const launches = [...readCarriedScripts(source), ...pieces.launches];
+  const launches = withCarried(source, pieces.launches);
   return {
     facts: { ...nothing(source), fragments, launches, unread: unreadIn(source, fragments, launches) },
     comments: hashComments(source.text),
@@ -195,9 +237,7 @@ const SETS_UP =
 
 /** The first such place, if nothing in the file could be read. */
 function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Unread[] {
-  const place = SETS_UP.exec(
-    source.text.replace(/^[ \t]*(?:#|\/\/).*$/gm, (line) => " ".repeat(line.length)),
-  );
+  const place = SETS_UP.exec(withoutCommentLines(source.text));
   // Terraform's modules have many variables of such names.
   if (source.path.endsWith(".tf") && !/^(?:jsonencode|format)/.test(place?.[0] ?? "")) return [];
   if (place === null || found.some((each) => each.length > 0)) return [];
@@ -207,6 +247,9 @@ function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Un
 
 /** Files and folders that hold agent configs, if any setting of an agent is in them: `consul.d/join.hcl`, `nomad.json`. */
 const AGENT_PLACE = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
+
+/** More syntax errors in one file mostly come from the first ones. */
+const PROBLEMS_MAX = 3;
 
 function readConfig(
   source: Source,
@@ -227,14 +270,31 @@ function readConfig(
     isAgents || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PLACE.test(source.path)));
   // Where little of the settings could be read, all further problems come from the first one.
   const shown = isKnown
-    ? onePerLine(problems, source)
+    ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)
     : problems.slice(0, problems.length > 0 && namesSettings(source.text, isJson) ? 1 : 0);
-  const facts = { ...nothing(source), problems: shown, fragments: fragment === undefined ? [] : [fragment] };
+  const found =
+    fragment !== undefined ? { fragments: [fragment] } : isJson ? readOtherJson(source, document) : {};
+  const facts = { ...nothing(source), problems: shown, ...found };
   return {
     facts,
     comments: parsed.comments,
     isBroken: problems.some(({ span }) => source.slice(span) !== "\uFEFF"),
   };
+}
+
+/** JSON that sets up machines: tasks of ECS, templates of Packer, roles of Chef. */
+function readOtherJson(source: Source, document: Document): Partial<FileFacts> {
+  if (!/consul|nomad|serf|-memberlist\./.test(source.text) || !/join|"agent"/.test(source.text)) return {};
+  const { fragments, launches } = readPieces(source, document);
+  const isPacker = entryOf(document.root, "provisioners") !== undefined;
+  return { fragments, launches: isPacker ? withCarried(source, launches) : launches };
+}
+
+/** Adds what scripts in the file start, where the tree hasn't shown it already. */
+function withCarried(source: Source, launches: readonly Launch[]): Launch[] {
+  const isNew = ({ home: { span } }: Launch): boolean =>
+    !launches.some(({ home }) => home.span.start < span.end && span.start < home.span.end);
+  return [...readCarriedScripts(source).filter(isNew), ...launches];
 }
 
 /** What the agent itself refuses: Nomad reads JSON by hashicorp/hcl, and Serf stops behind the object. */
@@ -272,7 +332,7 @@ function onePerLine(problems: readonly SyntaxProblem[], source: Source): SyntaxP
 
 /** A YAML file without any of these words is not about an agent, and need not be parsed. */
 const YAML_HINT =
-  /\b(?:agent|consul|nomad|serf|memberlist|gossipEncryption|join|joinWan|joinPeers|DatacenterName|ansible_host|loki|tempo|mimir|cortex|connectInject|cluster\.peer|chart|helmCharts)\b|\b(?:consul|nomad|serf)_|ALERTING_HA_PEERS/;
+  /\b(?:agent|consul|nomad|serf|memberlist|gossipEncryption|join|joinWan|joinPeers|DatacenterName|ansible_host|loki|tempo|mimir|cortex|connectInject|cluster\.peer|chart|helmCharts)\b|\b(?:consul|nomad|serf)_|ALERTING_HA_PEERS|lgtm-distributed|(?:retry|start)_join/;
 
 /** What starts or configures an agent. If such a file is no YAML, nothing of the agent is read, and somebody must know. */
 const YAML_AGENT =
@@ -287,7 +347,7 @@ function readYaml(written: Source, around: Around): ReadFile {
   if (!YAML_HINT.test(source.text)) return { facts: nothing(source), comments: [], isBroken: false };
   const parsed = parse(source, "yaml", around);
   const fragments = readHeredocs(source);
-  const launches = isCompose || isManifest(parsed.root) ? [] : readCarriedScripts(source);
+  const launches: Launch[] = [];
   const headlessServices = [];
   const labelledPods = [];
   const records = [];
@@ -308,19 +368,25 @@ function readYaml(written: Source, around: Around): ReadFile {
       launches.push(...pieces.launches);
       fragments.push(...releases, ...pieces.fragments);
       if (releases.length === 0)
-        fragments.push(...readHelmValues(source, document), ...readMemberlist(source, document));
+        fragments.push(
+          ...readHelmValues(source, document),
+          ...readChartValues(source, document),
+          ...readMemberlist(source, document),
+        );
       fragments.push(...readFileContents(source, document));
       records.push(...readYamlInventory(document));
     }
   }
   const isBroken = !parsed.isTemplate && YAML_AGENT.test(source.text);
   // Further problems come from the first one.
-  const problems = isBroken ? parsed.problems.slice(0, 1) : [];
+  const problems = isBroken
+    ? parsed.problems.slice(0, 1).filter(({ span }) => !hasPlaceholder(source.slice(span)))
+    : [];
   const facts = {
     ...nothing(source),
     problems,
     fragments,
-    launches,
+    launches: isCompose || isManifest(parsed.root) ? launches : withCarried(source, launches),
     records,
     headlessServices,
     labelledPods,

@@ -1,13 +1,16 @@
 /** Releases of Helm charts, as Argo CD, Flux, Helmfile and Terraform keep them: a chart's name with the values it gets. */
-import type { Document } from "../model/assignments.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
+import type { Where } from "../model/located.ts";
 import type { Source } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";
 import type { ConfigNode, Entry, ObjectNode, Span, StringNode } from "../parse/tree.ts";
+import { wordAssignment } from "./commandLine.ts";
 import { valuesIn } from "./embedded.ts";
 import { readHelmValues } from "./helm.ts";
 import { readMemberlist } from "./memberlist.ts";
 import { entryOf, foundBelow, itemsOf, nodeAt, objectOf, textOf } from "./nodes.ts";
+import { withoutCommentLines } from "./words.ts";
 
 /** Charts that bring a ring of their own without a label, unless their values say another thing. */
 const RING_CHARTS: ReadonlyMap<string, string> = new Map([
@@ -59,17 +62,14 @@ function readRelease(
   const found = [...readHelmValues(source, inside, within), ...rings];
   if (ring === undefined) return found;
   // Without a list of its own, the ring has the chart's.
-  const list = { kind: "unknown", span: chart.span, text: `${name}'s own members` } as const;
   const at = document.place(chart.span);
-  const join = {
-    key: "join_members",
-    node: list,
-    document,
-    at,
-    entry: at,
-    written: "chart",
-    from: "file",
-  } as const;
+  const join = ofChart("join_members", `${name}'s own members`, at);
+  const version = textOf(
+    nodeAt(release, "chart", "spec", "version") ??
+      nodeAt(release, "version") ??
+      nodeAt(release, "targetRevision"),
+  );
+  const label = setsLabel(name, version) ? [ofChart("cluster_label", "the release's name", at)] : [];
   const lists = rings.filter(({ assignments }) => assignments.some(({ key }) => key === join.key));
   if (lists.length > 0) return found;
   const [own] = rings;
@@ -78,13 +78,82 @@ function readRelease(
     id: `${within}#defaults`,
     products: ["memberlist"],
     system: ring,
-    assignments: [join, ...(own?.assignments ?? [])],
+    assignments: [join, ...label, ...(own?.assignments ?? [])],
     home: at,
     alone: given.hasOthers ? "agent" : "closedAgent",
     nameScope: "",
     isTemplate: given.hasOthers,
   };
   return [...found.filter((fragment) => fragment !== own), defaults];
+}
+
+/** Source: grafana/helm-charts, tempo-distributed 1.21.0. Without a version, Helm takes the newest. */
+function setsLabel(chart: string, version = ""): boolean {
+  return chart === "tempo-distributed" && !/^[v~=]?(?:0\.|1\.(?:1?\d|20)\.)/.test(version);
+}
+
+/** A setting whose value the chart computes. */
+function ofChart(key: string, text: string, at: Where): Assignment {
+  return {
+    ...wordAssignment(key, text, at, at, "chart", "file"),
+    node: { kind: "unknown", span: at.span, text },
+  };
+}
+
+/** The ring of a chart whose release is in no file that was read. */
+function chartDefault(source: Source, system: string, at: Where): Fragment {
+  const mayHaveLabel = system === "tempo" || /\bcluster[-_]?label/i.test(withoutCommentLines(source.text));
+  const label = mayHaveLabel ? [ofChart("cluster_label", "a label", at)] : [];
+  return {
+    path: source.path,
+    id: `${source.path}#chart of ${system}`,
+    products: ["memberlist"],
+    system,
+    assignments: [ofChart("join_members", "the chart's own members", at), ...label],
+    home: at,
+    alone: "closedAgent",
+    nameScope: "",
+    isTemplate: false,
+    isChartDefault: true,
+  };
+}
+
+function ringsOf(chart: string): readonly string[] {
+  return chart === "lgtm-distributed" ? ["loki", "mimir", "tempo"] : [RING_CHARTS.get(chart) ?? []].flat();
+}
+
+/** `helm install logs grafana/loki`, also through a variable or a function. An image of that name has a tag. */
+export function readChartMentions(source: Source): Fragment[] {
+  if (!/\bhelm/i.test(source.text)) return [];
+  const charts = withoutCommentLines(source.text).matchAll(
+    /(?<![\w/.])(?:grafana|bitnami)[\w-]{0,20}\/([a-z-]+)(?![\w:/.-])/g,
+  );
+  return [...charts].flatMap(({ 0: whole, 1: chart = "", index }) =>
+    ringsOf(chart).map((system) => chartDefault(source, system, source.where(index, index + whole.length))),
+  );
+}
+
+/** Blocks that only the values of a chart with a ring have. */
+const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary", "write"];
+
+/** Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in `Chart.yaml`. */
+export function readChartValues(source: Source, document: Document): Fragment[] {
+  const { root } = document;
+  const byValues = root.entries.flatMap(({ keys: [key], value }) => {
+    const system = /^(loki|mimir|tempo)(?:-distributed)?$/.exec(key?.text ?? "")?.[1];
+    const enabled = nodeAt(value, "enabled");
+    const isOff = enabled?.kind === "boolean" && !enabled.value;
+    const isChart = COMPONENTS.some((name) => (entryOf(root, name) ?? entryOf(value, name)) !== undefined);
+    return key === undefined || system === undefined || isOff || !isChart
+      ? []
+      : [chartDefault(source, system, document.place(key.span))];
+  });
+  const byName = itemsOf(nodeAt(root, "dependencies")).flatMap((dependency) => {
+    const name = nodeAt(dependency, "name");
+    if (name?.kind !== "string" || entryOf(dependency, "repository") === undefined) return [];
+    return ringsOf(name.value).map((system) => chartDefault(source, system, document.place(name.span)));
+  });
+  return [...byValues, ...byName];
 }
 
 interface GivenValues {

@@ -1,17 +1,18 @@
 /** Unit files, programs of supervisord, Dockerfiles, shell scripts and texts that hold one: whatever starts an agent or joins. */
+import type { Product } from "../model/agent.ts";
 import { assignmentsOf } from "../model/assignments.ts";
 import type { Launch } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import { hostFolderOf } from "../model/relation.ts";
 import type { Source } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
-import { readCommand, type CommandLine } from "./commandLine.ts";
+import { readAgent, readCommand, type CommandLine } from "./commandLine.ts";
 import { mountOf } from "./compose.ts";
 import { settingsOf, startedBy, type Variable } from "./containers.ts";
 import { mayBePart } from "./detect.ts";
 import { placed } from "./embedded.ts";
 import { programOf } from "./programs.ts";
-import { allCommandsOf, quotedWords, type Script, type Word } from "./words.ts";
+import { allCommandsOf, quotedWords, withoutCommentLines, type Script, type Word } from "./words.ts";
 
 /** All that a script or unit starts, as one launch an agent; a `consul join` belongs to the agent before it. */
 export function readScript(source: Source): Launch[] {
@@ -27,13 +28,14 @@ function commandsOf(source: Source): Word[][] {
 
 /** A line with the start of an agent, and the lines after it that go on with flags. */
 const STARTS =
-  /^[^\n]{0,4000}?(?:\b(?:consul|serf|nomad)(?:\.exe)?[ \t]+(?:agent|join|server join)\b|-memberlist\.join|--cluster\.peer)[^\n]*(?:\n[ \t]+--?[a-z][^\n]*)*/gm;
+  /^[^\n]{0,4000}?(?:\b(?:consul|serf|nomad)(?:\.exe)?[ \t]+(?:agent|join|server join)\b|-memberlist\.join|--cluster\.peer)[^\n]*(?:(?:\n[ \t]+|(?<=\\)\n)--?[a-z][^\n]*)*/gm;
 
 /** Longer lines were generated, not written as commands. */
 const LINE_CHARS_MAX = 4_000;
 
 /** What is started in the scripts that another language carries: Terraform, Vagrant, playbooks, cloud-init. */
 export function readCarriedScripts(source: Source): Launch[] {
+  if (!/ (?:agent|join)\b|\t(?:agent|join)\b|\.join|\.peer/.test(source.text)) return [];
   const commands = [...source.text.matchAll(STARTS)].flatMap(({ 0: text, index }) =>
     text.length > LINE_CHARS_MAX ? [] : allCommandsOf(scriptIn(source, index, index + text.length, false)),
   );
@@ -41,6 +43,28 @@ export function readCarriedScripts(source: Source): Launch[] {
   return launchesOf(source, commands).filter(({ lines }) =>
     lines.some(({ lists, scalars, configPaths }) => lists.length + scalars.length + configPaths.length > 0),
   );
+}
+
+/** Flags in a row, each with its value. */
+const FLAGS =
+  /(?<![\w-])(?:--?[a-z][\w-]{1,40}(?:[= ](?:"[^"\n]{1,400}"|(?!-)(?:\{\{[^{}\n]{0,200}\}\}|\$\([^()\n]{0,200}\)|[^\s"'`()[\],;\\]){1,400}))? {0,40}){1,60}/g;
+
+/** Join flags apart from their command, as in `CONSUL_OPTS="-retry-join=…"`: a part of an agent of which no more is known. */
+export function readLooseFlags(source: Source, launches: readonly Launch[]): Launch[] {
+  if (!source.text.includes("-retry-join")) return [];
+  const isRead = launches.some(({ lines }) => lines.some(({ lists }) => lists.length > 0));
+  const text = withoutCommentLines(source.text);
+  const named = (within: string): Product[] =>
+    (["consul", "nomad", "serf"] as const).filter((product) => within.toLowerCase().includes(product));
+  const [product] =
+    [named(text), named(source.path.replace(".nomad", ""))].find(({ length }) => length === 1) ?? [];
+  if (isRead || product === undefined) return [];
+  return [...text.matchAll(FLAGS)].flatMap(({ 0: flags, index }) => {
+    // Prose names the flag without an address, and a selector without quotes would be cut short.
+    if (!/-retry-join(?:-wan)?(?:=| \S*[\d$={])/.test(flags) || /[= ]provider=/.test(flags)) return [];
+    const [words = []] = allCommandsOf(scriptIn(source, index, index + flags.length));
+    return [launch(source, [{ ...readAgent(product, words, words), configPaths: [], hidesFlags: true }])];
+  });
 }
 
 function scriptIn(source: Source, start: number, end: number, newlineEnds = true): Script {
@@ -146,7 +170,9 @@ function groupLines(lines: readonly CommandLine[], source: Source): CommandLine[
     const last = groups.at(-1);
     const isNew = line.kind === "agent" && last?.some(({ kind }) => kind === "agent") !== false;
     const between = { start: last?.at(-1)?.at.span.end ?? 0, end: line.at.span.start };
-    const isElsewhere = last?.[0]?.product !== line.product || NEXT_MACHINE.test(source.slice(between));
+    const isSent = line.sentTo !== undefined || last?.[0]?.sentTo !== undefined;
+    const isElsewhere =
+      isSent || last?.[0]?.product !== line.product || NEXT_MACHINE.test(source.slice(between));
     if (last === undefined || isNew || isElsewhere) groups.push([line]);
     else last.push(line);
   }

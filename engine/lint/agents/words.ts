@@ -29,9 +29,18 @@ export function allCommandsOf(script: Script, depth = 0): Word[][] {
   const commands = commandsOf(script);
   if (depth >= DEPTH_MAX) return commands;
   const inside = commands
+    .filter((words) => !isMessage(words))
     .flat()
     .filter(({ text }) => /\b(?:consul|serf|nomad)(?:\.exe)?\s+(?:agent|join|server)\b/.test(text));
   return [...commands, ...inside.flatMap(({ inner }) => allCommandsOf(part(script, inner), depth + 1))];
+}
+
+/** `echo "Next: consul join …"` is for people. An agent's line may be on its way into a unit file. */
+function isMessage([first, ...words]: readonly Word[]): boolean {
+  return (
+    /^@?(?:echo|printf|logger|log)$/.test(first?.text ?? "") &&
+    !words.some(({ text }) => /^>(?!$)|\bagent\s+-/.test(text))
+  );
 }
 
 function part(script: Script, { start, end }: Span): Script {
@@ -49,7 +58,8 @@ const PARTS = new RegExp(
     /(?<continued>\\(?:\n|$)|(?<![^\s;&|])[\^`]\n)/,
     /(?<newline>\n)/,
     /(?<blank>[^\S\n]+)/,
-    /(?<end>[;&|])/,
+    // Brackets of a subshell end a command, and so does the comma behind a string in a list of commands.
+    /(?<end>[;&|]|(?<![^\s;&|])\((?!\()|(?<=[\w"'])\)(?![^\s;&|])|(?<=["'])[,\]]+\}*(?![^\s]))/,
     /(?<comment>(?<![^\s;&|])#[^\n]*)/,
     /(?<tag>\{\{.{0,400}?\}\}|\$\{.{0,400}?\}|\$\([^()]{0,400}\)|\{%.{0,400}?%\}|<%.{0,400}?%>)/,
     /"(?<double>[^"\\]*(?:\\[^][^"\\]*)*)(?:"|\\?$)/,
@@ -121,4 +131,9 @@ function inQuotes(raw: string, span: Span, from: number): Span {
   const quote = raw[from];
   const isQuoted = (quote === '"' || quote === "'") && raw.length - from >= 2 && raw.endsWith(quote);
   return isQuoted ? { start: span.start + 1, end: span.end - 1 } : span;
+}
+
+/** The text with blanks in place of the lines that are comments. */
+export function withoutCommentLines(text: string): string {
+  return text.replace(/^[ \t]*(?:#|\/\/|;|::|REM ).*$/gm, (line) => " ".repeat(line.length));
 }

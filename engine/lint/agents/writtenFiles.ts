@@ -14,6 +14,8 @@ const OPENING = /<<[-~]?[ \t]*(["']?)([A-Za-z_]\w*)\1/g;
 /** `> /etc/consul.d/consul.hcl`, `| sudo tee -a "$DIR/server.json"`. */
 const TARGET = /(?:>|\btee\b(?:[ \t]+-[\w-]+)*)[ \t]*["']?([^\s"'|;&<>]+\.(?:hcl|json))(?![\w.])/;
 
+/** `> "$CONFIG"`. */
+const COMPUTED_TARGET = /(?:>|\btee\b(?:[ \t]+-[\w-]+)*)[ \t]*"?(\$\{?\w+\}?)"?(?:\s|<)/;
 /** Longer lines were generated, not written as commands, and are skipped. */
 const LINE_CHARS_MAX = 2_000;
 
@@ -30,13 +32,22 @@ export function readHeredocs(source: Source): Fragment[] {
       OPENING.lastIndex = start;
       continue;
     }
-    const target = TARGET.exec(text.slice(lineStart, start))?.[1];
+    const line = text.slice(lineStart, start);
+    const named = TARGET.exec(line)?.[1];
+    const target = named ?? COMPUTED_TARGET.exec(line)?.[1];
     if (target === undefined) continue;
     const end = new RegExp(`^[ \\t]*${match[2] ?? ""}[ \\t]*$`, "m").exec(text.slice(start));
     // A heredoc without its end reaches to the end of the file.
     if (end === null) break;
     const body = { text: text.slice(start, start + end.index), offsetOf: (index: number) => start + index };
-    found.push(...written(source, target, body, source.where(match.index, start - 1)));
+    if (
+      named === undefined &&
+      (!/_join(?:_wan)?"?\s*[:=]\s*\[/.test(body.text) || /<<|^\s*#!/.test(body.text))
+    )
+      continue;
+    const fragments = written(source, target, body, source.where(match.index, start - 1));
+    // Which other files are beside it is unknown.
+    found.push(...fragments.map((one) => (named === undefined ? { ...one, isTemplate: true } : one)));
     OPENING.lastIndex = start + end.index;
   }
   return found.length === 0 ? found : [...found, ...rendered(source)];

@@ -87,6 +87,8 @@ export interface AgentAddress {
   readonly plane: "lan" | "wan" | "both";
   /** Where it is valid: a Compose project, a Kubernetes cluster; `""` for everywhere. */
   readonly scope: string;
+  /** Docker's networks on which containers of other Compose projects reach it too. */
+  readonly networks?: readonly string[];
   readonly at: Where;
 }
 

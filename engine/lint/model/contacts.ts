@@ -52,7 +52,9 @@ export class Ownership {
   ownersOf(join: Join, joiner: Agent): readonly Agent[] {
     if (join.target.kind !== "host") return [];
     const { host, isName, port } = join.target;
-    const claims = this.claimsOn(host, isName, joiner).filter((claim) => isVisible(claim, host, joiner));
+    const all = this.claimsOn(host, isName, joiner);
+    const visible = all.filter((claim) => isVisible(claim, host, joiner));
+    const claims = visible.length > 0 ? visible : all.filter((claim) => sharesNetwork(claim, joiner));
     const here = claims.filter(({ agent }) => agent.site === joiner.site);
     const near = here.length > 0 ? here : claims.filter((claim) => this.reachesAcross(claim, joiner));
     return byPort([...new Set(near.map(({ agent }) => agent))], join, port);
@@ -115,6 +117,10 @@ function isVisible({ agent, address }: Claim, host: string, joiner: Agent): bool
     return !address.isName || address.scope === joiner.nameScope || !isShortName(host);
   }
   return false;
+}
+
+function sharesNetwork({ address: { networks = [] } }: Claim, joiner: Agent): boolean {
+  return networks.some((network) => joiner.addresses.some((own) => own.networks?.includes(network)));
 }
 
 /** If several agents share a host, picks by port; without one, by the pool's default port. */

@@ -98,7 +98,8 @@ function unique<T>(items: readonly T[]): T[] {
 
 /** Which files form one agent: command lines first, then config directories, then single files. In the order of paths. */
 export function groupFiles(files: readonly FileFacts[]): Draft[] {
-  const fragments = files.flatMap((file) => file.fragments);
+  const all = files.flatMap((file) => file.fragments);
+  const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
   const index = indexOf(files, fragments);
   const used = new Set<string>();
   const launches = apartVariants(files.flatMap((file) => file.launches));
@@ -106,6 +107,7 @@ export function groupFiles(files: readonly FileFacts[]): Draft[] {
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) adopt(launch, drafts);
+  drafts.push(...chartDefaults(all, drafts));
   return drafts.sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
 }
 
@@ -126,6 +128,28 @@ function apartVariants(launches: readonly Launch[]): Launch[] {
     const scope = `${nameScope}#${path}`;
     return { ...launch, nameScope: scope, host: scope, names: names.map((name) => ({ ...name, scope })) };
   });
+}
+
+/** One ring for each system that is known by its chart only, unless any file may give it a label. */
+function chartDefaults(fragments: readonly Fragment[], drafts: readonly Draft[]): Draft[] {
+  const defaults = fragments.filter(({ isChartDefault }) => isChartDefault === true);
+  if (defaults.length === 0) return [];
+  const hasLabel = ({ assignments }: Draft | Fragment): boolean =>
+    assignments.some(({ key }) => key === "cluster_label");
+  const described = new Set(
+    drafts.filter((draft) => draft.isClosed || hasLabel(draft)).map(({ system }) => system),
+  );
+  if (drafts.some((draft) => draft.system === "memberlist" && hasLabel(draft))) return [];
+  // The label belongs into the values, so they come before a script that names the chart.
+  const rank = (fragment: Fragment): number =>
+    hasLabel(fragment) ? 0 : /(?<!Chart)\.ya?ml$/.test(fragment.path) ? 1 : 2;
+  return defaults
+    .sort((a, b) => rank(a) - rank(b))
+    .flatMap((fragment) => {
+      if (described.has(fragment.system)) return [];
+      described.add(fragment.system);
+      return fileDraft("memberlist", [fragment], undefined) ?? [];
+    });
 }
 
 function isAgent({ lines }: Launch): boolean {
@@ -204,7 +228,7 @@ function withHost(launch: Launch, files: readonly Fragment[]): Launch {
   return { ...launch, host: launch.host ?? hostFolderOf(files[0]?.path ?? "") };
 }
 
-/** A script that only runs `consul join` belongs to the single agent in its folder, else to an unknown agent. */
+/** A script that only runs `consul join` belongs to the container it names, or the single agent in its folder, else to an unknown agent. */
 function adopt(launch: Launch, drafts: Draft[]): void {
   const draft = launchedDraft(launch, [], false);
   const folder = folderOf(launch.path);
@@ -215,8 +239,10 @@ function adopt(launch: Launch, drafts: Draft[]): void {
       folderOf(home.path) === folder &&
       assignments.some(({ from }) => from !== "command"),
   );
-  const [only] = beside;
-  if (beside.length !== 1 || only === undefined) drafts.push(draft);
+  const sentTo = launch.lines[0]?.sentTo ?? [];
+  const named = beside.filter(({ names }) => names.some(({ host }) => sentTo.includes(host)));
+  const [only, ...others] = named.length > 0 ? named : beside;
+  if (others.length > 0 || only === undefined) drafts.push(draft);
   else {
     drafts[drafts.indexOf(only)] = {
       ...only,
@@ -253,9 +279,29 @@ function folderDrafts(folder: string, files: readonly Fragment[]): Draft[] {
   return [...byProduct].flatMap(([product, own]) => {
     const sorted = [...own].sort((a, b) => compare(a.path, b.path));
     const isOne = sorted.length > 1 && CONFIG_FOLDER.test(name) && !contradict(sorted);
-    const agents = isOne ? [sorted] : sorted.filter(({ alone }) => alone !== "part").map((file) => [file]);
+    const agents = isOne ? [sorted] : withBase(sorted);
     return agents.flatMap((group) => fileDraft(product, group, hostFolderOf(group[0]?.path ?? "")) ?? []);
   });
+}
+
+/** Each file is an agent; but `server.hcl` and `client.hcl` that can't run alone are read after the `base.hcl` beside them. */
+function withBase(files: readonly Fragment[]): Fragment[][] {
+  const agents = files.filter(({ alone }) => alone !== "part");
+  const base = files.find(({ id }) => /(?:^|[/_-])(?:base|common|defaults?|shared)\.[^/#]+$/.test(id));
+  const roles =
+    base === undefined
+      ? []
+      : agents.filter(
+          (file) =>
+            file !== base &&
+            !contradict([base, file]) &&
+            !file.assignments.some(({ key }) => key === "data_dir"),
+        );
+  if (base === undefined || roles.length === 0) return agents.map((file) => [file]);
+  // The file of its role stands for the agent.
+  return agents
+    .filter((file) => file !== base)
+    .map((file) => (roles.includes(file) ? [{ ...file, assignments: [] }, base, file] : [file]));
 }
 
 /** If a file's keys fit several products, its name decides, then the files beside it, then its folders. */

@@ -55,6 +55,8 @@ export interface Fragment {
   readonly writtenTo?: string;
   /** Whether a template engine runs over it, which may add settings. */
   readonly isTemplate: boolean;
+  /** The ring that a chart brings by itself; it counts only if no other file describes that system. */
+  readonly isChartDefault?: boolean;
 }
 
 /** A place where an agent is started, or `consul join` is run. */

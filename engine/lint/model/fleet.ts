@@ -6,9 +6,9 @@ import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin }
 import { isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
 import type { Join } from "./join.ts";
 import { Federation, lanesOf, type Lane } from "./lane.ts";
-import type { Where } from "./located.ts";
+import { known, type Where } from "./located.ts";
 import type { Relation } from "./relation.ts";
-import { exampleOfSite } from "./site.ts";
+import { environmentWord, exampleOfSite } from "./site.ts";
 import type { Source } from "./source.ts";
 
 export interface Fleet {
@@ -25,6 +25,8 @@ export interface Fleet {
   readonly labelledPods: readonly LabelledPods[];
   /** Whom agents join again when they start, by the Serf snapshots among the files. */
   readonly rejoins: readonly Rejoin[];
+  /** Names and addresses from hosts files and inventories. */
+  readonly records: readonly NameRecord[];
   laneOf(agent: Agent): Lane | undefined;
   /** The agents at the join's address, perhaps the joiner itself; empty if no file describes one. */
   ownersOf(join: Join, joiner: Agent): readonly Agent[];
@@ -88,6 +90,7 @@ export function buildFleet(parts: FleetParts): Fleet {
     headlessServices,
     labelledPods,
     rejoins: parts.rejoins,
+    records,
     clusters,
     contacts,
     laneOf,
@@ -185,4 +188,33 @@ export function resolvableNames(fleet: Fleet): readonly string[] {
     }
   }
   return [...names];
+}
+
+/** The places of join addresses that only a template engine or a shell knows. */
+export function computedJoins(fleet: Fleet): readonly string[] {
+  const joins = fleet.agents.flatMap(({ joins }) =>
+    joins.filter(({ target, written }) =>
+      target.kind === "autoJoin"
+        ? target.autoJoin.hasPlaceholder
+        : target.kind === "unknown" && written !== "chart",
+    ),
+  );
+  return [...new Set(joins.map(({ at }) => fleet.describe(at)))];
+}
+
+/** Whether a WAN join between the two would connect, say, staging and production, and nothing says that this is meant. */
+export function isStrayWanJoin(one: Agent, other: Agent, { settings }: Fleet): boolean {
+  const [word, otherWord] = [environmentWord(one.site), environmentWord(other.site)];
+  if (word === undefined || otherWord === undefined || word === otherWord) return false;
+  const names = [one, other].map(clusterOf);
+  if (
+    settings.federations.some((group) =>
+      names.every((name) => group.some((each) => each.toLowerCase() === name)),
+    )
+  )
+    return false;
+  const [primary, otherPrimary] = [one, other].map((agent) =>
+    agent.primary === undefined ? clusterOf(agent) : known(agent.primary)?.toLowerCase(),
+  );
+  return primary !== undefined && otherPrimary !== undefined && primary !== otherPrimary;
 }

@@ -6,14 +6,23 @@ import { folderOf } from "../fileNames.ts";
 
 const PARENTS = new Set(["environments", "envs", "env", "inventories", "overlays", "clusters", "stacks"]);
 
+/** `stacks/servers` and `stacks/clients` are parts of one cluster. */
+const ROLE = /^(?:(?:consul|nomad)[-_]?)?(?:servers?|clients?|agents?|workers?)?$/i;
+
 /** Different words for one environment. */
 const WORDS: ReadonlyMap<string, string> = new Map([
   ["prod", "prod"],
   ["production", "prod"],
+  ["prd", "prod"],
+  ["nonprod", "nonprod"],
+  ["stag", "staging"],
   ["stage", "staging"],
   ["staging", "staging"],
   ["stg", "staging"],
   ["test", "test"],
+  ["testing", "test"],
+  ["tst", "test"],
+  ["acceptance", "uat"],
   ["qa", "qa"],
   ["dev", "dev"],
   ["development", "dev"],
@@ -55,8 +64,11 @@ export function exampleOfSite(site: string): string {
 function environmentOf(folders: readonly string[]): string {
   for (const [index, folder] of folders.entries()) {
     const below = folders[index + 1];
-    if (PARENTS.has(folder.toLowerCase()) && below !== undefined) {
-      return WORDS.get(below.toLowerCase()) ?? below.toLowerCase();
+    if (PARENTS.has(folder.toLowerCase()) && below !== undefined && !ROLE.test(below)) {
+      const name = below.toLowerCase();
+      // `clusters/eu/prod` and `clusters/eu/dev` are two.
+      const inner = environmentWord(name) === undefined ? WORDS.get(folders[index + 2] ?? "") : undefined;
+      return WORDS.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
     }
     const word = environmentWord(folder);
     if (word !== undefined) return word;
@@ -64,12 +76,29 @@ function environmentOf(folders: readonly string[]): string {
   return "";
 }
 
-function environmentWord(folder: string): string | undefined {
-  for (const part of folder.toLowerCase().split(/[-_]/)) {
+/** `prod` of `eu-production`. */
+export function environmentWord(name: string): string | undefined {
+  for (const part of name
+    .slice(name.lastIndexOf("/") + 1)
+    .toLowerCase()
+    .replace(/\b(pre|non)[-_]prod/, "$1prod")
+    .split(/[-_.]/)) {
     const word = WORDS.get(part);
     if (word !== undefined) return word;
   }
   return undefined;
+}
+
+/** `prod.hcl` beside `staging.hcl`: the environment of each path, in folders whose agents' files name several. */
+export function environmentsByName(paths: readonly string[]): ReadonlyMap<string, string> {
+  const named = paths.flatMap((path) => {
+    const word = environmentWord(path);
+    return word === undefined ? [] : [[path, word] as const];
+  });
+  const words = new Map<string, Set<string>>();
+  for (const [path, word] of named)
+    words.set(folderOf(path), (words.get(folderOf(path)) ?? new Set()).add(word));
+  return new Map(named.filter(([path]) => (words.get(folderOf(path))?.size ?? 0) > 1));
 }
 
 function exampleOf(folders: readonly string[], examples: ReadonlySet<string>): string {

@@ -43,10 +43,11 @@ class Veiler {
         return this.object(node);
       case "list":
         return { ...node, items: this.items(node.items, node.span) };
+      case "string":
+        return this.isCertain(node.span) ? node : this.templated(node.span);
       case "null":
       case "boolean":
       case "number":
-      case "string":
       case "unknown":
         return this.isCertain(node.span) ? node : this.unknown(node.span);
     }
@@ -61,6 +62,13 @@ class Veiler {
     );
     if (between === undefined) return veiled;
     return [...veiled, this.unknown(between)].sort((one, other) => one.span.start - other.span.start);
+  }
+
+  /** A block of YAML may hold a whole config, whose reader deals with the tags in it. */
+  private templated(span: Span): ConfigNode {
+    const text = this.slice(span);
+    const isBlock = text.startsWith("|") && /\{\{|\{%|\$\{|<%/.test(text);
+    return isBlock ? { kind: "string", span, value: text.slice(text.indexOf("\n") + 1) } : this.unknown(span);
   }
 
   private isCertain(span: Span): boolean {

@@ -30,6 +30,8 @@ export interface Report {
   readonly excused?: number;
   /** Places that may configure an agent and could not be read, as `agents.rb:3`. */
   readonly unread?: readonly string[];
+  /** Places of join addresses that a template or script computes. */
+  readonly computed?: readonly string[];
   /** Version of Lanekeeper. */
   readonly version: string;
 }

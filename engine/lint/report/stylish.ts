@@ -70,7 +70,7 @@ function wrapped(text: string, width = Infinity, indent: number): string[] {
 
 /** Says that nothing was found only where nothing is hidden, left out or not understood. */
 function summary(report: Report): string {
-  const { findings, files, agents, known = 0, minor = 0, excused = 0, unread = [] } = report;
+  const { findings, files, agents, known = 0, minor = 0, excused = 0, unread = [], computed = [] } = report;
   if (files === 0) return "No agent config was found there.";
   const read = `${files} ${files === 1 ? "file" : "files"}`;
   const rest = [
@@ -79,6 +79,7 @@ function summary(report: Report): string {
     excused === 0 ? "" : ` ${counted(excused, "finding")} excused by comments or lanekeeper.yaml.`,
     minor === 0 ? "" : ` ${counted(minor, "finding")} less severe; --show information lists all.`,
     unread.length === 0 ? "" : ` Not read: ${placesText(unread)}.`,
+    computed.length === 0 ? "" : ` Computed join addresses weren't checked: ${placesText(computed)}.`,
   ].join("");
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   if (worst !== undefined)
@@ -86,7 +87,9 @@ function summary(report: Report): string {
   // Without any agent config, "nothing found" would sound like an all-clear.
   if (agents === 0) return `${read} read: no agent config among them.${rest}`;
   if (rest === "") return `${read}: nothing found that could merge gossip pools.`;
-  return `${read}: ${unread.length > 0 ? "nothing found in what was read" : "nothing new"}.${rest}`;
+  const verdict =
+    known + excused > 0 ? "nothing new" : minor > 0 ? "no errors" : "nothing found in what was read";
+  return `${read}: ${verdict}.${rest}`;
 }
 
 const PLACES_MAX = 5;

@@ -24,8 +24,8 @@ import { gossipKeyInvalid } from "./gossip-key-invalid.ts";
 import { gossipVerificationOff } from "./gossip-verification-off.ts";
 import { implicitDatacenterJoin } from "./implicit-datacenter-join.ts";
 import { joinAddressMalformed } from "./join-address-malformed.ts";
-import { joinNonGossipPort } from "./join-non-gossip-port.ts";
 import { joinNameUnresolved } from "./join-name-unresolved.ts";
+import { joinNonGossipPort } from "./join-non-gossip-port.ts";
 import { lanGossipOnPublicAddress } from "./lan-gossip-on-public-address.ts";
 import { lanJoinOtherDatacenter } from "./lan-join-other-datacenter.ts";
 import { lanJoinOtherEnvironment } from "./lan-join-other-environment.ts";
@@ -36,8 +36,8 @@ import { memberlistJoinOtherSystem } from "./memberlist-join-other-system.ts";
 import { memberlistLabelMissing } from "./memberlist-label-missing.ts";
 import { memberlistLabelShared } from "./memberlist-label-shared.ts";
 import { memberlistLabelVerificationOff } from "./memberlist-label-verification-off.ts";
-import { nodeNameWithDot } from "./node-name-with-dot.ts";
 import { memberlistServiceSelectsOtherSystem } from "./memberlist-service-selects-other-system.ts";
+import { nodeNameWithDot } from "./node-name-with-dot.ts";
 import { nomadClientOtherRegion } from "./nomad-client-other-region.ts";
 import { nomadConsulAutoJoinShared } from "./nomad-consul-auto-join-shared.ts";
 import { nomadRegionLacksServers } from "./nomad-region-lacks-servers.ts";
@@ -56,6 +56,7 @@ import { staleMembersKept } from "./stale-members-kept.ts";
 import { wanJoinIneffective } from "./wan-join-ineffective.ts";
 import { wanJoinLanPort } from "./wan-join-lan-port.ts";
 import { wanJoinNonServer } from "./wan-join-non-server.ts";
+import { wanJoinOtherEnvironment } from "./wan-join-other-environment.ts";
 import { wanJoinOwnDatacenterOnly } from "./wan-join-own-datacenter-only.ts";
 
 export const RULES: readonly Rule[] = [
@@ -72,6 +73,7 @@ export const RULES: readonly Rule[] = [
   wanJoinNonServer,
   serfPortsConflict,
   wanJoinOwnDatacenterOnly,
+  wanJoinOtherEnvironment,
   joinNonGossipPort,
   joinAddressMalformed,
   joinNameUnresolved,

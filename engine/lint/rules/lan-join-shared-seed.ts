@@ -2,10 +2,12 @@
 import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
 import { addTo } from "../model/collections.ts";
 import { seedOf } from "../model/contacts.ts";
+import type { NameRecord } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isAnsweredNearby, isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
-import type { Rule } from "../rule.ts";
+import { siteOf } from "../model/site.ts";
+import type { Report, Rule } from "../rule.ts";
 
 export const lanJoinSharedSeed: Rule = {
   code: "GM102",
@@ -15,6 +17,7 @@ export const lanJoinSharedSeed: Rule = {
   presets: ["recommended", "strict"],
   scope: "fleet",
   *check(fleet) {
+    yield* acrossInventories(fleet);
     for (const uses of seedUses(fleet).values()) {
       // Thousands of agents may name the seed of their own cluster.
       if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
@@ -37,6 +40,45 @@ export const lanJoinSharedSeed: Rule = {
     }
   },
 };
+
+/** Environments may reuse addresses. But one that a single inventory lists is that environment's machine for all. */
+function* acrossInventories(fleet: Fleet): Iterable<Report> {
+  const records = new Map<string, NameRecord[]>();
+  for (const record of fleet.records) for (const key of [record.name, record.ip]) addTo(records, key, record);
+  const siteOfRecord = ({ at }: NameRecord): string => siteOf(at.path, new Set());
+  const listed = new Set(fleet.records.map(siteOfRecord));
+  for (const agent of fleet.agents) {
+    const own = clusterOf(agent);
+    if (agent.site === "" || !listed.has(agent.site) || own === undefined || agent.product === "memberlist")
+      continue;
+    for (const join of agent.joins) {
+      if (join.target.kind !== "host" || !isComparable(join, agent, fleet)) continue;
+      const { host, isName } = join.target;
+      const [record, ...more] = records.get(host) ?? [];
+      if (record === undefined || more.some(({ ip }) => ip !== record.ip)) continue;
+      // A name that only another inventory has may mean something else here.
+      if (isName && [record, ...more].every((each) => siteOfRecord(each) !== "")) continue;
+      const [site, ...others] = new Set(
+        records
+          .get(record.ip)
+          ?.map(siteOfRecord)
+          .filter((each) => each !== ""),
+      );
+      if (site === undefined || site === agent.site || others.length > 0) continue;
+      const names = fleet.lanes
+        .filter((lane) => lane.site === site && lane.product === agent.product)
+        .map(({ name }) => name);
+      if (names.length === 0 || names.includes(own)) continue;
+      const noun = clusterNoun(agent.product);
+      yield {
+        at: join.at,
+        message: `\`${join.text}\` is a machine of ${site} (${fleet.describe(record.at)}), but ${noun} "${own}" of ${agent.site} joins it. Give each ${noun} its own join addresses.`,
+        related: [{ at: record.at, message: `a machine of ${site}` }],
+      };
+      break;
+    }
+  }
+}
 
 interface SeedUse {
   readonly join: Join;

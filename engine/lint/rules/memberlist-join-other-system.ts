@@ -3,7 +3,7 @@ import { RING_SYSTEMS } from "../../lanes/detect/ringSystems.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
-import type { Join } from "../model/join.ts";
+import { portOf, type Join } from "../model/join.ts";
 import {
   areTwoSystems,
   capitalised,
@@ -61,7 +61,10 @@ function* reportsOf(
   }
   // A member of one's own system is in the right list, whoever else names it.
   if (fleet.ownersOf(join, agent).some((owner) => !areTwoSystems(agent, owner))) return;
-  const twin = isShortName(host) || isLoopbackHost(host) ? undefined : sharedSeed(agent, host, agents);
+  const twin =
+    isShortName(host) || isLoopbackHost(host)
+      ? undefined
+      : sharedSeed(agent, host, portOf(join) ?? agent.ports.lan, agents);
   if (twin === undefined) return;
   yield {
     at: join.at,
@@ -73,12 +76,16 @@ function* reportsOf(
 function sharedSeed(
   agent: Agent,
   host: string,
+  port: number | undefined,
   agents: readonly Agent[],
 ): { agent: Agent; join: Join } | undefined {
   for (const other of agents) {
     if (!areTwoSystems(agent, other)) continue;
     const join = other.joins.find(
-      ({ target, text }) => target.kind !== "unknown" && joinMemberHost(text) === host,
+      (each) =>
+        each.target.kind !== "unknown" &&
+        joinMemberHost(each.text) === host &&
+        (portOf(each) ?? other.ports.lan) === port,
     );
     if (join !== undefined) return { agent: other, join };
   }

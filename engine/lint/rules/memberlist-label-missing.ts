@@ -43,7 +43,7 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
   if (list === undefined) return;
   yield {
     at: agent.joins[0]?.at ?? list.at,
-    severity: isAmongOthers ? "warning" : "information",
+    severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",
     message: `${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. Set a label.`,
     // A chart's values have places of their own for these settings.
     ...(list.from === "file" && list.written !== "chart" ? fixOf(agent, list.entry, fleet) : {}),

@@ -1,5 +1,11 @@
 /** GM1002: one label for two systems, which separates them no better than none. */
-import { areTwoSystems, clusterLabel, memberlistAgents, systemName } from "../model/memberlistSystem.ts";
+import {
+  areTwoSystems,
+  clusterLabel,
+  gossipsApart,
+  memberlistAgents,
+  systemName,
+} from "../model/memberlistSystem.ts";
 import type { Rule } from "../rule.ts";
 
 export const memberlistLabelShared: Rule = {
@@ -17,6 +23,7 @@ export const memberlistLabelShared: Rule = {
       for (const other of agents) {
         const same = clusterLabel(other);
         if (same?.value !== label.value || !areTwoSystems(agent, other)) continue;
+        if (agent.system !== other.system && [agent, other].some(gossipsApart)) continue;
         yield {
           at: label.at,
           message: `Label "${label.value}" is also used by ${systemName(other)} (${fleet.describe(same.at)}), so the two pools can merge. Give ${systemName(agent)} a label of its own.`,

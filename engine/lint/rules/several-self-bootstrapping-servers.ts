@@ -30,6 +30,8 @@ function* reportsOf(lane: Lane, all: readonly Agent[], fleet: Fleet): Iterable<R
   const servers = all.filter((server) => bootstrapsAlone(server) !== undefined);
   const alone = servers.flatMap((server) => bootstrapsAlone(server) ?? []);
   if (alone.length < 2) return;
+  // Nomad's servers look for others in Consul only while they have no leader.
+  if (lane.product === "nomad" && all.every(({ joins }) => joins.length === 0)) return;
   const isSure = areApart(servers);
   for (const setting of alone) {
     yield {

@@ -5,7 +5,7 @@ import type { Agent } from "../model/agent.ts";
 import type { Cluster } from "../model/clusters.ts";
 import { addTo } from "../model/collections.ts";
 import type { Rejoin } from "../model/facts.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { datacenterKey, type Fleet } from "../model/fleet.ts";
 import { known } from "../model/located.ts";
 import type { Report, Rule } from "../rule.ts";
 
@@ -31,6 +31,13 @@ function* checkFile(path: string, rejoins: readonly Rejoin[], fleet: Fleet): Ite
   const own = ownCluster(path, owners, fleet);
   for (const { rejoin, agent } of owners) {
     if (agent === undefined || own === undefined || fleet.clusters.of(agent) === own) continue;
+    // Clients whose joins no file explains may well be in the cluster that has their name.
+    const isAlike = own.agents.some((mate) => datacenterKey(mate) === datacenterKey(agent));
+    if (
+      isAlike &&
+      [own, fleet.clusters.of(agent)].some(({ agents }) => !agents.some(({ isServer }) => isServer))
+    )
+      continue;
     const cluster = agent.cluster.kind === "unknown" ? "another cluster" : `"${agent.cluster.name}"`;
     yield {
       at: rejoin.at,

@@ -22,6 +22,7 @@ const MEETING = new Set([
   "GM107",
   "GM201",
   "GM202",
+  "GM207",
   "GM503",
   "GM504",
   "GM607",

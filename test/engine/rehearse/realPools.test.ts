@@ -16,7 +16,7 @@ interface Real {
 }
 
 /** Rules that say that agents of two pools meet, or that a barrier between them is all that is left. */
-const MEETING = /^GM(?:10[1-7]|20[1-6]|306|50[34]|607|80[1-3]|90[24]|100[45])$/;
+const MEETING = /^GM(?:10[1-7]|20[1-7]|306|50[34]|607|80[1-3]|90[24]|100[45])$/;
 
 describe("as real agents did", () => {
   const names = readdirSync(FOLDER, { withFileTypes: true }).filter((entry) => entry.isDirectory());

@@ -10,6 +10,9 @@ it.each([
   ["production/consul.hcl", "prod"],
   ["consul-stg/consul.hcl", "staging"],
   ["clusters/stage.hcl", ""],
+  ["clusters/eu/prod/a.hcl", "eu-prod"],
+  ["pre-prod/a.hcl", "preprod"],
+  ["stacks/servers/a.hcl", ""],
   ["latest/consul.hcl", ""],
   ["developers/consul.hcl", ""],
 ])("%s is of the site %j", (path, site) => {

@@ -1,0 +1,31 @@
+/** GM207: a WAN join that federates two environments. */
+import { clusterOf, whyNoWanPool } from "../model/agent.ts";
+import { isStrayWanJoin } from "../model/fleet.ts";
+import { letsIn } from "../model/gossipSeal.ts";
+import type { Rule } from "../rule.ts";
+
+export const wanJoinOtherEnvironment: Rule = {
+  code: "GM207",
+  id: "wan-join-other-environment",
+  summary: "A WAN join address belongs to another environment, and federates the two",
+  severity: "warning",
+  presets: ["recommended", "strict"],
+  scope: "fleet",
+  *check(fleet) {
+    for (const agent of fleet.agents) {
+      if (agent.product !== "consul" || agent.isDev || whyNoWanPool(agent) !== undefined) continue;
+      for (const join of agent.joins.filter(({ list }) => list === "wan")) {
+        const other = fleet.ownersOf(join, agent).find((owner) => whyNoWanPool(owner) === undefined);
+        // `datacenter-name-reused` reports two environments with one name.
+        if (other?.product !== "consul" || clusterOf(agent) === clusterOf(other)) continue;
+        if (!isStrayWanJoin(agent, other, fleet) || !letsIn(other, agent)) continue;
+        yield {
+          at: join.at,
+          message: `\`${join.text}\` is a server of ${other.site} (${fleet.describe(other.home)}), so ${agent.site} and ${other.site} share one WAN pool. Use an address of this environment, or list both datacenters under \`federations\` in lanekeeper.yaml.`,
+          related: [{ at: other.home, message: `a server of ${other.site}` }],
+        };
+        break;
+      }
+    }
+  },
+};
