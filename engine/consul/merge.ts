@@ -45,6 +45,14 @@ export function wanGuard(): MergeGuard {
   };
 }
 
+/** The guard of Nomad's pool: only its servers, from any region. Seen with Nomad 1.11.3. */
+export function nomadGuard(): MergeGuard {
+  return (candidates) => {
+    const other = candidates.find(({ tags }) => tagValue(tags, "role") !== "nomad");
+    return other === undefined ? undefined : refuse(other, "is not a server");
+  };
+}
+
 /** Whether Consul takes these tags for a server's. A single malformed tag is enough for no. */
 export function isConsulServer(tags: Tags): boolean {
   if (tagValue(tags, "role") !== "consul") return false;

@@ -48,6 +48,7 @@ export interface Rehearsal {
 const POOL_MEMBERS_MAX = 24;
 /** Contacts that are simulated; a fleet with more has one mistake many times. */
 const CROSSINGS_MAX = 60;
+const SLOW_MS = 2_000;
 const UNPLAYED_MAX = 200;
 
 export function rehearse(fleet: Fleet): Rehearsal {
@@ -76,7 +77,8 @@ function crossing(contact: Contact, members: readonly SimulatedMember[], fleet: 
   const early =
     late.firstMs === undefined && sample.length > 2 ? simulate([from, to], [contact], true) : undefined;
   const isEarly = early?.firstMs !== undefined;
-  const played = isEarly ? early : late;
+  // By chance, gossip may miss a member, which then waits for a push/pull.
+  const played = isEarly ? early : (late.wholeMs ?? 0) > SLOW_MS ? medianRun(sample, [contact]) : late;
   const isHeld = played.firstMs === undefined;
   return {
     from: from.pool,

@@ -59,7 +59,7 @@ export function verdict({ merges, crossings, pools, unplayed }: Rehearsal): stri
   const [merge] = merges;
   if (merge !== undefined)
     return merges.length === 1
-      ? `${merge.pools.length} pools merge into one.`
+      ? `${merge.pools.length} pools merge ${merge.played.wholeMs === undefined ? "in part" : "into one"}.`
       : `Pools merge in ${merges.length} places.`;
   if (pools.length === 0) return "No agents that gossip were found.";
   const refused =
@@ -121,8 +121,11 @@ function mergedWords(
     played.wholeMs === undefined
       ? `${played.mixed} of ${played.members} members list members of the other pool then${reasonsOf(played, foreign)}`
       : `Their ${played.members} members form one pool within ${seconds(played.wholeMs)}`;
+  const [only, ...more] = played.mixedPools;
+  const side =
+    only === undefined || more.length > 0 ? "" : ` Only the ${foreign(only.title)} accepts the join.`;
   const early = isEarly ? " This happens only if it starts before the others of its pool." : "";
-  return `${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} into the ${foreign(to.title)}. ${rest}.${early}`;
+  return `${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} into the ${foreign(to.title)}. ${rest}.${side}${early}`;
 }
 
 function reasonsOf({ refusals }: Crossing["played"], foreign: Marks["foreign"]): string {
@@ -132,7 +135,7 @@ function reasonsOf({ refusals }: Crossing["played"], foreign: Marks["foreign"]):
 const BARRIER_WORDS: Readonly<Record<Barrier, string>> = {
   "datacenter name": "the datacenter names differ",
   segment: "the segments differ",
-  "server role": "only servers join a WAN pool",
+  "server role": "that pool accepts only its servers",
   "gossip key": "the gossip keys differ",
   label: "the labels differ",
   "node id": "both have the same node ID",

@@ -1,6 +1,6 @@
 /** The agents of a fleet as gossip members: one in the LAN pool, another in the WAN pool, and one for each segment. */
 import type { Address } from "../base/address.ts";
-import { lanGuard, wanGuard } from "../consul/merge.ts";
+import { lanGuard, nomadGuard, wanGuard } from "../consul/merge.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../consul/tags.ts";
 import { agentName, lanPortOf, segmentsOf, whyNoWanPool, type Agent } from "../lint/model/agent.ts";
 import { allowListOf, allows } from "../lint/model/allowList.ts";
@@ -11,7 +11,7 @@ import { isUnspecified } from "../lint/model/host.ts";
 import { known } from "../lint/model/located.ts";
 import { clusterLabel } from "../lint/model/memberlistSystem.ts";
 import type { Tags } from "../serf/tags.ts";
-import type { SimulatedMember, Pool } from "./plan.ts";
+import type { Pool, SimulatedMember } from "./plan.ts";
 import { WAN, type Pools } from "./pools.ts";
 
 export const WAN_PORT = 8302;
@@ -61,7 +61,15 @@ export class Roster {
     const shared = { agent: undefined, seal, label, bind: undefined };
     if (pool.product !== "consul") {
       return [
-        this.add({ ...shared, name, pool, address: { ip, port: lanPort }, tags: [], guard: undefined }),
+        this.add({
+          ...shared,
+          name,
+          pool,
+          address: { ip, port: lanPort },
+          tags: [],
+          guard: undefined,
+          ...(pool.product === "nomad" ? NOMAD_SERVER : {}),
+        }),
       ];
     }
     const server = { ...identity(name, datacenter, this.hosts), port: RPC_PORT };
@@ -78,8 +86,8 @@ export class Roster {
     const shared = { agent, seal, label: clusterLabel(agent)?.value ?? "", bind: undefined };
     const address = { ip, port: lanPort };
     if (agent.product !== "consul") {
-      const tags: Tags = agent.cluster.kind === "unknown" ? [] : [["cluster", agent.cluster.name]];
-      return void this.add({ ...shared, name, pool, address, tags, guard: undefined });
+      const own = agent.product === "nomad" ? NOMAD_SERVER : { tags: tagsOf(agent), guard: undefined };
+      return void this.add({ ...shared, ...own, name, pool, address });
     }
     const datacenter = agent.cluster.kind === "unknown" ? pool.title : agent.cluster.name;
     const who = identity(name, datacenter, this.hosts);
@@ -159,6 +167,22 @@ function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): Si
     return ip === undefined || allows(list, ip.value);
   };
 }
+
+const NOMAD_SERVER: Pick<SimulatedMember, "tags" | "guard"> = {
+  tags: [["role", "nomad"]],
+  guard: nomadGuard(),
+};
+
+/** The tags of a Serf agent that the guards of other products look at. */
+function tagsOf({ settings }: Agent): Tags {
+  return ["role", "dc", "segment"].flatMap((name) => {
+    const value = known(settings.scalar(`tags.${name}`));
+    return value === undefined ? [] : [[name, String(value).slice(0, TAG_CHARS_MAX)] as const];
+  });
+}
+
+/** Three such tags fit into the 512 bytes of a member, in any script. */
+const TAG_CHARS_MAX = 48;
 
 type Shared = Pick<SimulatedMember, "agent" | "seal" | "label" | "bind">;
 

@@ -38,6 +38,8 @@ export interface JoinResult {
   /** Members that list one of another pool at the end, and how many take part. */
   readonly mixed: number;
   readonly members: number;
+  /** The pools of these members. */
+  readonly mixedPools: readonly Pool[];
   /** Why contacts were refused, each reason with the member that gave it. */
   readonly refusals: readonly string[];
 }
@@ -99,10 +101,12 @@ class JoinSimulation {
     };
     world.run(world.now + WATCH_MS, isOver);
     if (this.firstAt !== undefined && wholeAt === undefined) world.run(world.now + REST_MS, isOver);
+    const mixed = this.running.filter((one) => this.hasForeign(one));
     return {
       firstMs: this.firstAt === undefined ? undefined : this.firstAt - this.startedAt,
       wholeMs: wholeAt === undefined ? undefined : wholeAt - this.startedAt,
-      mixed: this.running.filter((one) => this.hasForeign(one)).length,
+      mixed: mixed.length,
+      mixedPools: [...new Set(mixed.map(({ member }) => member.pool))],
       members: this.running.length,
       refusals: [...this.refusals],
     };

@@ -1,5 +1,6 @@
 /** Finds and reads the files that may configure an agent, and reports those that can't be read. */
-import { open, readdir, readFile, stat } from "node:fs/promises";
+import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import path from "node:path";
 import { reasonOf } from "../../host/fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/agents/snapshots.ts";
@@ -35,7 +36,7 @@ export async function discover(
 ): Promise<Workspace> {
   const root = given ?? (await rootOf(places));
   const walk = new Walk(root, isIgnored, depthMax);
-  for (const place of places) await walk.visit(path.resolve(place), 0, true);
+  for (const place of places) walk.visit(path.resolve(place), 0, true);
   const texts = new Map([...walk.texts].sort(([a], [b]) => (a < b ? -1 : 1)));
   const { named, unreadable, skipped, lacksAgents } = walk;
   return { root, texts, named, unreadable, skipped, lacksAgents };
@@ -50,6 +51,7 @@ export async function rootOf(places: readonly string[]): Promise<string> {
   return process.cwd();
 }
 
+/** Reads synchronously: four trips through the thread pool for each small file take longer than linting it. */
 class Walk {
   readonly texts = new Map<string, string>();
   readonly named = new Set<string>();
@@ -63,11 +65,11 @@ class Walk {
     private readonly depthMax: number,
   ) {}
 
-  async visit(place: string, depth: number, isNamed: boolean): Promise<void> {
+  visit(place: string, depth: number, isNamed: boolean): void {
     try {
-      const found = await stat(place);
-      if (found.isDirectory()) await this.visitFolder(place, depth);
-      else if (found.isFile()) await this.visitFile(place, found.size, isNamed);
+      const found = statSync(place);
+      if (found.isDirectory()) this.visitFolder(place, depth);
+      else if (found.isFile()) this.visitFile(place, found.size, isNamed);
     } catch (cause) {
       // A link that leads nowhere, or to itself, is only skipped, unless the user named it.
       const isLost = isNamed || !["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));
@@ -76,38 +78,41 @@ class Walk {
     }
   }
 
-  private async visitFolder(folder: string, depth: number): Promise<void> {
+  private visitFolder(folder: string, depth: number): void {
     if (depth > this.depthMax) {
       this.lacksAgents = true;
       this.skipped.push(`${this.relative(folder)}: more than ${this.depthMax} folders deep`);
       return;
     }
-    const entries = await readdir(folder, { withFileTypes: true });
+    const inside = folder === this.root ? "" : `${this.relative(folder)}/`;
+    const entries = readdirSync(folder, { withFileTypes: true });
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const place = path.join(folder, entry.name);
       // A link to a folder may lead round in a circle; what it points to inside is visited anyway.
-      if (entry.isSymbolicLink() && (await isFolder(place))) continue;
+      if (entry.isSymbolicLink() && isFolder(place)) continue;
+      const name = inside + entry.name;
       const wanted = entry.isDirectory()
-        ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${this.relative(place)}/`)
-        : (mayMatter(this.relative(place)) || isUnnamed(this.relative(place))) &&
-          !this.isIgnored(this.relative(place));
-      if (wanted) await this.visit(place, depth + 1, false);
+        ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${name}/`)
+        : (mayMatter(name) || isUnnamed(name)) && !this.isIgnored(name);
+      if (wanted) this.visit(place, depth + 1, false);
     }
   }
 
-  private async visitFile(place: string, sizeBytes: number, isNamed: boolean): Promise<void> {
+  private visitFile(place: string, sizeBytes: number, isNamed: boolean): void {
     const name = this.relative(place);
     if (isNamed) this.named.add(name);
     if (this.texts.has(name)) return;
     if (sizeBytes > FILE_BYTES_MAX) {
+      // A program or a log: only a script would have been read.
+      if (!isNamed && isUnnamed(name)) return;
       this.skipped.push(`${name}: larger than ${FILE_BYTES_MAX / 1_048_576} MiB`);
-      this.lacksAgents ||= isNamed || (await mayBeAgents(place));
+      this.lacksAgents ||= isNamed || mayBeAgents(place);
     } else if (this.texts.size >= FILES_MAX) {
       this.lacksAgents = true;
       if (this.texts.size === FILES_MAX)
         this.skipped.push(`${name} and what follows: more than ${FILES_MAX} files`);
     } else {
-      const bytes = await readFile(place);
+      const bytes = readFileSync(place);
       // After a crash, a snapshot may have zero bytes in it. Serf skips such a line and reads on.
       const text = textOf(SNAPSHOT_PATH.test(name) ? Buffer.from(bytes.map((byte) => byte || 0x20)) : bytes);
       if (text !== undefined && (isNamed || isToldByText(name, text))) this.texts.set(name, text);
@@ -121,20 +126,24 @@ class Walk {
 }
 
 /** What large files hold that are no agent's: charts of monitoring, schemas, data. HCL is written by hand, for programs. */
-async function mayBeAgents(place: string): Promise<boolean> {
+function mayBeAgents(place: string): boolean {
   if (/\.hcl$/i.test(place)) return true;
-  const file = await open(place);
+  const file = openSync(place, "r");
   try {
-    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(FILE_BYTES_MAX) });
+    const buffer = Buffer.alloc(FILE_BYTES_MAX);
+    const bytesRead = readSync(file, buffer);
     return /\b(?:retry_join|start_join|join_members)\b/.test(buffer.toString("latin1", 0, bytesRead));
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }
 
-async function isFolder(place: string): Promise<boolean> {
-  const found = await stat(place).catch(() => undefined);
-  return found?.isDirectory() === true;
+function isFolder(place: string): boolean {
+  try {
+    return statSync(place).isDirectory();
+  } catch {
+    return false;
+  }
 }
 
 /** A byte order mark is left in place: offsets count it, and a fix keeps it. Undefined for what is no text. */

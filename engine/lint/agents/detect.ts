@@ -25,7 +25,9 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly Product[
   const onlySerf = count(keys, SERF, CONSUL);
   const isConsul =
     hasList(root, CONSUL_ALONE) || (count(keys, CONSUL) + isServer >= 2 && count(keys, CONSUL_TELLING) > 0);
-  const isSerf = isJson && hasList(root, SERF_ALONE) && onlyConsul <= onlySerf;
+  // The first member of a pool joins no other, and may have little more than a name and an address.
+  const isSeed = keys.has("node_name") && keys.has("bind") && count(keys, SERF) === keys.size;
+  const isSerf = isJson && (isSeed || hasList(root, SERF_ALONE)) && onlyConsul <= onlySerf;
   if (isConsul && isSerf) {
     if (onlyConsul === 0 && onlySerf > 0) return ["serf"];
     const isLikelySerf = onlySerf > onlyConsul || (keys.has("start_join") && !keys.has("retry_join"));

@@ -13,6 +13,7 @@ const FOLDER = process.env.POOLS ?? "test/fixtures/pools";
 interface Real {
   readonly outcome: string;
   readonly seconds?: number;
+  readonly onlyIn?: string;
 }
 
 /** Rules that say that agents of two pools meet, or that a barrier between them is all that is left. */
@@ -37,6 +38,10 @@ describe("as real agents did", () => {
         found: [],
         crossings: 0,
       });
+    if (real.onlyIn !== undefined)
+      expect(merges.flatMap(({ played }) => played.mixedPools.map(({ product }) => product))).toEqual([
+        real.onlyIn,
+      ]);
     const wholeMs = Math.max(0, ...merges.map(({ played }) => played.wholeMs ?? 0));
     if (process.env.TIMES !== undefined) console.log(name, real.seconds, wholeMs / 1_000);
   });
