@@ -120,7 +120,9 @@ class Planner {
     if (OTHER_PORTS.has(port)) return this.leaveOut(join, `port ${port} isn't a gossip port`);
     if (agent.isDev) return this.leaveOut(join, "no file shows which cluster an agent with -dev finds there");
     const behind = this.strangerBehind(agent, from, join, host, port);
-    const to = behind.find(({ address }) => address.port === port) ?? behind[0];
+    const to =
+      behind.find(({ address }) => address.port === port) ??
+      behind.find(({ pool }) => pool.plane === from.pool.plane);
     if (to !== undefined) this.add(from, to, join);
   }
 

@@ -106,14 +106,22 @@ export function readFile(source: Source, isAgents = false, around: Around = ALON
   const kind = kindOf(source.path);
   if (kind === "readme" || kind === undefined || !/[-_]join|join_members/.test(source.text)) return read;
   const launches = [...facts.launches, ...readLooseFlags(source, facts.launches)];
-  const isRead = [facts.fragments, launches, facts.unread, facts.problems].some(({ length }) => length > 0);
+  const settings = [
+    ...facts.fragments.flatMap(({ assignments }) => assignments),
+    ...launches.flatMap(({ lines, embedded }) => [
+      ...embedded,
+      ...lines.flatMap(({ lists, scalars }) => [...lists, ...scalars]),
+    ]),
+  ];
+  const isRead =
+    facts.unread.length + facts.problems.length > 0 || settings.some(({ key }) => key.includes("join"));
   return { ...read, facts: { ...facts, launches, unread: isRead ? facts.unread : unreadJoin(source) } };
 }
 
 const JOIN_LIST =
   /-retry-join(?:-wan)?(?:=| +\\?["'$])|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*[:=][ \t]*\[(?!\s*[\]{])|\bjoin_members:/;
 
-/** A join list in a file of which nothing was read. */
+/** A join list in a file in which the readers found none. */
 function unreadJoin(source: Source): Unread[] {
   const place = JOIN_LIST.exec(withoutCommentLines(source.text));
   if (place === null) return [];
@@ -336,7 +344,7 @@ const YAML_HINT =
 
 /** What starts or configures an agent. If such a file is no YAML, nothing of the agent is read, and somebody must know. */
 const YAML_AGENT =
-  /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
+  /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bagent -[^\n]{0,400}-join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
 
 function readYaml(written: Source, around: Around): ReadFile {
   const isCompose = /^services:/m.test(written.text);

@@ -128,7 +128,8 @@ export function readChartMentions(source: Source): Fragment[] {
   const charts = withoutCommentLines(source.text).matchAll(
     /(?<![\w/.])(?:grafana|bitnami)[\w-]{0,20}\/([a-z-]+)(?![\w:/.-])/g,
   );
-  return [...charts].flatMap(({ 0: whole, 1: chart = "", index }) =>
+  const first = new Map([...charts].reverse().map((match) => [match[1], match]));
+  return [...first.values()].flatMap(({ 0: whole, 1: chart = "", index }) =>
     ringsOf(chart).map((system) => chartDefault(source, system, source.where(index, index + whole.length))),
   );
 }

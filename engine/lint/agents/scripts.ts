@@ -94,17 +94,13 @@ function withSpecifiers(word: Word): Word {
 }
 
 function launchesOf(source: Source, commands: readonly (readonly Word[])[]): Launch[] {
-  const lines = commands.flatMap((words) => readCommand(words) ?? []);
-  const variables = new Map(
-    commands.flatMap((words) => {
-      const line = lines.find(({ at }) => at.span.start === words[0]?.at.span.start);
-      return line === undefined ? [] : [[line, givenVariables(words)] as const];
-    }),
+  const wordsOf = new Map<CommandLine | undefined, readonly Word[]>(
+    commands.map((words) => [readCommand(words), words]),
   );
+  const lines = [...wordsOf.keys()].filter((line) => line !== undefined);
   const started = groupLines(lines, source).map((group) => {
-    const start = group[0]?.at.span.start;
-    const words = commands.find(([first]) => first?.at.span.start === start) ?? [];
-    return { ...launch(source, group, variables), ...mountsIn(source, words) };
+    const variables = group.flatMap((line) => givenVariables(wordsOf.get(line) ?? []));
+    return { ...launch(source, group, variables), ...mountsIn(source, wordsOf.get(group[0]) ?? []) };
   });
   return [...started, ...commands.flatMap((words) => readEdit(source, words))];
 }
@@ -179,14 +175,10 @@ function groupLines(lines: readonly CommandLine[], source: Source): CommandLine[
   return groups;
 }
 
-function launch(
-  source: Source,
-  lines: readonly CommandLine[],
-  variables: ReadonlyMap<CommandLine, readonly Variable[]> = new Map(),
-): Launch {
+function launch(source: Source, lines: readonly CommandLine[], given: readonly Variable[] = []): Launch {
   const agent = lines.find(({ kind }) => kind === "agent") ?? lines[0];
   const home = agent?.at ?? source.firstLine();
-  const given = lines.flatMap((line) => variables.get(line) ?? []);
+
   return {
     path: source.path,
     lines,

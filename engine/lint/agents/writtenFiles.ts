@@ -34,7 +34,7 @@ export function readHeredocs(source: Source): Fragment[] {
     }
     const line = text.slice(lineStart, start);
     const named = TARGET.exec(line)?.[1];
-    const target = named ?? COMPUTED_TARGET.exec(line)?.[1];
+    const target = named ?? computedTarget(line, text, start);
     if (target === undefined) continue;
     const end = new RegExp(`^[ \\t]*${match[2] ?? ""}[ \\t]*$`, "m").exec(text.slice(start));
     // A heredoc without its end reaches to the end of the file.
@@ -51,6 +51,14 @@ export function readHeredocs(source: Source): Fragment[] {
     OPENING.lastIndex = start + end.index;
   }
   return found.length === 0 ? found : [...found, ...rendered(source)];
+}
+
+/** A heredoc that goes to a variable's file is a config if a join list comes before any further heredoc. */
+function computedTarget(line: string, text: string, start: number): string | undefined {
+  const next = text.indexOf("<<", start);
+  const body = text.slice(start, next === -1 ? undefined : next);
+  const isConfig = !body.startsWith("#!") && /_join(?:_wan)?"?\s*[:=]\s*\[/.test(body);
+  return isConfig ? COMPUTED_TARGET.exec(line)?.[1] : undefined;
 }
 
 /** Config that consul-template or Vault's agent puts beside these files later, with settings that nobody knows. */

@@ -141,6 +141,8 @@ export class Clusters {
         }
         if (seed !== undefined) mark(seed, agent, at, false);
       }
+      const mdns = agent.product === "serf" ? known(agent.settings.scalar("discover")) : undefined;
+      if (mdns !== undefined && mdns !== "") mark(`mDNS ${String(mdns)}`, agent, at, false);
       mark(folderMark(agent), agent, at, true);
     });
     return bonds;

@@ -137,7 +137,9 @@ function chartDefaults(fragments: readonly Fragment[], drafts: readonly Draft[])
   const hasLabel = ({ assignments }: Draft | Fragment): boolean =>
     assignments.some(({ key }) => key === "cluster_label");
   const described = new Set(
-    drafts.filter((draft) => draft.isClosed || hasLabel(draft)).map(({ system }) => system),
+    drafts
+      .filter((draft) => (draft.isClosed && isComplete("memberlist", draft.assignments)) || hasLabel(draft))
+      .map(({ system }) => system),
   );
   if (drafts.some((draft) => draft.system === "memberlist" && hasLabel(draft))) return [];
   // The label belongs into the values, so they come before a script that names the chart.

@@ -71,6 +71,8 @@ function environmentOf(folders: readonly string[]): string {
       return WORDS.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
     }
     const word = environmentWord(folder);
+    // `consul-demo/prod`: a whole project may be called so.
+    if (word === "demo" || word === "lab") return environmentOf(folders.slice(index + 1)) || word;
     if (word !== undefined) return word;
   }
   return "";

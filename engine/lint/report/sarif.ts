@@ -21,6 +21,9 @@ const LEVEL = {
 /** Must never change: a service compares a fingerprint only with those of the same name. */
 const FINGERPRINT = "lanekeeper/v1";
 const ROOT = "%SRCROOT%";
+/** A key from documentation may be the very key of the cluster that the report is about. */
+const EXAMPLE_KEY = /[A-Za-z0-9+/]{22,43}={1,2}/g;
+
 /** The first paragraph of a rule's page: what goes wrong, and what to do. */
 const LEAD = /^# .+\n\n`GM\d+`.*\n\n(.+)/;
 
@@ -49,7 +52,10 @@ function descriptor(rule: ReportedRule): ReportingDescriptor {
     name: rule.code,
     shortDescription: { text: rule.summary },
     fullDescription: { text: lead },
-    help: { text: lead, ...(rule.page === undefined ? {} : { markdown: rule.page }) },
+    help: {
+      text: lead,
+      ...(rule.page === undefined ? {} : { markdown: rule.page.replace(EXAMPLE_KEY, "•••") }),
+    },
     defaultConfiguration: { level: LEVEL[rule.severity] },
     properties: { code: rule.code, tags: ["gossip", "configuration"] },
   };

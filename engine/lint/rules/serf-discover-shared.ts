@@ -3,6 +3,7 @@ import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known, type Known } from "../model/located.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
+import { areTwoEnvironments } from "../model/site.ts";
 import type { Rule } from "../rule.ts";
 
 const GENERIC = new Set(["serf", "cluster", "default", "test", "dev"]);
@@ -64,7 +65,9 @@ function clash(one: Use, other: Use): boolean {
   const { cluster: a, key: k, site: s } = one.agent;
   const { cluster: b, key: l, site: t } = other.agent;
   if (a.kind !== "unknown" && b.kind !== "unknown" && a.name !== b.name) return true;
-  return s !== t || (k?.kind === "literal" && l?.kind === "literal" && k.identity !== l.identity);
+  return (
+    areTwoEnvironments(s, t) || (k?.kind === "literal" && l?.kind === "literal" && k.identity !== l.identity)
+  );
 }
 
 /** An agent of another cluster that this one joins by address. */

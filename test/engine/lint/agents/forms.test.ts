@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { isLoud } from "../../../../engine/lint/finding.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { sessionOf } from "../../../../engine/lint/session.ts";
+import { rehearse } from "../../../../engine/rehearse/rehearse.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -114,6 +115,14 @@ const HEALTHY: Readonly<Record<string, Files>> = {
     "inventories/fen/hosts": '[all:vars]\nseeds=["10.7.0.2", "10.7.0.3"]\n',
     "inventories/moor/hosts": '[all:vars]\nseeds=["10.8.0.2"]\n',
   },
+  "parts of one application with one mDNS name": {
+    "web/serf.json": '{"discover":"shop"}',
+    "web-demo/serf.json": '{"discover":"shop"}',
+    "db/serf.json": '{"discover":"shop"}',
+  },
+  "a WAN join to an unknown server with a port of its own": {
+    "up.sh": `${server("fen", "10.7.0.2")} -retry-join-wan=10.8.0.2:8304`,
+  },
   "a command that is only printed": { "help.sh": 'echo "Next: consul join [address]/[name]"\n' },
   "lone servers in one folder that join nothing": { "a.hcl": nomad("10.7.0.2"), "b.hcl": nomad("10.8.0.2") },
   "one label for programs that can't gossip with each other": {
@@ -132,6 +141,7 @@ const HEALTHY: Readonly<Record<string, Files>> = {
 
 it.each(Object.entries(HEALTHY))("no alarm for %s", (_, files) => {
   expect(found(files)).toEqual([]);
+  expect(rehearse(sessionOf(Object.entries(files), { rules: [] }).fleet).merges).toEqual([]);
 });
 
 it("takes no provider of Terraform for an agent", () => {

@@ -13,6 +13,7 @@ it.each([
   ["clusters/eu/prod/a.hcl", "eu-prod"],
   ["pre-prod/a.hcl", "preprod"],
   ["stacks/servers/a.hcl", ""],
+  ["consul-demo/prod/a.hcl", "prod"],
   ["latest/consul.hcl", ""],
   ["developers/consul.hcl", ""],
 ])("%s is of the site %j", (path, site) => {
