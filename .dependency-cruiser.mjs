@@ -81,7 +81,7 @@ export default {
         "^engine/",
         // Globs of lanekeeper.yaml are picomatch's, in one file, so that they mean what they mean elsewhere.
         // Recordings are foreign files: their lines and their reader are checked by valibot's schemas, as the dashboard's messages are.
-        `^engine/(${IMPURE}|lint/parse|lint/report|firewall/dialects)/|^engine/(base/address|lint/config/globs|recording/(line|reader))\\.ts$`,
+        `^engine/(${IMPURE}|lint/parse|lint/report|firewall/dialects)/|^engine/(base/address|lint/config/judge|recording/(line|reader))\\.ts$`,
       ),
       { dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"] },
     ),

@@ -40,11 +40,6 @@ export function readHeredocs(source: Source): Fragment[] {
     // A heredoc without its end reaches to the end of the file.
     if (end === null) break;
     const body = { text: text.slice(start, start + end.index), offsetOf: (index: number) => start + index };
-    if (
-      named === undefined &&
-      (!/_join(?:_wan)?"?\s*[:=]\s*\[/.test(body.text) || /<<|^\s*#!/.test(body.text))
-    )
-      continue;
     const fragments = written(source, target, body, source.where(match.index, start - 1));
     // Which other files are beside it is unknown.
     found.push(...fragments.map((one) => (named === undefined ? { ...one, isTemplate: true } : one)));
