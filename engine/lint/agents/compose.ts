@@ -1,12 +1,10 @@
 /** Compose files: each service that runs an agent, with the names it has on the project's networks. */
 import { folderOf } from "../fileNames.ts";
-import type { AgentAddress } from "../model/agent.ts";
-import type { Assignment } from "../model/assignments.ts";
-import type { Document } from "../model/document.ts";
+import type { AgentAddress, Mount } from "../model/agent.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import type { Launch, NameRecord } from "../model/facts.ts";
 import { canonicalHost } from "../model/host.ts";
 import type { Where } from "../model/located.ts";
-import type { Mount } from "../model/mount.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, ObjectNode } from "../parse/tree.ts";
 import { wordAssignment } from "./commandLine.ts";
@@ -106,7 +104,20 @@ function namesOf(
     add(entryOf(value, "ipv6_address")?.value);
     itemsOf(entryOf(value, "aliases")?.value).forEach(add);
   }
-  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, at }));
+  const networks = networksOf(document, service);
+  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, networks, at }));
+}
+
+/** The service's networks that are meant for several projects: external ones, and those with a name of their own. */
+function networksOf({ root }: Document, service: ObjectNode): string[] {
+  const given = entryOf(service, "networks")?.value;
+  const keys = objectOf(given)?.entries.map(({ keys }) => keys[0]?.text) ?? itemsOf(given).map(textOf);
+  return (keys.length > 0 ? keys : ["default"]).flatMap((key = "") => {
+    const network = nodeAt(root, "networks", key);
+    const external = nodeAt(network, "external");
+    const name = textOf(nodeAt(network, "name") ?? nodeAt(external, "name"));
+    return name ?? (external?.kind === "boolean" && external.value ? key : []);
+  });
 }
 
 /** Volumes, `./a.json:/consul/config/a.json:ro` or `{ type, source, target }`, and the files that `configs` brings. */

@@ -2,9 +2,8 @@
  * What starts or configures an agent inside of any tree: data of Hiera, Salt and Ansible, jobs of Nomad, Terraform, Puppet,
  * Nix. Containers, flags and settings are known by what they hold, not by where they stand.
  */
-import { assignmentsOf, type Assignment } from "../model/assignments.ts";
 import type { Product } from "../model/agent.ts";
-import type { Document } from "../model/document.ts";
+import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment, Launch } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigNode, Entry, ObjectNode } from "../parse/tree.ts";
@@ -103,7 +102,15 @@ class PieceReader implements Pieces {
 
   /** `consul::config_hash`, `services.consul.extraConfig`: an agent's own settings. */
   private readSettings(object: ObjectNode, path: readonly string[]): boolean {
-    if (path.length === 0) return false;
+    // Providers and modules of Terraform have arguments of the same names.
+    if (
+      path.length === 0 ||
+      path[0] === "provider" ||
+      (path[0] === "module" &&
+        path.length === 2 &&
+        !object.entries.some(({ keys }) => /_join/.test(keys[0]?.text ?? "")))
+    )
+      return false;
     const named = productIn(path);
     const [product] = productsOf(object, named === "serf");
     if (product === undefined || named !== product) return false;

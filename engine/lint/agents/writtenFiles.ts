@@ -2,7 +2,7 @@
  * Config that is written on a machine when it is set up: heredocs of user data and other scripts, wherever they stand (a
  * shell script, Terraform, CloudFormation), and texts that cloud-init, Ansible or Butane put into a file.
  */
-import type { Document } from "../model/document.ts";
+import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Where } from "../model/located.ts";
 import type { Source } from "../model/source.ts";
@@ -14,6 +14,8 @@ const OPENING = /<<[-~]?[ \t]*(["']?)([A-Za-z_]\w*)\1/g;
 /** `> /etc/consul.d/consul.hcl`, `| sudo tee -a "$DIR/server.json"`. */
 const TARGET = /(?:>|\btee\b(?:[ \t]+-[\w-]+)*)[ \t]*["']?([^\s"'|;&<>]+\.(?:hcl|json))(?![\w.])/;
 
+/** `> "$CONFIG"`. */
+const COMPUTED_TARGET = /(?:>|\btee\b(?:[ \t]+-[\w-]+)*)[ \t]*"?(\$\{?\w+\}?)"?(?:\s|<)/;
 /** Longer lines were generated, not written as commands, and are skipped. */
 const LINE_CHARS_MAX = 2_000;
 
@@ -30,16 +32,28 @@ export function readHeredocs(source: Source): Fragment[] {
       OPENING.lastIndex = start;
       continue;
     }
-    const target = TARGET.exec(text.slice(lineStart, start))?.[1];
+    const line = text.slice(lineStart, start);
+    const named = TARGET.exec(line)?.[1];
+    const target = named ?? computedTarget(line, text, start);
     if (target === undefined) continue;
     const end = new RegExp(`^[ \\t]*${match[2] ?? ""}[ \\t]*$`, "m").exec(text.slice(start));
     // A heredoc without its end reaches to the end of the file.
     if (end === null) break;
     const body = { text: text.slice(start, start + end.index), offsetOf: (index: number) => start + index };
-    found.push(...written(source, target, body, source.where(match.index, start - 1)));
+    const fragments = written(source, target, body, source.where(match.index, start - 1));
+    // Which other files are beside it is unknown.
+    found.push(...fragments.map((one) => (named === undefined ? { ...one, isTemplate: true } : one)));
     OPENING.lastIndex = start + end.index;
   }
   return found.length === 0 ? found : [...found, ...rendered(source)];
+}
+
+/** A heredoc that goes to a variable's file is a config if a join list comes before any further heredoc. */
+function computedTarget(line: string, text: string, start: number): string | undefined {
+  const next = text.indexOf("<<", start);
+  const body = text.slice(start, next === -1 ? undefined : next);
+  const isConfig = !body.startsWith("#!") && /_join(?:_wan)?"?\s*[:=]\s*\[/.test(body);
+  return isConfig ? COMPUTED_TARGET.exec(line)?.[1] : undefined;
 }
 
 /** Config that consul-template or Vault's agent puts beside these files later, with settings that nobody knows. */

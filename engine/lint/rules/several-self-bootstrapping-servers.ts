@@ -1,11 +1,10 @@
 /** GM306: several servers that elect themselves. */
 import { setValue } from "../edits.ts";
 import type { Fix } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import { clusterNoun, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Lane } from "../model/lane.ts";
 import { known, type Known, type Where } from "../model/located.ts";
-import { clusterNoun } from "../model/naming.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 export const severalSelfBootstrappingServers: Rule = {
@@ -31,6 +30,8 @@ function* reportsOf(lane: Lane, all: readonly Agent[], fleet: Fleet): Iterable<R
   const servers = all.filter((server) => bootstrapsAlone(server) !== undefined);
   const alone = servers.flatMap((server) => bootstrapsAlone(server) ?? []);
   if (alone.length < 2) return;
+  // Nomad's servers look for others in Consul only while they have no leader.
+  if (lane.product === "nomad" && all.every(({ joins }) => joins.length === 0)) return;
   const isSure = areApart(servers);
   for (const setting of alone) {
     yield {

@@ -13,10 +13,11 @@ const FOLDER = process.env.POOLS ?? "test/fixtures/pools";
 interface Real {
   readonly outcome: string;
   readonly seconds?: number;
+  readonly onlyIn?: string;
 }
 
 /** Rules that say that agents of two pools meet, or that a barrier between them is all that is left. */
-const MEETING = /^GM(?:10[1-7]|20[1-6]|306|50[34]|607|80[1-3]|90[24]|100[45])$/;
+const MEETING = /^GM(?:10[1-7]|20[1-7]|306|50[34]|607|80[1-3]|90[24]|100[45])$/;
 
 describe("as real agents did", () => {
   const names = readdirSync(FOLDER, { withFileTypes: true }).filter((entry) => entry.isDirectory());
@@ -37,6 +38,10 @@ describe("as real agents did", () => {
         found: [],
         crossings: 0,
       });
+    if (real.onlyIn !== undefined)
+      expect(merges.flatMap(({ played }) => played.mixedPools.map(({ product }) => product))).toEqual([
+        real.onlyIn,
+      ]);
     const wholeMs = Math.max(0, ...merges.map(({ played }) => played.wholeMs ?? 0));
     if (process.env.TIMES !== undefined) console.log(name, real.seconds, wholeMs / 1_000);
   });

@@ -1,0 +1,126 @@
+/** Chooses the members that take part (in a large case only some), gives each an address, and lists the assumptions. */
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { Address } from "../../base/address.ts";
+import { parseIp } from "../../base/address.ts";
+import { namesText } from "../../firewall/refusal.ts";
+import { listPeers } from "../../lanes/steps.ts";
+import { hasSharedRaft, unaddressable, type CaseMember, type RunbookCase } from "../../unmix/case.ts";
+import type { PoolKind } from "../../view/view.ts";
+import { PRODUCT_NAMES } from "../pools.ts";
+import type { WhatIf } from "./whatIf.ts";
+
+export interface RehearsalCase {
+  /** The case with only the members that take part, which get new ids. */
+  readonly case: RunbookCase;
+  readonly addresses: readonly Address[];
+  /** Members that stay stopped, because they had failed when the case was opened. */
+  readonly absent: readonly number[];
+  readonly whatIf: WhatIf;
+  readonly assumptions: readonly string[];
+}
+
+/** Members of a side that take part; more of the same kind only take time. */
+const SIDE_MAX = 24;
+
+/** The error says why this case can't be simulated. */
+export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<RehearsalCase, string> {
+  const refusal = refusalOf(whole);
+  if (refusal !== undefined) return fail(refusal);
+  const named = new Set([
+    ...whatIf.forgotten,
+    ...whatIf.returners,
+    ...whatIf.retryLoops.flatMap(({ from, to }) => [from, to]),
+  ]);
+  const chosen = whole.members.filter(
+    (member) => isListed(member) && (isAmongFirst(member, whole.members) || named.has(member.id)),
+  );
+  const ids = new Map(chosen.map(({ id }, index) => [id, index]));
+  const members = chosen.map((member, id) => ({ ...member, id }));
+  const idOf = (id: number): number => ids.get(id) ?? -1;
+  return ok({
+    case: { ...whole, members },
+    addresses: members.map(addressOf),
+    absent: members.filter(({ state }) => state === "failed").map(({ id }) => id),
+    whatIf: {
+      ...whatIf,
+      forgotten: whatIf.forgotten.map(idOf),
+      returners: whatIf.returners.map(idOf),
+      retryLoops: whatIf.retryLoops.map((loop) => ({ ...loop, from: idOf(loop.from), to: idOf(loop.to) })),
+    },
+    assumptions: assumptionsOf(whole, members, whatIf),
+  });
+}
+
+function refusalOf(whole: RunbookCase): string | undefined {
+  const { kind, poolKind } = whole;
+  if (kind === "H")
+    return "This runbook can't be simulated, because member lists don't show which side refuses the other. Correct the config files, then run `lanekeeper rehearse` on them.";
+  if (kind === "B")
+    return "There is nothing to simulate: the only step that can fail is that the agent in both pools starts again.";
+  if (poolKind === "memberlist")
+    return "This runbook can't be simulated: it is for Serf, and this pool has no force-leave.";
+  const twice = unaddressable(whole);
+  const isTwice = twice.size > 0 && kind !== "M";
+  return isTwice
+    ? `Two members have one name: ${namesText(whole.members.filter(({ id }) => twice.has(id)))}. Rename one of them first, because commands take names.`
+    : undefined;
+}
+
+/** Members that left or were forgotten take no part. */
+function isListed({ state }: CaseMember): boolean {
+  return state === "alive" || state === "suspect" || state === "leaving" || state === "failed";
+}
+
+/** Whether a member is among the first of its side, servers before clients. */
+function isAmongFirst(member: CaseMember, all: readonly CaseMember[]): boolean {
+  const own = all.filter((other) => other.side === member.side && isListed(other));
+  const ordered = [...own.filter(({ isServer }) => isServer), ...own.filter(({ isServer }) => !isServer)];
+  return ordered.indexOf(member) < SIDE_MAX;
+}
+
+/** A member without a known address gets one from the range for benchmarks. */
+function addressOf({ ip, port, id }: CaseMember): Address {
+  const known = parseIp(ip);
+  return { ip: known.ok ? known.value : `198.19.${id >> 8}.${id & 0xff}`, port: port > 0 ? port : 7946 };
+}
+
+function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatIf: WhatIf): string[] {
+  const left = whole.members.filter(isListed).length - members.length;
+  const unplaced = members.filter(({ ip }) => ip === "");
+  const absent = members.filter(({ state }) => state === "failed");
+  const apart = members.filter(({ side }) => side === "apart");
+  const { poolKind, plane } = whole;
+  return [
+    ...(whole.kind === "P" && hasSharedRaft(whole)
+      ? [
+          `The simulation assumes that the Raft clusters are still separate. Check with \`${listPeers(poolKind)}\`: if it lists servers of both sides, this result doesn't apply.`,
+        ]
+      : []),
+    ...(left === 0
+      ? []
+      : [`${left} members are left out, as they are more of the same. Servers are simulated first.`]),
+    ...(unplaced.length === 0
+      ? []
+      : [`The rules don't include ${namesText(unplaced)}, because their addresses aren't known.`]),
+    ...(absent.length === 0 ? [] : [`${namesText(absent)}: stopped, and stay so to the end.`]),
+    ...(apart.length === 0 ? [] : [`${namesText(apart)}: on neither side, and run on.`]),
+    ...(whatIf.retryLoops.length === 0
+      ? [
+          "No retry_join, start_join, or script on one side names the other (step “Remove what rejoins the pools”).",
+        ]
+      : []),
+    profileText(poolKind),
+    "Gossip keys and datacenter names don't keep the sides apart, since they didn't before.",
+    "The network loses no packets and takes 0.2 to 2 ms. Each step is done as soon as the runbook allows it.",
+    ...(poolKind === "nomad" || (poolKind === "consul" && plane === "lan")
+      ? ["Raft is simulated without its log. With merged Raft, all servers of both sides vote."]
+      : []),
+  ];
+}
+
+function profileText(kind: PoolKind): string {
+  if (kind !== "consul" && kind !== "nomad")
+    return "Every agent keeps a snapshot file and has Serf's default profile.";
+  const product = PRODUCT_NAMES[kind];
+  return `Every agent keeps a Serf snapshot, as ${product}'s do, and its list has the defaults of ${product}'s profile.`;
+}

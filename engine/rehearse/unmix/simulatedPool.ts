@@ -1,0 +1,144 @@
+/** The members of a case as Serf nodes in virtual time: mixed as observed, stopped, started, given commands. */
+import type { Address } from "../../base/address.ts";
+import { SeededRandom } from "../../base/random.ts";
+import type { Instant } from "../../base/time.ts";
+import { SerfProcess, type SerfWorld } from "../../simulator/serfProcess.ts";
+import type { Tags } from "../../serf/tags.ts";
+import type { Link } from "../../simulator/network.ts";
+import { World } from "../../simulator/world.ts";
+
+import { Identities } from "../../swim/identities.ts";
+import type { CaseMember, RunbookCase } from "../../unmix/case.ts";
+import type { MemberState } from "../../view/view.ts";
+import { agentConfig } from "../agentConfig.ts";
+import { RuledNetwork } from "./ruledNetwork.ts";
+
+const LINK: Link = {
+  latency: { kind: "uniform", minMs: 0.2, maxMs: 2 },
+  loss: 0,
+  duplicate: 0,
+  reorder: 0,
+  reorderMs: 0,
+};
+const JOIN_EVERY_MS = 20;
+/** A side that has not formed by then never will. */
+const FORM_MS_MAX = 120_000;
+
+export class SimulatedPool {
+  readonly network: RuledNetwork;
+  readonly world: SerfWorld;
+  /** By the ids of the members. */
+  private readonly processes: readonly SerfProcess[];
+
+  constructor(
+    private readonly runbookCase: RunbookCase,
+    seed: number,
+    /** `ip:port` of each member, by its id. */
+    addresses: readonly Address[],
+  ) {
+    const { members, poolKind, plane } = runbookCase;
+    const random = new SeededRandom(seed);
+    const shared = { config: agentConfig(poolKind, plane), identities: new Identities() };
+    const addressOf = ({ id, ip, port }: CaseMember): Address => addresses[id] ?? { ip, port };
+    // Rules match these addresses. They cannot name a member whose address the case does not know.
+    const places = members.map((member) => ({ side: member.side, ...addressOf(member) }));
+    this.network = new RuledNetwork(random, LINK, places);
+    this.world = new World(this.network);
+    this.processes = members.map(
+      (member) =>
+        new SerfProcess(this.world, random, {
+          ...shared,
+          name: member.name,
+          address: addressOf(member),
+          zone: String(member.id),
+          tags: tagsOf(member, runbookCase),
+        }),
+    );
+  }
+
+  get now(): Instant {
+    return this.world.now;
+  }
+
+  run(forMs: number): void {
+    this.world.run(this.world.now + forMs);
+  }
+
+  isRunning(id: number): boolean {
+    return this.processes[id]?.isRunning === true;
+  }
+
+  /** Forms each side alone, then joins one member to the other side: the accident. Returns the ms until all mixed. */
+  mix(): number | undefined {
+    const all = this.runbookCase.members.map(({ id }) => id);
+    const sides = [all.filter((id) => this.sideOf(id) !== "b"), all.filter((id) => this.sideOf(id) === "b")];
+    for (const side of sides) this.gather(side);
+    if (!this.wait(() => sides.every((side) => this.areTogether(side)))) return undefined;
+    const from = this.world.now;
+    const [first, other] = [sides[0]?.[0], sides[1]?.[0]];
+    if (first !== undefined && other !== undefined) this.join(first, other);
+    return this.wait(() => this.areTogether(all)) ? this.world.now - from : undefined;
+  }
+
+  /** Lets all join the first one, 20 ms apart. */
+  gather(ids: readonly number[]): void {
+    const [first, ...others] = ids;
+    if (first === undefined) return;
+    others.forEach((id, index) =>
+      this.world.at(this.world.now + (index + 1) * JOIN_EVERY_MS, () => this.join(id, first)),
+    );
+  }
+
+  join(id: number, through: number): void {
+    const address = this.processes[through]?.node.address;
+    if (address !== undefined) this.processes[id]?.join(address);
+  }
+
+  forceLeave(on: number, name: string): void {
+    this.processes[on]?.command({ kind: "forceLeave", node: name, prune: false });
+  }
+
+  /** Stops a member without a goodbye, as a kill would. */
+  stop(id: number): void {
+    this.processes[id]?.kill();
+  }
+
+  /** Starts a member with what its snapshot remembers. */
+  start(id: number): void {
+    if (!this.isRunning(id)) this.processes[id]?.restart();
+  }
+
+  /** Deletes a member's snapshot file. */
+  clean(id: number): void {
+    const file = this.processes[id]?.file;
+    if (file !== undefined) file.text = "";
+  }
+
+  /** The state of a member in one agent's list. */
+  stateOn(agent: number, id: number): MemberState | undefined {
+    if (!this.isRunning(agent)) return undefined;
+    const name = this.runbookCase.members[id]?.name ?? "";
+    const status = this.processes[agent]?.machine.members.find(name)?.status;
+    return status === "none" ? "unknown" : status;
+  }
+
+  areTogether(ids: readonly number[]): boolean {
+    return ids.every((agent) => ids.every((id) => this.stateOn(agent, id) === "alive"));
+  }
+
+  private wait(isSo: () => boolean): boolean {
+    const until = this.world.now + FORM_MS_MAX;
+    while (!isSo() && this.world.now < until) this.run(500);
+    return isSo();
+  }
+
+  private sideOf(id: number): CaseMember["side"] | undefined {
+    return this.runbookCase.members[id]?.side;
+  }
+}
+
+/** Merge guards are not simulated, so role and datacenter are enough. */
+function tagsOf({ isServer, datacenter }: CaseMember, { poolKind }: RunbookCase): Tags {
+  const role = poolKind === "consul" ? [["role", isServer ? "consul" : "node"] as const] : [];
+  return [...role, ...(datacenter === "" ? [] : [["dc", datacenter] as const])];
+}
