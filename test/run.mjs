@@ -193,6 +193,8 @@ async function installFromDebian() {
   return (
     (await unpacked("bullseye", ".vscode-test/agents/consul", "consul")) &&
     (await unpacked("trixie", ".vscode-test/agents/serf-0.10", "serf")) &&
+    // Labels came with Alertmanager 0.26.
+    (await unpacked("trixie", ".vscode-test/agents/alertmanager", "prometheus-alertmanager")) &&
     // Only unpacked: installing it would start it and change this machine's own firewall.
     (await unpacked(suiteHere(), ".vscode-test/agents/firewalld", ...FIREWALLD)) &&
     (!full || installPlatforms())

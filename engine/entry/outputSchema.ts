@@ -59,16 +59,21 @@ const eventKind = about(
   text,
 );
 const state = { enum: ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] };
-const member = record({
-  name: text,
-  address: text,
-  port: whole,
-  state,
-  incarnation,
-  datacenter: text,
-  tags: { type: "object", additionalProperties: text },
-  versions: about("protocol versions: memberlist's min, max and own, then the delegate's", list(whole)),
-});
+const member = record(
+  {
+    name: text,
+    address: text,
+    port: whole,
+    state,
+    incarnation,
+    datacenter: text,
+    tags: { type: "object", additionalProperties: text },
+    versions: about("protocol versions: memberlist's min, max and own, then the delegate's", list(whole)),
+    product: about("only for Loki, Tempo, Mimir and Alertmanager; empty if no key shows it", text),
+    role: about("with `product`: the rings that the member is in, separated by commas", text),
+  },
+  ["product", "role"],
+);
 const step = about("the first safe step, in one word that stays when its sentence changes", {
   enum: Object.keys(FIRST),
 });

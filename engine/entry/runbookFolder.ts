@@ -53,6 +53,7 @@ const member = v.object({
   wanPort: whole,
   rpcPort: whole,
   build: v.string(),
+  system: v.exactOptional(v.string()),
   partition: v.exactOptional(v.string()),
   side: v.picklist(["a", "b", "apart"]),
   alsoAt: v.exactOptional(v.array(v.object({ ip: v.string(), port: whole }))),
@@ -103,6 +104,7 @@ const journal = v.object({
   liftedAtMs: v.optional(whole),
   survivor: v.optional(side),
   raftIds: v.record(v.string(), v.string()),
+  runningNames: v.optional(v.array(v.string())),
   isolation: v.optional(
     v.object({ atMs: whole, rows: v.array(row), isConfirmed: v.optional(v.boolean(), false) }),
   ),

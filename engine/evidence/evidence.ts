@@ -4,7 +4,7 @@
  */
 import type { AgentFacts } from "../consul/agentFacts.ts";
 import type { Origin } from "../view/columns.ts";
-import type { MemberId, MemberState, Plane, RaftPeer } from "../view/view.ts";
+import type { MemberId, MemberState, Plane, RaftPeer, StrayInstance } from "../view/view.ts";
 import { ALL_READ, type Coverage, type TextLine } from "./coverage.ts";
 import type { AgentLog } from "./logFact.ts";
 
@@ -28,6 +28,8 @@ export interface SeenMember {
   readonly origin?: Exclude<Origin, "unknown">;
   /** The datacenter that it had when it was first seen, where its tags have changed since. */
   readonly beganIn?: string;
+  /** Its product, such as `loki` or `alertmanager`, where more than a host's name shows it. */
+  readonly system?: string;
   /** Its row in the view; undefined in pasted text. */
   readonly id: MemberId | undefined;
 }
@@ -46,6 +48,8 @@ export interface MemberList {
   readonly isLoose: boolean;
   /** Consul's catalog: nodes that the leader wrote there, and others that somebody registered. */
   readonly isCatalog?: boolean;
+  /** Known to be of Loki, Tempo, Mimir or Alertmanager: the members of the pool, or only the instances of one ring. */
+  readonly ring?: "members" | "instances";
   /** The pool's only datacenter when watching began; "" if unknown, or if there were several. */
   readonly beganAs: string;
   /** When each pause in watching ended, ms since 1970. Members first seen then may have joined one by one during it. */
@@ -98,11 +102,22 @@ export interface MemberCount {
   readonly members: number;
 }
 
+/** What is known of the key-value store of one member of Loki, Tempo or Mimir. */
+export interface SeenStore {
+  readonly from: string;
+  /** That member's product, "" when not known. */
+  readonly system: string;
+  readonly keys: readonly string[];
+  /** Present if the values were read too. Then `keys` are only those that running members write to. */
+  readonly strays?: readonly StrayInstance[];
+}
+
 export interface Evidence {
   readonly lists: readonly MemberList[];
   readonly raft: readonly RaftConfiguration[];
   readonly logs: readonly AgentLog[];
   readonly counts: readonly MemberCount[];
+  readonly stores: readonly SeenStore[];
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
   readonly returns: readonly Return[];
@@ -113,6 +128,7 @@ export const NO_EVIDENCE: Evidence = {
   raft: [],
   logs: [],
   counts: [],
+  stores: [],
   oneSided: [],
   claims: [],
   returns: [],
@@ -125,6 +141,7 @@ export function joinEvidence(parts: readonly Evidence[]): Evidence {
     raft: parts.flatMap(({ raft }) => raft),
     logs: parts.flatMap(({ logs }) => logs),
     counts: parts.flatMap(({ counts }) => counts),
+    stores: parts.flatMap(({ stores }) => stores),
     oneSided: parts.flatMap(({ oneSided }) => oneSided),
     claims: parts.flatMap(({ claims }) => claims),
     returns: parts.flatMap(({ returns }) => returns),

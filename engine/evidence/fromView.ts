@@ -2,6 +2,7 @@
 import { NO_FACTS, type AgentFacts } from "../consul/agentFacts.ts";
 import { agentFacts } from "../consul/members.ts";
 import { ORIGINS } from "../view/columns.ts";
+import { isRingView, systemOf } from "../view/ring.ts";
 import { stateCode, stateOf, tagRecord, type MemberId, type PoolView, type Vantage } from "../view/view.ts";
 import { ALL_READ, isPresent, type SeenMember, type MemberList, type OneSided } from "./evidence.ts";
 
@@ -37,6 +38,7 @@ export class ViewReader {
       plane: view.info.plane,
       isPartial: false,
       isLoose: false,
+      ...(isRingView(view) ? { ring: "members" } : {}),
       beganAs: beganAs(members),
       members,
       coverage: ALL_READ,
@@ -50,9 +52,10 @@ export class ViewReader {
     const state = stateOf(columns.state[id]);
     const agent = ip === "" ? NO_FACTS : this.factsOf(view, id);
     const origin = ORIGINS[columns.origin[id] ?? 0] ?? "unknown";
+    const system = systemOf(view, id);
     const last = this.last[id];
     const isSame = last?.ip === ip && last.port === port && last.state === state && last.agent === agent;
-    if (isSame && (last.origin ?? "unknown") === origin) return last;
+    if (isSame && (last.origin ?? "unknown") === origin && (last.system ?? "") === system) return last;
     const known = ip === "" ? "nothing" : "tags";
     const name = strings[columns.name[id] ?? 0] ?? "";
     const seen = { name, ip, port, state, agent, known, firstSeenMs: columns.firstSeenMs[id], id } as const;
@@ -60,6 +63,7 @@ export class ViewReader {
     const read = {
       ...seen,
       ...(origin === "unknown" ? {} : { origin }),
+      ...(system === "" ? {} : { system }),
       ...(beganIn === agent.datacenter ? {} : { beganIn }),
     };
     this.last[id] = read;

@@ -80,6 +80,8 @@ export type LogFact = At &
     | { readonly kind: "leaderElected"; readonly leader: string }
     /** Raft follows a leader that is no live server of the LAN pool; `leader` is its address, "" if not said. */
     | { readonly kind: "leaderUntracked"; readonly leader: string }
+    /** A member of a ring's pool is mentioned, without news of who joins or leaves. */
+    | { readonly kind: "ringMember"; readonly member: string }
     /** An address of the ring answers, but not for the service that this system has there. */
     | { readonly kind: "otherSystem"; readonly service: string }
     /** The log's entries are not those that its leader has. */

@@ -19,7 +19,7 @@ export interface RosterMember {
   readonly ip: string;
   /** Gossip port of the pool that was read. */
   readonly port: number;
-  /** For Nomad, the region: that is what its pools consist of. */
+  /** For Nomad, the region: that is what its pools consist of. For a ring, the product. */
   readonly datacenter: string;
   /** A hint at the side of a member without a datacenter, such as `joined by dc1`; "" if there is none. */
   readonly clue?: string;
@@ -34,6 +34,8 @@ export interface RosterMember {
   readonly partition?: string;
   /** Consul's or Nomad's node id, if the member names one. */
   readonly nodeId?: string;
+  /** Product of a member of a ring, if it is known. */
+  readonly system?: string;
   /** Which pool it joined first, where a watched pool's clock tells. */
   readonly origin?: NonNullable<SeenMember["origin"]>;
   /** Its row in pasted text, if that shows no address: `a.txt, line 5`. */
@@ -72,7 +74,12 @@ export interface ToldList {
 /** The members of a live view, without those that were reaped. */
 export function rosterOfView(view: PoolView): Roster {
   const [pool] = poolsOf({ ...NO_EVIDENCE, lists: [new ViewReader().list(view)] }, []).pools;
-  const kind = pool === undefined || pool.product === "serf" ? view.info.kind : pool.product;
+  const kind: PoolKind =
+    pool?.ring !== undefined
+      ? "ring"
+      : pool === undefined || pool.product === "serf"
+        ? view.info.kind
+        : pool.product;
   const isPartial = isPartialView(view);
   const plane = pool?.plane ?? view.info.plane;
   // Gossip lists members in any order, but people look for a name in rules and tables.
@@ -116,8 +123,10 @@ export function rosterOfEvidence(
   name: string,
   chosen?: Plane,
 ): { readonly roster: Roster; readonly lists: readonly ToldList[] } | undefined {
-  // A catalog has nodes that are no members, and no gossip ports.
-  const pools = poolsOf(evidence, []).pools.filter(({ isCatalog }) => isCatalog !== true);
+  // A catalog has nodes that are no members, and no gossip ports. Neither has the page of one ring.
+  const pools = poolsOf(evidence, []).pools.filter(
+    ({ isCatalog, ring }) => isCatalog !== true && ring !== "instances",
+  );
   const plane = chosen ?? (pools.some((pool) => pool.plane === "lan") ? "lan" : "wan");
   const ofPlane = pools.filter((pool) => pool.plane === plane);
   const told = ofPlane.filter((pool) => pool.members.length > 0);
@@ -126,7 +135,9 @@ export function rosterOfEvidence(
   const members = new Map<string, RosterMember>();
   const addressed = addressedOf(told);
   const lists = told.map((pool) => toldList(pool, members, addressed));
-  const kind = told.find(({ product }) => product !== "serf")?.product ?? "serf";
+  const kind: PoolKind =
+    told.find(({ product }) => product !== "serf")?.product ??
+    (told.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
   const notes = told.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
   const roster = { name, kind, plane, members: [...members.values()], unread, notes, raft: evidence.raft };
   return { roster, lists };
@@ -167,15 +178,16 @@ function toldList(
 }
 
 function memberOf(seen: SeenMember, id: number): RosterMember {
-  const { name, ip, port, state, agent, row, origin } = seen;
+  const { name, ip, port, state, agent, row, origin, system } = seen;
   const { product, role, region, datacenter, wanJoinPort: wanPort, rpcPort, build } = agent;
   const isServer = role === "server";
-  const pool = product === "nomad" ? region : datacenter;
+  const pool = product === "nomad" ? region : (system ?? datacenter);
   const known = { id, name, ip, port, state, datacenter: pool, isServer, wanPort, rpcPort, build };
   return {
     ...known,
     ...(agent.partition === "" ? {} : { partition: agent.partition }),
     ...(agent.nodeId === "" ? {} : { nodeId: agent.nodeId }),
+    ...(system === undefined ? {} : { system }),
     ...(origin === undefined ? {} : { origin }),
     ...(row === undefined ? {} : { place: `${row.from}, line ${row.line}` }),
   };

@@ -1,6 +1,7 @@
 /** What somebody should know before a set is applied: one sentence each. */
 import { cidrContains } from "../base/address.ts";
 import { listPeers } from "../lanes/steps.ts";
+import { isAlertmanager } from "../view/ring.ts";
 import type { Roster, RosterMember } from "./roster.ts";
 import { lineText } from "./plainText.ts";
 import { portsOf } from "./ports.ts";
@@ -50,8 +51,12 @@ function hiddenMembers({ isPartial }: Roster): string[] {
 }
 
 /** Only memberlist forgets who is gone. Source: dskit ring/lifecycler.go; seen on Loki. */
-function rings({ kind }: Roster): string[] {
+function rings({ kind, members }: Roster): string[] {
   if (kind !== "ring") return [];
+  if (isAlertmanager(members))
+    return [
+      "Alertmanager reconnects to lost peers for 6 hours. Give each cluster its own `--cluster.label` before you remove any firewall rules.",
+    ];
   return [
     "When the pools are separate, each side still has instances of the other in its rings, and writes fail. Forget them on each page that shows a ring: `curl -d forget=NAME http://MEMBER/ring`.",
   ];

@@ -52,6 +52,7 @@ const KIND_WORDS: Readonly<Record<Finding["kind"], string>> = {
   foreignJoin: "A join list names another pool",
   sharedAddress: "Several members, one address",
   raftStranger: "A Raft peer that isn't a member",
+  strayInstance: "Unhealthy instances in a ring",
 };
 
 export function findingTitle({
@@ -146,7 +147,14 @@ function closing({ gaps }: Diagnosis, marks: Marks): string[] {
 type Row = readonly [name: string, text: string];
 
 /** First steps that a runbook with two sides begins with too. */
-const BEFORE_A_RUNBOOK: ReadonlySet<FirstStep> = new Set(["cut", "readRaft", "saveRaft", "saveNomadRaft"]);
+const BEFORE_A_RUNBOOK: ReadonlySet<FirstStep> = new Set([
+  "cut",
+  "readRaft",
+  "saveRaft",
+  "saveNomadRaft",
+  "labelRings",
+  "labelAlertmanagers",
+]);
 
 /** Commands that go on from here, with the names and files of this case. */
 function nextCommands(
@@ -160,7 +168,7 @@ function nextCommands(
   const from = files.map(shellWord).join(" ");
   return {
     confirm: `lanekeeper diagnose --lane ${a ?? ""} --lane ${b ?? ""} ${from}`,
-    plan: `lanekeeper unmix plan --a ${a ?? ""} --b ${b ?? ""} --from ${from} --output unmix`,
+    plan: `lanekeeper unmix plan ${step === "labelRings" ? "--ring " : ""}--a ${a ?? ""} --b ${b ?? ""} --from ${from} --output unmix`,
   };
 }
 

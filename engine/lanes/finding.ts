@@ -17,6 +17,8 @@ export const FINDING_KINDS = [
   "sharedAddress",
   /** A voter of Raft that is no member. */
   "raftStranger",
+  /** An unhealthy instance that a ring still sends requests to. */
+  "strayInstance",
 ] as const;
 
 /** As people type them. JSON, metrics and stored runbooks have the letters. */

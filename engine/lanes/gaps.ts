@@ -3,6 +3,7 @@ import { parseIp } from "../base/address.ts";
 import { NOMAD_PORTS } from "../consul/nomad.ts";
 import type { Coverage, Evidence, TextLine } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
+import { isAlertmanager } from "../view/ring.ts";
 import { unclearServers } from "./detect/poolCame.ts";
 import { leaderMissing } from "./detect/raftInLogs.ts";
 import { ipOf } from "./detect/raftState.ts";
@@ -28,12 +29,20 @@ export interface ReadText {
 
 export function gapsIn(pools: Pools, texts: readonly ReadText[]): Gap[] {
   const ask = askMembers(pools.evidence);
-  const isSilent = ({ evidence }: ReadText): boolean => !showsPool(evidence);
+  // Logs, metrics and pages of single rings only add to the page of the members.
+  const hasRingMembers = pools.pools.some(({ ring }) => ring === "members");
+  const isSilent = ({ evidence }: ReadText): boolean =>
+    !showsPool(evidence) &&
+    !(
+      hasRingMembers &&
+      (evidence.stores.length > 0 || evidence.logs.some(({ product }) => product === "ring"))
+    );
   return [
     ...unread(pools, ask),
     ...texts
       .filter(isSilent)
       .map(({ name }) => ({ what: `Nothing in ${name} shows the members of a pool.`, ask })),
+    ...(hasRingMembers ? [] : singleRings(pools)),
     ...hidden(pools, ask),
     ...unclear(pools),
     ...doubled(pools),
@@ -63,8 +72,9 @@ const COLLECTED: ReadonlySet<string> = new Set(
 
 /** A log may say no more than which product wrote it, and a ring's that its own member is there. */
 export function isTelling({ product, facts, coverage }: AgentLog): boolean {
-  const seen = new Set(facts.map((fact) => (fact.kind === "memberJoined" ? fact.name : fact.kind)));
-  return seen.size > (product === "ring" && facts[0]?.kind === "memberJoined" ? 1 : 0) || isDamaged(coverage);
+  const news = facts.filter(({ kind }) => kind !== "ringMember");
+  const seen = new Set(news.map((fact) => (fact.kind === "memberJoined" ? fact.name : fact.kind)));
+  return seen.size > (product === "ring" && news[0]?.kind === "memberJoined" ? 1 : 0) || isDamaged(coverage);
 }
 
 function isDamaged({ cut, unread }: Coverage): boolean {
@@ -76,7 +86,7 @@ function showsPool({ lists, raft, logs }: Evidence): boolean {
 }
 
 /** The command that lists the members of whatever the texts are about. */
-export function askMembers({ lists, raft, logs }: Evidence): Ask {
+export function askMembers({ lists, raft, logs, stores }: Evidence): Ask {
   const products = [
     ...logs.map(({ product }) => product),
     ...lists.flatMap(({ members }) => members.map(({ agent }) => agent.product)),
@@ -86,7 +96,9 @@ export function askMembers({ lists, raft, logs }: Evidence): Ask {
     peers.some(({ address }) => address.endsWith(`:${NOMAD_PORTS.rpc}`)),
   );
   if (isNomad || products.includes("nomad")) return ASK.nomadMembers;
-  if (products.includes("ring")) return ASK.ringMembers;
+  if (isAlertmanager([...stores, ...lists.flatMap(({ members }) => members)])) return ASK.alertmanagerPeers;
+  if (products.includes("ring") || stores.length > 0 || lists.some(({ ring }) => ring !== undefined))
+    return ASK.ringMembers;
   return products.includes("serf") ? ASK.serfMembers : ASK.consulMembers;
 }
 
@@ -138,6 +150,16 @@ function* hidden({ pools, evidence: { counts } }: Pools, askList: Ask): Generato
       what: `Filtered or incomplete: ${listed(cut.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
       ask: askList,
     };
+}
+
+/** The page of a ring looks the same in a merged pool, unless the other side has that ring too. */
+function singleRings({ pools }: Pools): Gap[] {
+  return pools
+    .filter(({ ring }) => ring === "instances")
+    .map(({ from }) => ({
+      what: `${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
+      ask: ASK.ringMembers,
+    }));
 }
 
 function lacksServers({ product, plane, isPartial, isLoose, members }: Pool): boolean {

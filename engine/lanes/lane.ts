@@ -18,6 +18,8 @@ export interface Placed {
   readonly name?: string;
   readonly ip: string;
   readonly datacenter?: string;
+  /** Product of a member of a ring. */
+  readonly system?: string;
   readonly agent?: { readonly datacenter: string; readonly region: string };
 }
 
@@ -53,15 +55,23 @@ export function parseLane(text: string): Result<Lane, string> {
   return ok({ name: text.trim(), ranges, datacenters, names });
 }
 
-export function isInLane(lane: Lane, { name = "", ip, datacenter = "", agent }: Placed): boolean {
+export function isInLane(
+  lane: Lane,
+  { name = "", ip, datacenter = "", system = "", agent }: Placed,
+): boolean {
   const { allBut, ranges, datacenters, names } = lane;
-  const places = [datacenter, agent?.datacenter ?? "", agent?.region ?? ""].filter((place) => place !== "");
+  const places = [datacenter, system, agent?.datacenter ?? "", agent?.region ?? ""].filter(
+    (place) => place !== "",
+  );
   if (allBut !== undefined) {
     const isKnown =
       (allBut.ranges.length === 0 || ip !== "") &&
       (allBut.datacenters.length === 0 || places.length > 0) &&
       (allBut.names.length === 0 || name !== "");
-    return isKnown && !isInLane(allBut, { name, ip, datacenter, ...(agent === undefined ? {} : { agent }) });
+    return (
+      isKnown &&
+      !isInLane(allBut, { name, ip, datacenter, system, ...(agent === undefined ? {} : { agent }) })
+    );
   }
   return (
     places.some((place) => datacenters.includes(place)) || isAddressInLane(ranges, ip) || isNamed(names, name)

@@ -19,13 +19,13 @@ import { raftInLogs } from "./detect/raftInLogs.ts";
 import { raftPeers } from "./detect/raftPeers.ts";
 import { raftStrangers } from "./detect/raftStrangers.ts";
 import { serversInLogs } from "./detect/serversInLogs.ts";
-import { mayBeRing, ringSystems } from "./detect/ringSystems.ts";
+import { forRings, mayBeRing, ringSystems } from "./detect/ringSystems.ts";
 import { serverSets } from "./detect/serverSets.ts";
 import { sharedAddress } from "./detect/sharedAddress.ts";
 import { splitRaft } from "./detect/splitRaft.ts";
 import { bySureness, isMix, type Finding } from "./finding.ts";
 import type { Lane } from "./lane.ts";
-import { poolsOf, type Pool, type Pools } from "./pools.ts";
+import { poolsOf, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order: those that forbid a cut come first. */
 const DETECTIONS: readonly ((pools: Pools) => Iterable<Finding>)[] = [
@@ -65,22 +65,17 @@ export function findMixes(evidence: Evidence, lanes: readonly Lane[] = []): Find
 /** The same for callers that need the pools themselves too. */
 export function findMixesIn(pools: Pools): Finding[] {
   const found = new Map<string, Finding>();
-  const rings = pools.pools.filter(mayBeRing);
+  const rings = pools.pools.filter((pool) => pool.ring !== undefined || mayBeRing(pool));
   for (const detect of DETECTIONS) {
     for (const each of detect(pools)) {
-      const finding =
-        each.step === "cut" && isInRing(each, rings) ? { ...each, step: "labelOrCut" as const } : each;
+      const finding = forRings(each, rings, rings.length === pools.pools.length);
+      if (finding === undefined) continue;
       const known = found.get(finding.id);
       if (known === undefined && found.size >= FINDINGS_MAX) break;
       found.set(finding.id, known === undefined ? finding : surer(known, finding));
     }
   }
   return withoutCuts(withoutShadows([...found.values()])).sort(bySureness);
-}
-
-/** A cut and force-leave are for Serf; a ring would go on failing. */
-function isInRing({ members }: Finding, rings: readonly Pool[]): boolean {
-  return rings.some((pool) => members.some((member) => pool.members.includes(member)));
 }
 
 /** Joins two findings with the same id: the more certain one, with the evidence of both. */

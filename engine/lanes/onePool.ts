@@ -1,5 +1,9 @@
 /** A user who names two pools expects two. If the named members list each other, both are in one pool: a finding. */
+import { ViewReader } from "../evidence/fromView.ts";
+import { isRingView } from "../view/ring.ts";
 import { memberRow, type FindingRow, type PoolView } from "../view/view.ts";
+import { labelStep } from "./detect/ringSystems.ts";
+import { FIRST } from "./steps.ts";
 
 export interface NamedPool {
   /** As the user named it. */
@@ -22,7 +26,9 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
     toBeCertain: "",
     evidence,
     sentence: `${a.name} and ${b.name} are one pool: each lists the other as alive.`,
-    firstStep: `If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE --from ${a.name}\` shows what to do first.`,
+    firstStep: isRingView(a.view)
+      ? `If they should be two pools: ${FIRST[labelStep(new ViewReader().list(a.view))]}`
+      : `If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE --from ${a.name} -o unmix\` shows what to do first.`,
   };
 }
 

@@ -99,7 +99,8 @@ export function byRegion(members: readonly SeenMember[]): ReadonlyMap<string, Se
   return grouped(members, ({ agent }) => agent.region);
 }
 
-function grouped(
+/** Members whose name is "" are left out. */
+export function grouped(
   members: readonly SeenMember[],
   nameOf: (member: SeenMember) => string,
 ): ReadonlyMap<string, SeenMember[]> {

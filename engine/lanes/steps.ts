@@ -24,7 +24,11 @@ export const ASK = {
   },
   serfMembers: { command: "serf members", where: EACH_AGENT },
   nomadMembers: { command: "nomad server members -verbose", where: EACH_SERVER },
-  ringMembers: { command: "curl http://MEMBER/memberlist", where: "for one member of each side" },
+  ringMembers: {
+    command: "curl http://MEMBER/memberlist",
+    where: "for one member of each side (Alertmanager: /api/v2/status)",
+  },
+  alertmanagerPeers: { command: "curl http://MEMBER:9093/api/v2/status", where: "for one peer of each side" },
   consulLog: { command: "journalctl -u consul --no-pager", where: "on that host" },
   nomadLog: { command: "journalctl -u nomad --no-pager", where: "on that host" },
   consulRaft: { command: listPeers("consul"), where: EACH_SERVER },
@@ -49,6 +53,7 @@ export const RUN = {
   serfBothSides: inWords(ASK.serfMembers),
   ringPages:
     "open the page /memberlist of one member of each side (`curl http://MEMBER/memberlist`); for Alertmanager, open /api/v2/status",
+  ringLive: "run `lanekeeper observe --ring --once MEMBER:7946`, which reads the heartbeats in the rings",
   wanLists: "run `consul members -wan -detailed` on a server of each datacenter",
   membersDetailed: "run `consul members -detailed` and `consul members -wan -detailed` on one server",
   allNames:
@@ -59,9 +64,9 @@ export const RUN = {
     "give `lanekeeper diagnose` a `--lane` for each pool: a datacenter, an IP range such as 10.1.0.0/16, or names such as 'dev-*'",
 } as const;
 
-/** For users who ask for a runbook of a ring, or for force-leave commands for one. */
+/** For users who ask for what only Serf has. */
 export const RING_WAY =
-  "To separate Loki, Tempo, or Mimir, give each side its own label. `lanekeeper firewall --ring --dialect gossip-keys`, with the same --from, --a, and --b, writes the steps in their order.";
+  "To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: `lanekeeper unmix plan -o unmix`, with the same pool and sides.";
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is cut before Raft was read. */
 export const FIRST = {
@@ -83,7 +88,7 @@ export const FIRST = {
   removeJoin:
     "Remove that address from the join list of the agent that asks (retry_join, start_join, `-join`). If both belong together, give them one gossip key and one datacenter name instead. No firewall rules are needed.",
   removeRingJoin:
-    "Remove the names that lead to this pool from the join addresses (`join_members`, Alertmanager's `--cluster.peer`) of the member that asks. If both are one system, give them the same `cluster_label` instead. No firewall rules are needed.",
+    "Remove the names that lead to this pool from the join addresses (`join_members`, Alertmanager's `--cluster.peer`) of the member that asks. If both are one system, give them the same `cluster_label` instead. If labels are being rolled out, finish that with `rejoin_interval: 20s` on every member, or a side loses its own members. No firewall rules are needed.",
   ownAddress:
     "Give each agent its own address that the others can reach: `advertise_addr` (`-advertise`), or the host's network for a container. Then restart it. No firewall rules are needed.",
   askRaftPeer:
@@ -94,8 +99,16 @@ export const FIRST = {
     "Don't apply firewall rules and don't force-leave `name.dc`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.",
   labelRings:
     "Remove the other system's names from `join_members`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add `rejoin_interval: 20s` and `cluster_label_verification_disabled: true` to the `memberlist` block. Round 2: also add a `cluster_label`, a different one for each system. Round 3: remove `cluster_label_verification_disabled`. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (`curl -d forget=NAME http://MEMBER/ring`), or writes keep failing. No firewall rules are needed.",
+  labelAlertmanagers:
+    "Remove the other cluster's addresses from `--cluster.peer`. Then restart the peers one at a time with `--cluster.label`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.",
+  readRings:
+    "Don't change anything yet. Open the page /memberlist (Alertmanager: /api/v2/status) of one member of each side, and check that it lists all members of its own cluster and no others.",
+  forgetInstances:
+    "If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: `curl -d forget=NAME http://MEMBER/ring`.",
+  renameInRing:
+    "Give each member its own name: turn `randomize_node_name` back on, or change `node_name`. If the two belong to different clusters, give each cluster its own label too.",
   labelOrCut:
-    "First check what runs on these members. Loki, Tempo, and Mimir need a `cluster_label` for each side: `lanekeeper firewall --ring --dialect gossip-keys` writes the steps in their order. Serf agents need firewall rules: run the same command with --no-ring, and with your firewall's format after --dialect.",
+    "First check what runs on these members. Loki, Tempo, and Mimir need a `cluster_label` for each side: `lanekeeper unmix plan --ring` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.",
   correctSetting:
     "Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.",
   stopBridge:

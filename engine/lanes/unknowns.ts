@@ -1,5 +1,6 @@
 /** What else could be checked, each with the way to find out. */
 import type { Product } from "../consul/agentFacts.ts";
+import { mayBeRing } from "./detect/ringSystems.ts";
 import { isMix, type Finding } from "./finding.ts";
 import { byDatacenter, hasRaft, mayHide, type Pools } from "./pools.ts";
 import { askMembers } from "./gaps.ts";
@@ -72,7 +73,7 @@ function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Genera
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0) {
     yield {
       what: "Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.",
-      run: BOTH_SIDES[first.product],
+      run: first.ring !== undefined || mayBeRing(first) ? RUN.ringPages : BOTH_SIDES[first.product],
     };
   }
   const isPlain = pools.some(
@@ -80,7 +81,7 @@ function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Genera
   );
   if (isPlain && findings.length === 0) {
     yield {
-      what: "Plain Serf members have no datacenter, so it is unknown which of them belong together.",
+      what: "These members have no datacenter, so it is unknown which of them belong together.",
       run: RUN.lanes,
     };
   }

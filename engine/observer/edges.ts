@@ -2,7 +2,7 @@
 import { formatAddress } from "../base/address.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
 import { sidesOfMet } from "../evidence/metSides.ts";
-import { byDatacenter, byRegion, isWanSelf, ownDatacenter, type Pool } from "../lanes/pools.ts";
+import { byDatacenter, byRegion, grouped, isWanSelf, ownDatacenter, type Pool } from "../lanes/pools.ts";
 import type { EdgeRow, Plane } from "../view/view.ts";
 
 /** Most edges in one view. */
@@ -43,9 +43,10 @@ function isThere(member: SeenMember): boolean {
   return isPresent(member) || member.state === "failed";
 }
 
-/** Members by datacenter, in Nomad by region. */
+/** Members by datacenter, in Nomad by region, in a ring by product. */
 function groupsOf(pool: Pool): ReadonlyMap<string, readonly SeenMember[]> {
   const there = pool.members.filter(isThere);
+  if (pool.ring !== undefined) return grouped(there, ({ system = "" }) => system);
   return pool.product === "nomad"
     ? byRegion(there)
     : byDatacenter(there.filter(({ known }) => known !== "nothing"));

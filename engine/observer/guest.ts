@@ -24,12 +24,14 @@ import {
 } from "../wire/messages.ts";
 import { openPacket, type PacketSecurity } from "../wire/packet.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../wire/pushPullColumns.ts";
+import { decodeRingStore } from "../wire/ringStore.ts";
 import { MemberPaces, ReadingAllowance, readScale, type GuestBudget } from "./budget.ts";
 import type { Endpoint, GuestDoor } from "./door.ts";
 import { PoolProblems, type PoolProblemsChanged } from "./poolProblems.ts";
-import { isAboutKey, noState, quarantined, waitsForUser, wireProblem } from "./problems.ts";
+import { isAboutKey, labelAppeared, noState, quarantined, waitsForUser, wireProblem } from "./problems.ts";
 import { Probes, type ProbeAnswered } from "./probes.ts";
 import { Reading } from "./reading.ts";
+import { testimonyOf, type Testimony } from "./ringWitness.ts";
 import { Rounds, type Target } from "./rounds.ts";
 
 export type GuestCommand =
@@ -46,6 +48,7 @@ export type GuestEvent =
       readonly from: string;
       readonly rows: PushPullColumns;
       readonly serf: SerfState | undefined;
+      readonly rings?: Testimony;
     }
   | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | HeardAlive | Dead }
   | { readonly kind: "leave"; readonly from: string; readonly intent: LeaveIntent }
@@ -106,6 +109,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   private hasHeardPong = false;
   private readonly poolProblems: PoolProblems;
   private isStopped = false;
+  /** Serf and Consul have no labels. */
+  private mayGetLabel = false;
   private readonly misfits = new Map<string, number>();
   private readonly allowance = new ReadingAllowance();
 
@@ -242,6 +247,9 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.readings.delete(stream);
     const { endpoint } = reading;
     const hasKey = this.options.security.keyring !== undefined;
+    // Once is no sign: a member that is stopping closes connections too. Asking continues, since a proxy may do it for long.
+    if (this.mayGetLabel && reading.isTurnedAway(reason) && this.rounds.hasFailed(endpoint))
+      return this.unanswered(now, endpoint, labelAppeared(endpoint.text), out, false);
     const problem = reading.problemAtEnd(reason, hasKey, this.rounds.hasAnswered(endpoint));
     this.unanswered(now, endpoint, problem, out);
   }
@@ -263,11 +271,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.rounds.answered(endpoint);
     this.rounds.learn(rows.value, serf.ok ? serf.value?.left : undefined);
     if (this.rounds.hasNewcomer) this.readSoon();
+    const store = decodeRingStore(rows.value.userState);
+    this.mayGetLabel ||= this.door.isRing || store !== undefined;
     out.event({
       kind: "stateRead",
       from: endpoint.text,
       rows: rows.value,
       serf: serf.ok ? serf.value : undefined,
+      ...(store === undefined ? {} : { rings: testimonyOf(store, rows.value) }),
     });
     if (this.silentPings >= LOST_PINGS_MAX) this.hasHeardPong = false;
     if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);
@@ -278,8 +289,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.nextReadAt = earliest(this.nextReadAt, this.lastReadAt + this.options.budget.readIntervalMs);
   }
 
-  private unanswered(now: Instant, endpoint: Endpoint, problem: PoolProblem, out: Outbox<GuestEvent>): void {
-    this.rounds.failed(endpoint, now, waitsForUser(problem));
+  private unanswered(
+    now: Instant,
+    endpoint: Endpoint,
+    problem: PoolProblem,
+    out: Outbox<GuestEvent>,
+    isGivenUp = waitsForUser(problem),
+  ): void {
+    this.rounds.failed(endpoint, now, isGivenUp);
     // Another member may answer: ask it soon, even in a large pool with long pauses between two questions.
     this.nextReadAt = earliest(this.nextReadAt, now + this.options.budget.readIntervalMs);
     if (isAboutKey(problem)) this.keyRefusals += 1;

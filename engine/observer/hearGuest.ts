@@ -7,7 +7,7 @@ import type { Observer } from "./observer.ts";
 export function hearGuest(observer: Observer, nowMs: number, event: GuestEvent): void {
   switch (event.kind) {
     case "stateRead":
-      return observer.heardState(nowMs, event.from, event.rows, event.serf);
+      return observer.heardState(nowMs, event.from, event.rows, event.serf, event.rings);
     case "gossip":
       return observer.heardGossip(nowMs, event.from, event.message);
     case "leave":

@@ -111,6 +111,15 @@ export class Ledger {
     if (coordinate !== undefined) this.setCoordinate(id, coordinate);
   }
 
+  /** A ring has no datacenters: its members are grouped by product. */
+  setRings(id: MemberId, rings: number, system: string): void {
+    const { columns, strings } = this.table;
+    if (columns.rings[id] === rings && columns.datacenter[id] === strings.id(system)) return;
+    columns.rings[id] = rings;
+    columns.datacenter[id] = strings.id(system);
+    this.dirtyRows.add(id);
+  }
+
   /** Returns whether that is new. */
   setOrigin(id: MemberId, origin: Origin): boolean {
     const code = ORIGINS.indexOf(origin);

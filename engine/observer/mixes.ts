@@ -3,7 +3,7 @@
  * `mixFound` event for each new mix and for each that was gone and has come back.
  */
 import { visible } from "../base/visible.ts";
-import { ALL_READ, NO_EVIDENCE } from "../evidence/evidence.ts";
+import { ALL_READ, NO_EVIDENCE, type SeenStore } from "../evidence/evidence.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../evidence/fromView.ts";
 import { isMix, type Finding } from "../lanes/finding.ts";
 import { findMixesIn } from "../lanes/mix.ts";
@@ -14,6 +14,7 @@ import { Claims } from "./claims.ts";
 import { edgesOf } from "./edges.ts";
 import type { Ledger } from "./ledger.ts";
 import { Returns } from "./returns.ts";
+import { RingWitness, type Testimony } from "./ringWitness.ts";
 
 /** Least time between two judgements of a pool of `count` members, ms: judging costs about a microsecond a member. */
 function pauseMs(count: number): number {
@@ -50,8 +51,20 @@ export class Mixes {
   private shown = "";
   private resumedAtMs: readonly number[] = [];
   private gaps: Gaps = new Map();
+  private readonly witness: RingWitness;
+  private stores: readonly SeenStore[] = [];
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(private readonly ledger: Ledger) {
+    this.witness = new RingWitness(ledger);
+  }
+
+  /** Takes what the store in an answer shows. Heartbeats age, so each answer is news. */
+  heardRings(nowMs: number, testimony: Testimony): void {
+    const { keys, strays } = testimony;
+    this.witness.answered(nowMs, testimony);
+    this.stores = [{ from: this.ledger.get("info").name, system: "", keys, strays }];
+    this.touch();
+  }
 
   /** Something relevant has changed, such as a member's state, address or tags. */
   touch(): void {
@@ -99,6 +112,7 @@ export class Mixes {
         peers,
         coverage: ALL_READ,
       })),
+      stores: this.stores,
       oneSided: pairs,
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),

@@ -35,6 +35,7 @@ import { Ledger } from "./ledger.ts";
 import { MemberLimit } from "./limit.ts";
 import { Mixes } from "./mixes.ts";
 import { Origins } from "./origins.ts";
+import type { Testimony } from "./ringWitness.ts";
 import { Silence } from "./silence.ts";
 import { Vantages } from "./vantages.ts";
 
@@ -76,7 +77,14 @@ export class Observer {
   }
 
   /** Takes the full state that the member at `vantage` (`ip:port`) gave. */
-  heardState(nowMs: number, vantage: string, rows: PushPullColumns, serf: SerfState | undefined): void {
+  heardState(
+    nowMs: number,
+    vantage: string,
+    rows: PushPullColumns,
+    serf: SerfState | undefined,
+    rings?: Testimony,
+  ): void {
+    this.vantages.hasStrays(vantage, rings?.strays);
     if (this.cutOff.isAcross(vantage, (id) => stateIn(this.ledger, id, rows, serf))) {
       this.rememberAnswer(nowMs, vantage, answerOfKnown(this.ledger, rows, serf));
       return this.mixes.judge(nowMs);
@@ -103,6 +111,7 @@ export class Observer {
       answer.says(id, state, incarnation);
     }
     if (serf !== undefined && this.origins.answered(nowMs, vantage, serf)) this.mixes.touch();
+    if (rings !== undefined) this.mixes.heardRings(nowMs, rings);
     this.rememberAnswer(nowMs, vantage, answer);
     this.mixes.judge(nowMs);
   }

@@ -186,6 +186,15 @@ function closedAtOnce(address: string): PoolProblem {
   );
 }
 
+/** A member that verifies labels closes a stream with another one, and doesn't say which it wants. */
+export function labelAppeared(address: string): PoolProblem {
+  return problem(
+    "labelMismatch",
+    `${address} now closes connections without an answer. The pool probably has a new label.`,
+    "Observe it again with its `cluster_label`, or Alertmanager's `--cluster.label`, as the label (`--label`).",
+  );
+}
+
 /** Happens when a hanging agent is killed, or when an agent behind a proxy restarts. */
 function closedThisTime(address: string): PoolProblem {
   return problem(

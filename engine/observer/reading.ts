@@ -41,6 +41,11 @@ export class Reading {
     return this.opener.framing;
   }
 
+  /** Whether the member took the connection and closed it without a byte. */
+  isTurnedAway(reason: StreamEnd): boolean {
+    return this.receivedBytes === 0 && (reason === "ended" || reason === "reset");
+  }
+
   /** Why the stream ended before the message was complete. */
   problemAtEnd(reason: StreamEnd, hasKey: boolean, hasAnswered: boolean): PoolProblem {
     const { text } = this.endpoint;

@@ -5,6 +5,7 @@
 import { formatAddress, type Address } from "../base/address.ts";
 import type { Random } from "../base/random.ts";
 import type { Instant } from "../base/time.ts";
+import { hostOf } from "../view/ring.ts";
 import type { PushPullColumns } from "../wire/pushPullColumns.ts";
 import { Endpoint, type GuestDoor } from "./door.ts";
 
@@ -130,7 +131,10 @@ export class Rounds {
 
   /** Whether an answer can come from this pool: it must share a member with the answers before. */
   fits(rows: PushPullColumns): boolean {
-    return this.addresses.size === 0 || rows.names.some((name) => this.addresses.has(name));
+    if (this.addresses.size === 0 || rows.names.some((name) => this.addresses.has(name))) return true;
+    // All members of a ring may have restarted, and have new names.
+    const hosts = new Set(this.door.isRing ? [...this.addresses.keys()].map(hostOf) : []);
+    return rows.names.some((name) => hosts.has(hostOf(name)));
   }
 
   /** Takes the members of an answer; those alive may be pinged and read. `left` has the names that Serf lists as left. */
@@ -170,6 +174,11 @@ export class Rounds {
 
   hasAnswered({ text }: Endpoint): boolean {
     return this.asked.get(text)?.hasAnswered === true;
+  }
+
+  /** Whether its last question had no answer. */
+  hasFailed({ text }: Endpoint): boolean {
+    return (this.asked.get(text)?.failures ?? 0) > 0;
   }
 
   answered(endpoint: Endpoint): void {

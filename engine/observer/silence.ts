@@ -9,6 +9,8 @@ const UNANSWERED_MAX = 3;
 
 export class Silence {
   private isSilent = false;
+  /** The silence began with a restart, and only later turns out to be that of a label. */
+  private isLabelNamed = false;
   /** Questions since the last answer. */
   private unanswered = 0;
 
@@ -22,13 +24,16 @@ export class Silence {
     const { isAnyAnswering, answeredAtMs } = this.vantages;
     this.unanswered += 1;
     // A pool that has never answered has not fallen silent.
-    if (this.isSilent || answeredAtMs === 0 || (isAnyAnswering && this.unanswered < UNANSWERED_MAX)) return;
+    if (answeredAtMs === 0 || (isAnyAnswering && this.unanswered < UNANSWERED_MAX)) return;
+    const isLabel = problem.kind === "labelMismatch";
+    if (this.isSilent && (!isLabel || this.isLabelNamed)) return;
     this.isSilent = true;
+    this.isLabelNamed = isLabel;
     const who =
       this.unanswered === 1
         ? `${by} no longer gives its list`
         : `The last ${this.unanswered} questions to members brought no list`;
-    const detail = `${who}; what you see is from ${utcText(answeredAtMs)}. ${problem.message}`;
+    const detail = `${who}; what you see is from ${utcText(answeredAtMs)}. ${problem.message}${isLabel ? ` ${problem.advice}` : ""}`;
     this.ledger.note({ atMs, kind: "poolSilent", member: "", by: "", incarnation: 0, detail });
   }
 

@@ -5,6 +5,7 @@ import {
   type MemberId,
   type MemberState,
   type PoolProblem,
+  type StrayInstance,
   type Vantage,
 } from "../view/view.ts";
 import { waitsForUser } from "./problems.ts";
@@ -24,11 +25,12 @@ class OneVantage {
   states: Uint8Array = new Uint8Array(0);
   incarnations: Uint32Array = new Uint32Array(0);
   partial: string | undefined = undefined;
+  strays: readonly StrayInstance[] | undefined = undefined;
 
   constructor(readonly address: string) {}
 
   get plain(): Vantage {
-    const { member, address, answeredAtMs, problem, states, incarnations, partial } = this;
+    const { member, address, answeredAtMs, problem, states, incarnations, partial, strays } = this;
     return {
       member,
       address,
@@ -38,6 +40,7 @@ class OneVantage {
       states,
       incarnations,
       ...(partial === undefined ? {} : { partial }),
+      ...(strays === undefined ? {} : { strays }),
     };
   }
 }
@@ -71,6 +74,10 @@ export class Vantages {
   /** Why its list may lack members; undefined if it is complete. */
   mayLack(address: string, why: string | undefined): void {
     this.at(address).partial = why;
+  }
+
+  hasStrays(address: string, strays: readonly StrayInstance[] | undefined): void {
+    this.at(address).strays = strays;
   }
 
   isMember(address: string, id: MemberId): void {

@@ -23,7 +23,10 @@ import { downMembers, type Journal } from "./journal.ts";
 import { serverTools } from "./serverTools.ts";
 import type { Action, ActionCommands } from "./step.ts";
 
-type AgentAction = Exclude<Action, { kind: "cut" | "forceLeave" | "lift" | "rollBack" | "recoverPeers" }>;
+type AgentAction = Exclude<
+  Action,
+  { kind: "cut" | "forceLeave" | "lift" | "rollBack" | "recoverPeers" | "restart" | "forget" }
+>;
 
 export function agentCommands(journal: Journal, action: AgentAction): ActionCommands {
   switch (action.kind) {

@@ -15,7 +15,6 @@ import {
 } from "../firewall/refusal.ts";
 import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
 import { KIND_NAMES, type Certainty, type MixKind } from "../lanes/finding.ts";
-import { RING_WAY } from "../lanes/steps.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { Plane, PoolKind } from "../view/view.ts";
 
@@ -64,7 +63,6 @@ const KINDS: readonly MixKind[] = ["M", "R", "W", "B", "H", "P"];
 /** The error is a sentence with the reason and advice. A mingled roster is always kind M, whatever was chosen. */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
-  if (roster.kind === "ring") return fail(RING_WAY);
   const isMingled = mingled(roster) !== undefined;
   const refused = refusedKind(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
@@ -161,6 +159,8 @@ function kindOf(
   split: Split,
   { findings, kind }: CaseOptions,
 ): { readonly kind: MixKind; readonly certainty: Certainty } {
+  // Rings merge in one way only.
+  if (roster.kind === "ring") return { kind: "P", certainty: "certain" };
   if (kind !== undefined) {
     const found = findings.find((finding) => finding.kind === kind);
     return { kind, certainty: found?.certainty ?? "possible" };

@@ -6,6 +6,7 @@ import { unreachable } from "../base/assert.ts";
 import { fail, ok, type Result } from "../base/result.ts";
 import type { Dialect } from "../firewall/dialect.ts";
 import { agentCommands } from "./agentCommands.ts";
+import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { leaveCommands } from "./leaveCommands.ts";
 import { recoverCommands } from "./recoverCommands.ts";
 import { cutsRpc, ruleSetOf, type CutPorts } from "./ruleSet.ts";
@@ -25,6 +26,10 @@ export function commandsOf(context: Context, action: Action): Result<ActionComma
       return ok(leaveCommands(context, action));
     case "recoverPeers":
       return ok(recoverCommands(journal, action.on));
+    case "restart":
+      return ok(restartCommands(journal.case, action.round));
+    case "forget":
+      return ok(forgetCommands(journal.case, action.on, action.instances));
     case "rejoin":
     case "saveSnapshots":
     case "restoreSnapshot":

@@ -31,6 +31,11 @@ export const STEP_IDS = [
   "cause",
   "lift",
   "watch",
+  "acceptLabels",
+  "setLabels",
+  "verifyLabels",
+  "forget",
+  "silences",
 ] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
@@ -92,6 +97,8 @@ export interface Journal {
   readonly survivor?: SideKey | undefined;
   /** Kind R: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
+  /** Rings: the names that members had after the last round of restarts. */
+  readonly runningNames?: readonly string[] | undefined;
   readonly isolation?: KeptIsolation | undefined;
   /** Why only commands that mend or roll back are offered; "" when all is well. */
   readonly alarm: string;

@@ -5,6 +5,7 @@ import { ViewReader } from "../evidence/fromView.ts";
 import type { MemberState, PoolView, RaftPeer, Vantage } from "../view/view.ts";
 import { saidOf } from "../view/cut.ts";
 import { addressesOf, secondNames, type CaseMember, type RunbookCase } from "./case.ts";
+import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
 
 /** One agent's list. */
 export interface AgentReading {
@@ -47,6 +48,8 @@ export interface Observation {
   readonly atMs: number;
   readonly lists: readonly AgentReading[];
   readonly raft: readonly RaftReading[];
+  /** Instead of `lists`, in the runbook of a ring. */
+  readonly rings?: readonly RingList[];
   /** Names of members that take part but are not in the case, and rows that may be such members. Foreign text: quote it. */
   readonly newcomers: readonly string[];
   /** Sentences about dead names that came back, and who kept them. */
@@ -69,6 +72,7 @@ export function joined(parts: readonly Observation[], nowMs: number): Observatio
     atMs: nowMs,
     lists: parts.flatMap(({ lists }) => lists.filter(isPast)),
     raft: parts.flatMap(({ raft }) => raft.filter(isPast)),
+    rings: parts.flatMap(({ rings = [] }) => rings.filter(isPast)),
     newcomers: [...new Set(parts.flatMap(({ newcomers }) => newcomers))],
     returns: parts.flatMap(({ returns }) => returns),
   };
@@ -84,6 +88,12 @@ export function observeView(
   aheadMs = 0,
   vantages: readonly Vantage[] = view.vantages,
 ): Observation {
+  if (runbookCase.poolKind === "ring")
+    return {
+      ...NOTHING_SEEN,
+      atMs: view.atMs - aheadMs,
+      rings: ringListsOfView(view, runbookCase, aheadMs, vantages),
+    };
   const isNamed = (id = 0): boolean => vantages.some(({ states }) => (states[id] ?? 0) !== 0);
   const reader = new ViewReader();
   const rows = reader.list(view).members;
@@ -132,6 +142,12 @@ export function observeEvidence(
   runbookCase: RunbookCase,
   nowMs: number,
 ): Observation {
+  if (runbookCase.poolKind !== "ring") return observeAgents(parts, runbookCase, nowMs);
+  const rings = parts.flatMap(({ evidence }) => ringListsOfText(evidence, runbookCase, nowMs));
+  return { ...NOTHING_SEEN, atMs: nowMs, rings };
+}
+
+function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase, nowMs: number): Observation {
   const caseIds = idsOf(runbookCase);
   const agentOf = (teller: string): number | undefined => {
     const found = runbookCase.members.filter(({ name }) => name === teller);

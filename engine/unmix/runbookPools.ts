@@ -6,9 +6,11 @@ import { formatAddress } from "../base/address.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { listed } from "../lanes/words.ts";
+import { isRingView } from "../view/ring.ts";
 import type { PoolView, Vantage } from "../view/view.ts";
 import type { RunbookCase } from "./case.ts";
 import { idsOf, joined, observeView, type Observation } from "./observation.ts";
+import { sideFinder } from "./ringLists.ts";
 
 export interface WatchedPool {
   readonly view: PoolView;
@@ -44,7 +46,7 @@ export function observePools(
     if (view.info.plane !== runbookCase.plane) continue;
     const vantages = isSameWorld(view, own, ownView) ? knownVantages(view, own, runbookCase) : [];
     const seen = observeView(view, runbookCase, aheadMs, vantages);
-    const isRead = seen.lists.length > 0;
+    const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;
     if (isRead || (view === ownView && vantages.length > 0)) parts.push(seen);
     if (isRead) read.push(nameOf(view));
     else if (vantages.length === 0 && observeView(view, runbookCase).lists.length > 0)
@@ -94,6 +96,13 @@ function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined
  */
 function knownVantages(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Vantage[] {
   const reader = new ViewReader();
+  if (runbookCase.poolKind === "ring" && view.info.id !== own.id) {
+    const sideOf = sideFinder(runbookCase);
+    return view.vantages.filter(
+      ({ member }) =>
+        isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,
+    );
+  }
   const idOf = idsOf(runbookCase);
   const agents = reader.list(view).members.flatMap(({ id, name, ip, port, agent: { nodeId } }) => {
     const known = runbookCase.members[idOf(name, ip) ?? -1];

@@ -6,6 +6,9 @@ import type { Journal, StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";
 
+/** The rounds of restarts that separate rings. */
+export type Round = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
+
 /** What people are asked to run. The commands themselves are made in `commands.ts`. */
 export type Action =
   /** A cut that leaves the servers' RPC port open can't cost anybody a quorum. */
@@ -25,6 +28,8 @@ export type Action =
   /** Shows on which hosts a Serf snapshot still names the other side. */
   | { readonly kind: "readSnapshots" }
   | { readonly kind: "stopAll" | "clean" | "startServers" | "startClients" }
+  | { readonly kind: "restart"; readonly round: Round }
+  | { readonly kind: "forget"; readonly on: SideKey; readonly instances: readonly string[] }
   | { readonly kind: "lift" }
   /** Undoes the rules because they do harm. */
   | { readonly kind: "rollBack" };
@@ -109,6 +114,9 @@ export function actionKey(action: Action): string {
       return `cut ${action.ports}`;
     case "forceLeave":
       return `forceLeave ${action.on}${action.prune ? " prune" : ""}`;
+    case "restart":
+      return `restart ${action.round}`;
+    case "forget":
     case "recoverPeers":
     case "restoreSnapshot":
       return `${action.kind} ${action.on}`;

@@ -23,7 +23,7 @@ export const COLUMNS = {
   state: { array: Uint8Array, holds: "state" },
   incarnation: { array: Uint32Array, holds: "number" },
   tags: { array: Uint32Array, holds: "tagSet" },
-  /** By tag or by WAN name, "" when unknown. */
+  /** By tag or by WAN name; for a member of a ring, its product. "" when unknown. */
   datacenter: { array: Uint32Array, holds: "text" },
   /** pMin pMax pCur dMin dMax dCur, zeros when unknown. */
   versions: { array: Uint8Array, holds: "number", width: 6 },
@@ -34,6 +34,8 @@ export const COLUMNS = {
   lastSeenMs: { array: Float64Array, holds: "time" },
   /** Index into `ORIGINS`: which pool the member joined first. */
   origin: { array: Uint8Array, holds: "number" },
+  /** The rings in which it has a fresh heartbeat, as bits of `ring.ts`. */
+  rings: { array: Uint32Array, holds: "number" },
 } as const satisfies Record<string, ColumnKind>;
 
 /**

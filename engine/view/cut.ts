@@ -2,6 +2,7 @@
  * Decides whether to offer firewall rules that cut two sides apart as the next step. Never offers them where a cut does
  * harm.
  */
+import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
   stateOf,
@@ -18,10 +19,10 @@ const FORBIDDING: readonly string[] = ["R", "M"];
 /**
  * Only plain mixes (kind P) are cut. If foreign servers are in the pool, Raft must have been read first, because a
  * merged Raft loses its quorum by a cut. A filtered list is not enough: it may hide members that keep the pools
- * together. Half-mixed pools and bridges need no cut. Source: the first steps in `lanes/steps.ts`.
+ * together. Half-mixed pools, bridges and rings need no cut. Source: the first steps in `lanes/steps.ts`.
  */
 export function isCutNext(view: PoolView, finding: FindingRow): boolean {
-  if (finding.kind !== "P" || isPartialView(view)) return false;
+  if (finding.kind !== "P" || isPartialView(view) || isRingView(view)) return false;
   if (view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
   const hasServers = finding.members.some((id) => roleOf(view, id) === "server");
   return !hasServers || (view.raft ?? []).length > 0;

@@ -1,4 +1,5 @@
-/** A member's role, read from its tags and from Raft. */
+/** A member's role, read from its tags, from Raft, or from the rings that it is in. */
+import { ringRoles } from "./ring.ts";
 import { addressOf, tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
 
 /** Cached by tag set, because each change of the view asks all members for their role. */
@@ -6,6 +7,8 @@ const known = new WeakMap<readonly TagSet[], (string | undefined)[]>();
 
 /** `server` or `client` for Consul and Nomad; for other pools the `role` tag as it is, "" without one. */
 export function roleOf(view: PoolView, id: MemberId): string {
+  const rings = view.columns.rings[id] ?? 0;
+  if (rings !== 0) return ringRoles(rings);
   let roles = known.get(view.tagSets);
   if (roles === undefined) known.set(view.tagSets, (roles = []));
   return (roles[view.columns.tags[id] ?? 0] ??= readRole(view, id));

@@ -60,6 +60,18 @@ export interface Vantage {
   readonly incarnations: Uint32Array;
   /** Why its list may be incomplete, such as an ACL filter: members that are not in it may still be there. */
   readonly partial?: string;
+  /** Absent unless its answer had the store of a ring. Recordings leave it out. */
+  readonly strays?: readonly StrayInstance[];
+}
+
+/** An entry of a ring that belongs to no running member of the pool. */
+export interface StrayInstance {
+  /** The ring's key; "" if its page doesn't say. */
+  readonly key: string;
+  readonly id: string;
+  readonly ip: string;
+  /** Its heartbeat has stopped, and it didn't announce that it leaves. */
+  readonly isUnhealthy: boolean;
 }
 
 /** Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers". */

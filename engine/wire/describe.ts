@@ -15,6 +15,7 @@ import * as schemas from "./messageSchemas.ts";
 import { MsgpackReader, type MsgpackMap, type MsgpackValue } from "./msgpack.ts";
 import { unwrapPacket } from "./packet.ts";
 import { readPushPullHeader } from "./pushPull.ts";
+import { decodeRingStore } from "./ringStore.ts";
 import { StreamOpener } from "./stream.ts";
 import { decodeStreamMessage } from "./streamMessage.ts";
 import type { StructSchema } from "./structSchema.ts";
@@ -125,8 +126,20 @@ function describePushPull(message: Uint8Array): DescribedMessage {
     type: "pushPull",
     header: { Join: header.join, Nodes: header.nodeCount, UserStateLen: header.userStateBytes },
     nodes,
-    user: userState.length === 0 ? null : describeSerf(userState),
+    user: userState.length === 0 ? null : describeState(userState),
   };
+}
+
+function describeState(userState: Uint8Array): Json {
+  const store = decodeRingStore(userState);
+  if (store !== undefined)
+    return {
+      store: store.of,
+      keys: [...store.keys],
+      instances: store.instances.map((each) => ({ ...each })),
+    };
+  // A store begins with a length, whose first byte would be read as Serf's leave.
+  return userState[0] === 0 ? { hex: hexFromBytes(userState) } : describeSerf(userState);
 }
 
 /** Deepest chain of messages inside messages: a relay of a response with a payload is three. */

@@ -48,7 +48,7 @@ export async function askForCase(
     ...(isPoolAsked ? [askPool(sessions)] : []),
     ...(areSidesAsked ? [askSides] : []),
     ...draft.groups.map(askGroup),
-    askDialect,
+    ...(isRing(draft) ? [] : [askDialect]),
     ...(needsKind(draft) ? [askKind] : []),
   ];
   const steps = () => stepsNow().map((step) => (frame: StepFrame) => step(frame, draft));
@@ -151,6 +151,11 @@ const askKind: Step = async (frame, draft) => {
   return result;
 };
 
+/** Labels separate rings, so there is no firewall format to choose. */
+function isRing({ view }: Draft): boolean {
+  return view !== undefined && rosterOfView(view).kind === "ring";
+}
+
 function needsKind(draft: Draft): boolean {
   const told = caseOf({ ...draft, kind: undefined });
   return told?.ok === true && told.value.certainty !== "certain";
@@ -158,7 +163,8 @@ function needsKind(draft: Draft): boolean {
 
 /** Undefined while an answer is missing. */
 function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
-  const { openCase, view, sides, places, dialect, kind } = draft;
+  const { openCase, view, sides, places, kind } = draft;
+  const dialect = isRing(draft) ? "gossip-keys" : draft.dialect?.id;
   if (view === undefined || sides === undefined || dialect === undefined) return undefined;
   let rule = sides;
   for (const [group, to] of places)
@@ -167,6 +173,6 @@ function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
       group.map(({ id }) => id),
       to,
     );
-  const options = { dialect: dialect.id, findings: view.findings, nowMs: Date.now() };
+  const options = { dialect, findings: view.findings, nowMs: Date.now() };
   return openCase(rosterOfView(view), rule, kind === undefined ? options : { ...options, kind });
 }

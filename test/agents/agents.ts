@@ -2,7 +2,7 @@
  * Real agents for tests: which are installed, started on loopback addresses of their own, stopped by process id.
  * Every log line is kept, so that a test can say what an agent thought of us.
  */
-import { execFile, spawn, type ChildProcess } from "node:child_process";
+import { execFile, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -12,12 +12,13 @@ import { promisify } from "node:util";
 
 const run = promisify(execFile);
 
-export type AgentProgram = "serf" | "serf-0.10" | "consul" | "nomad";
+export type AgentProgram = "serf" | "serf-0.10" | "consul" | "nomad" | "alertmanager";
 
 const PLACES: Readonly<Record<AgentProgram, readonly string[]>> = {
   serf: ["/usr/bin/serf", "/usr/local/bin/serf"],
   "serf-0.10": [".vscode-test/agents/serf-0.10/usr/bin/serf"],
   consul: [".vscode-test/agents/consul/usr/bin/consul", "/usr/bin/consul"],
+  alertmanager: [".vscode-test/agents/alertmanager/usr/bin/prometheus-alertmanager"],
   nomad: [".vscode-test/agents/nomad/bin/nomad", "/usr/bin/nomad"],
 };
 
@@ -287,6 +288,46 @@ function nomadConfig(options: NomadOptions, folder: string): Record<string, unkn
     },
     ...extra,
   };
+}
+
+/** Debian's Alertmanager reads its templates in /usr/share, so the unpacked one gets a mount namespace of its own. */
+function withTemplates(program: string): string[] {
+  const script = 'mount --bind "${0%/bin/*}/share" /usr/share && exec "$0" "$@"';
+  return [process.getuid?.() === 0 ? "-m" : "-rm", "sh", "-c", script, program];
+}
+
+export function canRunAlertmanager(): boolean {
+  const program = findAgent("alertmanager");
+  return program !== undefined && spawnSync("unshare", [...withTemplates(program), "--version"]).status === 0;
+}
+
+/** Starts an Alertmanager that notifies nobody, and waits until its API answers. */
+export async function startAlertmanager(
+  ip: string,
+  flags: readonly string[],
+): Promise<Pick<RunningAgent, "stop"> & { peers(): Promise<string[]> }> {
+  const program = findAgent("alertmanager");
+  if (program === undefined) throw new Error("Alertmanager is not installed");
+  const folder = mkdtempSync(path.join(tmpdir(), "lk-alertmanager-"));
+  const config = path.join(folder, "config.yml");
+  writeFileSync(config, "route: { receiver: none }\nreceivers: [{ name: none }]\n");
+  const places = [`--web.listen-address=${ip}:9093`, `--cluster.listen-address=${ip}:9094`];
+  const child = launch(
+    "unshare",
+    [...withTemplates(program), `--config.file=${config}`, `--storage.path=${folder}`, ...places, ...flags],
+    folder,
+  );
+  const peers = async (): Promise<string[]> => {
+    const status = (await (await fetch(`http://${ip}:9093/api/v2/status`)).json()) as {
+      cluster: { peers: { address: string }[] };
+    };
+    return status.cluster.peers.map(({ address }) => address).sort();
+  };
+  await eventually(
+    () => `Alertmanager at ${ip}:\n${child.log()}`,
+    () => peers().catch(() => undefined),
+  );
+  return { ...child, peers };
 }
 
 /** Starts a child whose output is kept; `folder` is removed when it has stopped. */

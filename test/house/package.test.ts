@@ -55,6 +55,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "ThirdPartyNotices.txt",
         "engine/lint/README.md",
         "engine/observer/watching.md",
+        "engine/unmix/rings.md",
         "dist/lanekeeper.mjs",
         "dist/lanekeeper.1",
         ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(

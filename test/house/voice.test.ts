@@ -32,6 +32,7 @@ const PAGES = [
   "engine/consul/compatibility.md",
   "engine/lint/README.md",
   "engine/observer/watching.md",
+  "engine/unmix/rings.md",
   ...readdirSync(RULES, { encoding: "utf8" })
     .filter((file) => file.endsWith(".md"))
     .map((file) => `${RULES}/${file}`),

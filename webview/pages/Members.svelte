@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The Members page: who is in the pool, and what is odd about them? */
   import { MediaQuery } from "svelte/reactivity";
+  import { isRingView } from "../../engine/view/ring.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { selectedText } from "../format.ts";
   import { t } from "../l10n.ts";
@@ -18,7 +19,12 @@
   let sorts = $state.raw<readonly Sort[]>([{ key: "state", isDescending: false }]);
   let columnKeys = $state.raw<readonly string[]>(readState().columns ?? FIRST_COLUMNS);
   const { filter, selection, pool } = $derived(dashboard);
-  const columns = $derived(COLUMNS.filter(({ key }) => key === "name" || columnKeys.includes(key)));
+  const isRing = $derived(isRingView(view));
+  const columns = $derived(
+    COLUMNS.filter(({ key }) => key === "name" || columnKeys.includes(key)).map((column) =>
+      isRing && column.key === "dc" ? { ...column, label: t`Product` } : column,
+    ),
+  );
   const isReapedShown = $derived(filter.text.includes("reaped"));
   const shown = $derived(shownIds(view, filter.filter, isReapedShown));
   const ids = $derived(sortIds(view, shown, sorts));

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** Shown while there is no runbook: the findings, and buttons for what can be done about each. */
   import { isCutNext } from "../../engine/view/cut.ts";
+  import { isRingView } from "../../engine/view/ring.ts";
   import type { FindingRow, PoolView } from "../../engine/view/view.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { CERTAINTY_WORDS } from "../format.ts";
@@ -56,11 +57,13 @@
                 >{t`Don't apply firewall rules yet. Do the first step above, or start a runbook, which guides you.`}</span
               >
             {/if}
-            <vscode-button
-              appearance="secondary"
-              role="presentation"
-              onclick={() => forceLeave(bridge.edge.members)}>{t`Force-Leave Commands`}</vscode-button
-            >
+            {#if !isRingView(view)}
+              <vscode-button
+                appearance="secondary"
+                role="presentation"
+                onclick={() => forceLeave(bridge.edge.members)}>{t`Force-Leave Commands`}</vscode-button
+              >
+            {/if}
           </p>
         </div>
       </li>

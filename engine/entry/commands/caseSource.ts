@@ -3,7 +3,6 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { DialectId } from "../../firewall/dialect.ts";
 import { parseLane } from "../../lanes/lane.ts";
 import { isMix, type MixKind } from "../../lanes/finding.ts";
-import { RING_WAY } from "../../lanes/steps.ts";
 import { findMixes } from "../../lanes/mix.ts";
 import { openCase, refusedKind, type CaseFinding, type RunbookCase } from "../../unmix/case.ts";
 import {
@@ -27,7 +26,6 @@ export async function readCase(
 ): Promise<Result<RunbookCase, CommandProblem>> {
   const source = await readRoster(options);
   if (!source.ok) return fail({ code: 2, text: source.error });
-  if (source.value.roster.kind === "ring") return fail({ code: 1, text: RING_WAY });
   const sides = readSides(source.value.roster, options);
   if (!sides.ok) return sides;
   const { dialect, kind } = options;

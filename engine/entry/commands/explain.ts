@@ -45,11 +45,15 @@ export async function runExplain(
     stderr.write("lanekeeper explain: give a log line or an error, or pipe a log in\n");
     return 2;
   }
-  // What a single line says is told by its explanation.
-  const together = diagnoseRead(explained.messages > 1 ? [given.log] : []);
+  const { lists, stores } = given.log.evidence;
+  // What a single line says is told by its explanation, unless it is a whole page in JSON.
+  const together = diagnoseRead(
+    explained.messages > 1 || lists.some(({ ring }) => ring !== undefined) ? [given.log] : [],
+  );
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
-    explained.unknown === explained.messages && together.read.lists + together.read.raftConfigurations > 0;
+    explained.unknown === explained.messages &&
+    together.read.lists + together.read.raftConfigurations + stores.length > 0;
   const terminal = terminalOf(stdout);
   if (isList && output === "text") {
     stdout.write(diagnosisText(together, [], terminal));

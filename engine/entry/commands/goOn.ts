@@ -17,7 +17,8 @@ export function goOnText(folder: string, journal: Journal, { steps, current, che
   const isApiOnly = api !== "" && journal.readBy?.gossip === undefined;
   const ranges = coveringRanges(agentsToRead(journal).map(({ ip }) => ip)).join(",") || "RANGE";
   const isReadAnywhere = !isCut(current.id) && check.missing.some((each) => each !== check.confirm);
-  const isApart = steps.some(({ step, state }) => isCut(step.id) && state !== "ahead");
+  const isRing = journal.case.poolKind === "ring";
+  const isApart = isRing || steps.some(({ step, state }) => isCut(step.id) && state !== "ahead");
   return [
     "",
     ...(isCut(current.id)
@@ -49,7 +50,9 @@ export function goOnText(folder: string, journal: Journal, { steps, current, che
         ),
     ...(isReadAnywhere
       ? [
-          `Or from files:  lanekeeper unmix next ${place} --from AGENT=FILE   with what that agent's commands printed`,
+          isRing
+            ? `Or from files:  lanekeeper unmix next ${place} --from FILE --from FILE   with the member page of each side`
+            : `Or from files:  lanekeeper unmix next ${place} --from AGENT=FILE   with what that agent's commands printed`,
           `If one is down: lanekeeper unmix say ${place} down --member AGENT   when it is stopped and stays so`,
         ]
       : []),

@@ -1,9 +1,14 @@
 /** Reads, as a guest, the lists of live agents that a runbook's step waits for. Joins nothing. */
+import { formatAddress } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { labelsOf } from "../../firewall/dialects/clusterLabels.ts";
 import type { PoolSource } from "../../observer/source.ts";
 import { agentsToRead } from "../../unmix/checks.ts";
-import type { Journal } from "../../unmix/journal.ts";
+import { offeredAt, type Journal } from "../../unmix/journal.ts";
 import { observeView, type Observation } from "../../unmix/observation.ts";
+import { sideFinder } from "../../unmix/ringLists.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import { isAlertmanager } from "../../view/ring.ts";
 import type { ApiFlags } from "../apiAccess.ts";
 import { attachPool } from "../attach.ts";
 import { untilSeen } from "../untilSeen.ts";
@@ -42,6 +47,11 @@ export async function readLive(
       pools.push(pool.value);
     }
     const isRead = (): boolean => {
+      if (journal.case.poolKind === "ring") {
+        const lists = seen().flatMap(({ rings = [] }) => rings);
+        const asked = new Set(lists.map(({ from }) => from));
+        return lists.every(({ members }) => members.every((member) => asked.has(formatAddress(member))));
+      }
       const read = new Set(seen().flatMap(({ lists }) => lists.map(({ agent }) => agent)));
       return agentsToRead(journal).every(({ id }) => read.has(id));
     };
@@ -68,11 +78,26 @@ async function attach(
   const request = await attachRequest(address, {
     ...(address === undefined ? options : byGossip),
     plane: journal.case.plane,
+    ring: journal.case.poolKind === "ring" && !isAlertmanager(journal.case.members),
   });
   if (!request.ok)
     return fail(
       address === undefined ? request.error : `${address} is neither a file nor an address: ${request.error}`,
     );
-  const attached = await attachPool({ ...request.value, intervalMs: 1_000 });
+  const [first = "", ...others] = labelsToTry(journal, request.value);
+  let attached = await attachPool({ ...request.value, label: first, intervalMs: 1_000 });
+  for (const next of others) {
+    if (attached.ok || attached.error.kind !== "labelMismatch") break;
+    attached = await attachPool({ ...request.value, label: next, intervalMs: 1_000 });
+  }
   return attached.ok ? attached : fail(problemText(attached.error));
+}
+
+/** The runbook of a ring changes the labels. The likeliest comes first, because a wrong one leaves an error in a log. */
+function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
+  if (journal.case.poolKind !== "ring") return [label];
+  const { a, b } = labelsOf(journal.case.names);
+  const own =
+    sideFinder(journal.case)({ name: "", ip: seed.host, port: seed.port }) === "b" ? [b, a] : [a, b];
+  return offeredAt(journal, "restart verifyLabels") === undefined ? [label, ...own] : [...own, label];
 }

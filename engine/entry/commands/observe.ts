@@ -11,6 +11,7 @@ import { isMix, KIND_NAMES } from "../../lanes/finding.ts";
 import type { PoolSource } from "../../observer/source.ts";
 import type { MeteredPool } from "../../metrics/poolMeter.ts";
 import { WatchedSource } from "../../recording/tape.ts";
+import { isRingView } from "../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { attachPool } from "../attach.ts";
@@ -206,9 +207,10 @@ async function follow(
     ({ revision } = view);
     watch.alarm?.look(view, Date.now());
     const wayOut = options.output === "text" ? wayOutOf(view, watch) : "";
-    // Within seconds more members are known to have come.
-    if (wayOut !== "" && wayOut !== toldWayOut) print(wayOut);
-    toldWayOut = wayOut;
+    // Within seconds more members are known to have come. In a ring, the member to ask changes with each restart.
+    const news = isRingView(view) ? wayOut.replace(/--from \S+/, "") : wayOut;
+    if (wayOut !== "" && news !== toldWayOut) print(wayOut);
+    toldWayOut = news;
     if (isCompared) compare(view, options, watch);
   });
   await stopped;

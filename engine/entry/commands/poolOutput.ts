@@ -9,6 +9,7 @@ import { findingTitle } from "../../lanes/diagnosisText.ts";
 import { capital, counted, listed } from "../../lanes/words.ts";
 import { isPartialView } from "../../view/cut.ts";
 import type { PoolEvent } from "../../view/event.ts";
+import { isRingView } from "../../view/ring.ts";
 import { roleOf } from "../../view/role.ts";
 import {
   isMix,
@@ -41,6 +42,7 @@ export type NamedFinding = Omit<FindingRow, "members"> & {
 /** The published shape; `version` grows when it changes. */
 export function poolJson(view: PoolView): unknown {
   const report = preflightReport(view);
+  const isRing = isRingView(view);
   return {
     version: 1,
     pool: {
@@ -61,7 +63,8 @@ export function poolJson(view: PoolView): unknown {
     members: shownMembers(view).map((member) => {
       const { name, ip, port, state, tags, datacenter, versions } = member;
       const incarnation = toldIncarnation(member);
-      return { name, address: ip, port, state, incarnation, tags, datacenter, versions };
+      const ring = isRing ? { datacenter: "", product: datacenter, role: roleOf(view, member.id) } : {};
+      return { name, address: ip, port, state, incarnation, tags, datacenter, versions, ...ring };
     }),
   };
 }
@@ -118,8 +121,8 @@ export function poolText(view: PoolView): string {
   }));
   const columns = COLUMNS.filter((column) => !OPTIONAL.has(column) || rows.some((row) => row[column] !== ""));
   // The column is called by what it holds: `engine/observer/datacenter.ts` reads the region of a Nomad server.
-  const isNomad = preflightReport(view).kind === "nomad";
-  const heads = columns.map((column) => (column === "DC" && isNomad ? "REGION" : column));
+  const group = isRingView(view) ? "PRODUCT" : preflightReport(view).kind === "nomad" ? "REGION" : "DC";
+  const heads = columns.map((column) => (column === "DC" ? group : column));
   const table = [heads, ...rows.map((row) => columns.map((column) => visible(row[column]) || "-"))];
   const widths = columns.map((_, at) => Math.max(...table.map((cells) => cells[at]?.length ?? 0)));
   return table

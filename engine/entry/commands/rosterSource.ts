@@ -84,7 +84,7 @@ export async function readRoster(options: RosterOptions): Promise<Result<RosterS
   if (found === undefined) {
     const plane = options.plane === undefined ? "" : ` of the ${options.plane.toUpperCase()} pool`;
     return fail(
-      `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints`,
+      `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
     );
   }
   const kind = kindOf(found.roster, evidence, options.ring);
@@ -121,7 +121,7 @@ function kindOf(
   isRing: boolean | undefined,
 ): Result<PoolKind, string> {
   if (isRing === true)
-    return kind === "serf"
+    return kind === "serf" || kind === "ring"
       ? ok("ring")
       : fail(`lists agents of ${capital(kind)}, not a ring; leave out --ring`);
   if (isRing === undefined && kind === "serf" && poolsOf({ ...NO_EVIDENCE, lists }, []).pools.some(mayBeRing))

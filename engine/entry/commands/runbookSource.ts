@@ -24,6 +24,9 @@ export interface ReadOptions extends LiveOptions {
 const WHAT_COUNTS =
   "a runbook needs the complete output of one agent's members command, pasted only once, and that agent's name: AGENT=FILE";
 
+const WHAT_COUNTS_IN_RINGS =
+  "this runbook needs the whole page /memberlist, or Alertmanager's /api/v2/status";
+
 const UNDATED =
   "may be older than it looks, because this computer's clock was set back. Save the agent's output again, or give it as AGENT=-";
 
@@ -48,7 +51,8 @@ export async function readSources(
     if (!part.ok) return part;
     parts.push(part.value);
   }
-  if (parts.length === 0 && addresses.length > 0) noteUnasked(journal, options.cidr);
+  if (parts.length === 0 && addresses.length > 0 && journal.case.poolKind !== "ring")
+    noteUnasked(journal, options.cidr);
   const live = await readLive(journal, addresses, options);
   if (!live.ok) return live;
   return ok(joined([...parts, ...live.value], Date.now()));
@@ -121,7 +125,11 @@ async function readPasted(
     }
     for (const line of unreadLines(evidence)) talk(0, `note: ${line}`);
     const seen = observeEvidence([{ evidence, teller }], journal.case, atMs);
-    if (seen.lists.length + seen.raft.length === 0) talk(0, `note: ${name} was not used: ${WHAT_COUNTS}`);
+    if (seen.lists.length + seen.raft.length + (seen.rings?.length ?? 0) === 0)
+      talk(
+        0,
+        `note: ${name} was not used: ${journal.case.poolKind === "ring" ? WHAT_COUNTS_IN_RINGS : WHAT_COUNTS}`,
+      );
     return ok(seen);
   } catch (error) {
     return fail(`cannot read ${file}: ${reasonOf(error)}`);

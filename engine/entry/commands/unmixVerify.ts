@@ -61,6 +61,8 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
   const { a, b, assign, from } = options;
   const journal = options.record === undefined ? undefined : await readJournal(options.record);
   if (journal?.ok === false) return talk(2, journal.error);
+  if (journal?.value.case.poolKind === "ring")
+    return talk(2, "this runbook has no firewall rules to verify; `lanekeeper unmix next` checks its steps");
   if (journal === undefined && (a === undefined || b === undefined))
     return talk(2, "name both sides with --a and --b, or a runbook with --record");
   if (journal === undefined && from.length > 1)

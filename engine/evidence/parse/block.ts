@@ -1,6 +1,6 @@
 /** What a reader of pasted text returns for a line, and what it is told about the lines before. */
 import type { AgentLog, LogFact } from "../logFact.ts";
-import type { MemberCount, SeenMember } from "../evidence.ts";
+import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence.ts";
 import type { Plane, RaftPeer } from "../../view/view.ts";
 
 /** The command whose output follows. */
@@ -63,9 +63,10 @@ export interface Found {
   readonly lists: readonly FoundMembers[];
   readonly raft: readonly FoundPeers[];
   readonly counts: readonly Omit<MemberCount, "from">[];
+  readonly stores: readonly Omit<SeenStore, "from">[];
 }
 
-export interface FoundMembers {
+export interface FoundMembers extends Pick<MemberList, "ring"> {
   readonly members: readonly SeenMember[];
   /** Values that are no member as far as we understand them. */
   readonly unread: readonly string[];

@@ -59,7 +59,7 @@ const READERS: readonly Reader[] = [
     ([text = "", from = ""]) => refusedHere(text, "", from),
   ],
   [
-    /(discarding (?:packet|stream connection) with unacceptable label .*): from=(\S+)$/,
+    /(discarding (?:packet|stream(?: connection)?) with unacceptable label .*): from=(\S+)$/,
     ([text = "", from = ""]) => refusedHere(text, "", from),
   ],
   [/failed to receive: (.*) from=(\S+)$/i, ([text = "", from = ""]) => refusedHere(text, "", from)],
@@ -132,6 +132,10 @@ const READERS: readonly Reader[] = [
   [
     /unknown service ((?:cortex|logproto|tempopb|mimirpb|ingester\.v1)\.\w+)/,
     ([service = ""]) => ({ kind: "otherSystem", service }),
+  ],
+  [
+    /(?:Suspect|Marking|Push\/Pull with|push\/pull sync with:|suspect message \(from:|node name: node=) ?(\S+-[0-9a-f]{8})(?:[ )]|$)/,
+    ([member = ""]) => ({ kind: "ringMember", member }),
   ],
   // MetalLB and Alertmanager write off memberlist's events themselves.
   [

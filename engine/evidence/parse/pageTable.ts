@@ -3,6 +3,7 @@
 const TOKEN = /<\/?([a-z][\w-]*)[^>]*>|[^<]+|</gi;
 const BEGINNING = /<(?:table|thead|tbody|tr)\b/i;
 const LINES_MAX = 200_000;
+const TAG_LINES_MAX = 5;
 const ENTITIES: Readonly<Record<string, string>> = {
   "&lt;": "<",
   "&gt;": ">",
@@ -21,7 +22,15 @@ export function readPageTable(lines: readonly string[], at: number): PageTable |
   const rows: string[][] = [];
   let next = at;
   for (let isOpen = true; isOpen && next < lines.length && next < at + LINES_MAX; next += 1) {
-    for (const [token, tag = ""] of (lines[next] ?? "").matchAll(TOKEN)) {
+    let line = lines[next] ?? "";
+    // The attributes of a tag may continue in the next lines.
+    for (
+      let more = 0;
+      more < TAG_LINES_MAX && next + 1 < lines.length && line.lastIndexOf("<") > line.lastIndexOf(">");
+      more += 1
+    )
+      line += ` ${lines[(next += 1)] ?? ""}`;
+    for (const [token, tag = ""] of line.matchAll(TOKEN)) {
       const name = tag.toLowerCase();
       if (name === "") {
         const cells = rows.at(-1);

@@ -11,6 +11,7 @@ import { logReader, readBanner, readBareFact, readCommandResult } from "./logBlo
 import { LOG_CHARS_MAX, readLogLines } from "./logLine.ts";
 import { takeMarksAway } from "./marks.ts";
 import { PasteReader } from "./pasteReader.ts";
+import { readRingPage } from "./ringPages.ts";
 import { readMembers, readPeers } from "./tables.ts";
 import { plainPrompts } from "./terminal.ts";
 import { valueReader } from "./values.ts";
@@ -32,6 +33,7 @@ const UNREAD_MAX = 20;
 /** The order matters: a log line, which is looked for before, may contain anything, and root's `#` looks like a heading. */
 function readersOfOnePart(): readonly BlockReader[] {
   return [
+    readRingPage,
     readMembers,
     readPeers,
     valueReader(),

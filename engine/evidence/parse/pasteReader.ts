@@ -8,6 +8,7 @@ import {
   type MemberList,
   type RaftConfiguration,
   type SeenMember,
+  type SeenStore,
   type TextLine,
 } from "../evidence.ts";
 import type { AgentLog } from "../logFact.ts";
@@ -33,6 +34,7 @@ export class PasteReader {
   private readonly raft: RaftConfiguration[] = [];
   private readonly logs: AgentLog[] = [];
   private readonly counts: MemberCount[] = [];
+  private readonly stores: SeenStore[] = [];
 
   constructor(
     private readonly from: string,
@@ -117,14 +119,19 @@ export class PasteReader {
   evidence(): Evidence {
     this.closeTable();
     this.closeLogs();
-    return { ...NO_EVIDENCE, lists: this.lists, raft: this.raft, logs: this.logs, counts: this.counts };
+    const { lists, raft, logs, counts, stores } = this;
+    return { ...NO_EVIDENCE, lists, raft, logs, counts, stores };
   }
 
-  private takeFound({ lists, raft, counts, next, unreadAt }: Block & { kind: "found" }, at: number): void {
+  private takeFound(
+    { lists, raft, counts, stores, next, unreadAt }: Block & { kind: "found" },
+    at: number,
+  ): void {
     const from = this.place(at, next);
     this.counts.push(...counts.map((count) => ({ ...count, from })));
+    for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
     const between = unreadAt.map(this.lineAt);
-    for (const { members, unread, command, isCatalog } of lists) {
+    for (const { members, unread, command, isCatalog, ring } of lists) {
       this.hasListOfCommand = true;
       const values = unread.map((text) => ({ from: this.from, line: at + 1, text: shownLine(text) }));
       this.keep({
@@ -134,6 +141,7 @@ export class PasteReader {
         isPartial: command.isPartial,
         isLoose: false,
         ...(isCatalog ? { isCatalog } : {}),
+        ...(ring === undefined ? {} : { ring }),
         beganAs: "",
         members: members.map((member) => (member.ip === "" ? { ...member, row: this.lineAt(at) } : member)),
         coverage: { unread: [...values, ...between], cut: [] },

@@ -9,6 +9,7 @@ import { NO_FACTS, type AgentFacts } from "../../consul/agentFacts.ts";
 import { asList, asRecord, asText, field, type JsonRecord } from "../../consul/json.ts";
 import { agentFacts } from "../../consul/members.ts";
 import { SERF_STATUSES } from "../../serf/listedMember.ts";
+import { ALERTMANAGER, isAlertmanager, isNamedAtStart, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
 import type { MemberState, RaftPeer } from "../../view/view.ts";
 import type { SeenMember } from "../evidence.ts";
 import type { Command, Found, FoundMembers, FoundPeers } from "./block.ts";
@@ -26,6 +27,7 @@ const STATES: Readonly<Record<string, MemberState>> = {
   pending: "alive",
   joining: "alive",
   ready: "alive",
+  suspect: "suspect",
   dead: "failed",
   unhealthy: "failed",
 };
@@ -36,6 +38,7 @@ export function findRecords(value: unknown, command: Command): Found {
   const lists: FoundMembers[] = [];
   const raft: FoundPeers[] = [];
   const counts: Found["counts"][number][] = [];
+  const stores: Found["stores"][number][] = [];
   const walk = (each: unknown, of: Command, key: string, depth: number): void => {
     if (depth > DEPTH_MAX) return;
     const list = asList(each);
@@ -50,6 +53,8 @@ export function findRecords(value: unknown, command: Command): Found {
     }
     const record = asRecord(each);
     if (record === undefined) return;
+    if (field(record, "SortedMembers") !== undefined)
+      stores.push({ system: "", keys: Object.keys(asRecord(field(record, "Store")) ?? {}) });
     const inner = poolOf(record, of);
     for (const [key, one] of Object.entries(record)) {
       const text = asText(one);
@@ -64,7 +69,7 @@ export function findRecords(value: unknown, command: Command): Found {
     }
   };
   walk(value, command, "", 0);
-  return { lists, raft, counts };
+  return { lists, raft, counts, stores };
 }
 
 /** Whether this alone is a member or a server of Raft. */
@@ -84,7 +89,25 @@ export function mayBeOfPool(value: unknown): boolean {
 }
 
 function nameOf(fields: Fields): string {
-  return textOf(fields, "name", "node", "instanceid");
+  return textOf(fields, "name", "node", "instanceid") || (isInstance(fields) ? textOf(fields, "id") : "");
+}
+
+/** A row of a ring's page, as a table or as JSON. */
+function isInstance(fields: Fields): boolean {
+  return fields.has("instanceid") || fields.has("registeredtimestamp");
+}
+
+/** A row of the page /memberlist, as a browser copies it. */
+function isPageRow(fields: Fields): boolean {
+  return fields.size === 3 && fields.has("state") && fields.has("address") && isNamedAtStart(nameOf(fields));
+}
+
+/** Whether a list is that of a ring, by the field that holds it and by its rows. */
+function ringOf(key: string, first: Fields, members: readonly SeenMember[]): Pick<FoundMembers, "ring"> {
+  if (isInstance(first)) return { ring: "instances" };
+  const isOfPage = key === "SortedMembers" || isPageRow(first);
+  const isOurs = first.has("product") && (first.has("inc") || first.has("incarnation"));
+  return isOfPage || isOurs || isAlertmanager(members) ? { ring: "members" } : {};
 }
 
 /** Our own output names its pool, and says whether the list is complete. */
@@ -159,7 +182,8 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
     const fields = fieldsOf(value);
     // A service outside of the pool that somebody wrote into the catalog.
     if (textOf(fieldsOf(fields.get("meta")), "externalnode") === "true") continue;
-    const member = members.length < LIST_MEMBERS_MAX ? memberOf(fields, isNamed) : undefined;
+    const read = members.length < LIST_MEMBERS_MAX ? memberOf(fields, isNamed) : undefined;
+    const member = read !== undefined && key === "SortedMembers" ? { ...read, known: "tags" as const } : read;
     const isWhole =
       isOfCatalog(fields) ||
       isStateless(fields) ||
@@ -173,7 +197,14 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
   if (!isNamed && members.every(({ known, state }) => known === "nothing" && state === "unknown"))
     return undefined;
   const isPartial = command.isPartial || values.some((value) => fieldsOf(value).has("servicename"));
-  return { members, unread, command: { ...command, isPartial }, isCatalog: catalog === members.length };
+  const ring = ringOf(key, fieldsOf(values[0]), members);
+  return {
+    members,
+    unread,
+    command: { ...command, isPartial },
+    isCatalog: catalog === members.length,
+    ...ring,
+  };
 }
 
 /** `/v1/catalog/nodes` and `consul catalog nodes` tell no state. */
@@ -190,7 +221,8 @@ function isStateless(fields: Fields): boolean {
 function memberOf(fields: Fields, isNamed: boolean): SeenMember | undefined {
   const name = nameOf(fields);
   if (name === "") return undefined;
-  const text = textOf(fields, "addr", "address", "ip", "ipaddress");
+  // A distributor enters its ring with port 0.
+  const text = textOf(fields, "addr", "address", "ip", "ipaddress").replace(/(?<=\.\d+|\]):0$/, "");
   const address = parseHostPort(text, 0);
   const ip = parseIp(address.ok ? address.value.host : text);
   const port = Number(textOf(fields, "port"));
@@ -203,9 +235,17 @@ function memberOf(fields: Fields, isNamed: boolean): SeenMember | undefined {
     port: port > 0 && port <= 65_535 ? port : address.ok ? address.value.port : 0,
     state: state ?? (isOfCatalog(fields) || isStateless(fields) ? "alive" : "unknown"),
     ...factsOf(fields),
+    ...systemOf(name, fields),
     firstSeenMs: undefined,
     id: undefined,
   };
+}
+
+/** Our own output names the product. */
+function systemOf(name: string, fields: Fields): Pick<SeenMember, "system"> {
+  const isPeer = startOfPeer(name) !== undefined && !fields.has("tags");
+  const system = isPeer ? ALERTMANAGER : textOf(fields, "product");
+  return system === ALERTMANAGER || RING_SYSTEMS.includes(system) ? { system } : {};
 }
 
 function stateOf(fields: Fields): MemberState | undefined {
@@ -228,7 +268,11 @@ function factsOf(fields: Fields): Pick<SeenMember, "agent" | "known"> {
   if (datacenter !== "") return { agent: typedFacts(fields, datacenter, role), known: "type" };
   // Members of a ring have no tags at all, and no datacenter in a column for it.
   const isOfRing =
-    /^\d$/.test(String(fields.get("state"))) || fields.has("instanceid") || fields.get("dc") === "-";
+    /^\d$/.test(String(fields.get("state"))) ||
+    isInstance(fields) ||
+    fields.get("dc") === "-" ||
+    fields.has("inc") ||
+    isPageRow(fields);
   return { agent: NO_FACTS, known: isOfRing ? "tags" : "nothing" };
 }
 

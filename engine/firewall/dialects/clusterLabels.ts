@@ -4,6 +4,7 @@
  * their own neighbours dead. Without the last part, writes fail: only memberlist forgets the other side by itself.
  */
 import { counted } from "../../lanes/words.ts";
+import { isAlertmanager } from "../../view/ring.ts";
 import { mayRun, type SideKey } from "../sides.ts";
 import { lineText } from "../plainText.ts";
 import type { RuleFile } from "../dialect.ts";
@@ -18,6 +19,11 @@ const NOTES = [
   "Each round restarts all members of both sides, one at a time. Don't begin a round before the check of the previous one passes.",
 ];
 
+export const ALERTMANAGER_NOTES = [
+  "Until all peers of a cluster have its label, you may get a notification twice.",
+  "`--cluster.label` needs Alertmanager 0.26 or later. With an older one, stop all peers of both clusters before you start any again. No notifications are sent during that time.",
+];
+
 /** Where each product shows its rings. Source: their HTTP API pages, and Loki's modules.go. */
 const RING_PAGES = [
   "Loki   /ring, /distributor/ring, /compactor/ring, /scheduler/ring, /indexgateway/ring, /ruler/ring, /pattern/ring",
@@ -27,8 +33,29 @@ const RING_PAGES = [
 
 export function clusterLabels(policy: Policy): RuleFile {
   const sides = [policy.a, policy.b];
-  const labels = labelsOf(policy);
+  const labels = labelsOf({ a: policy.a.name, b: policy.b.name });
   const title = "a cluster label for each side";
+  const file = (tried: string, notes: readonly string[], steps: readonly string[]): RuleFile => {
+    const head = header(policy, { title, isMeasured: false, tried, runsOn: undefined, notes });
+    return {
+      name: "cluster-labels.txt",
+      languageId: "plaintext",
+      text: `${[...head, ...steps].join("\n")}\n`,
+    };
+  };
+  if (isAlertmanager(policy.a.members))
+    return file(
+      "these steps separated two clusters of Alertmanager 0.28 on one machine",
+      ALERTMANAGER_NOTES,
+      [
+        "",
+        "Restart one peer at a time, with --cluster.peer for its own side only, and",
+        ...sides.map(({ key }) => `    on side ${key.toUpperCase()}: --cluster.label=${labels[key]}`),
+        "  Check: /api/v2/status of every peer lists all peers of its side and no others.",
+        "",
+        "Last step: each side has the silences of the other. Expire them with amtool.",
+      ],
+    );
   const check = [
     "  Check: the page /memberlist of every member lists, as alive,",
     ...sides.map((side) => `    on side ${side.key.toUpperCase()}: ${allOf(side)}`),
@@ -48,7 +75,7 @@ export function clusterLabels(policy: Policy): RuleFile {
     "  The other side is still listed too. Then continue.",
     "",
     "Round 3: the same, but without cluster_label_verification_disabled",
-    "  From the first restart of this round, some writes fail until the last step is done. Do both without a break.",
+    "  Alternate between the sides, and do the last step right after the last restart, or writes begin to fail.",
     ...check,
     "  and, two minutes after the last restart, no member of the other side. Then continue.",
     "",
@@ -59,8 +86,7 @@ export function clusterLabels(policy: Policy): RuleFile {
     "    curl -d forget=NAME http://MEMBER:PORT/ring",
     "  Check: a minute later, no ring page of either side lists an instance of the other, and writes succeed.",
   ];
-  const head = header(policy, { title, isMeasured: false, tried: TRIED, runsOn: undefined, notes: NOTES });
-  return { name: "cluster-labels.txt", languageId: "plaintext", text: `${[...head, ...steps].join("\n")}\n` };
+  return file(TRIED, NOTES, steps);
 }
 
 function allOf({ name, members }: Side): string {
@@ -70,8 +96,13 @@ function allOf({ name, members }: Side): string {
 }
 
 /** Words that need no quotes in YAML, and are never the same: one label for both sides would keep them one pool. */
-function labelsOf({ a, b }: Pick<Policy, SideKey>): Readonly<Record<SideKey, string>> {
-  const [one, other] = [a, b].map(({ name }) => name.toLowerCase().replace(/[^a-z0-9]+/g, "-"));
+export function labelsOf({ a, b }: Readonly<Record<SideKey, string>>): Readonly<Record<SideKey, string>> {
+  const [one, other] = [a, b].map((name) =>
+    name
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, "-")
+      .replace(/-$/, ""),
+  );
   const isSame = one === other;
   const label = (word = "", key: SideKey): string => {
     const isWord =

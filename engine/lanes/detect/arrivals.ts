@@ -11,6 +11,8 @@ const WAVE_SHARE_MIN = 0.25;
 
 export function* arrivals({ pools, evidence }: Pools): Generator<Finding> {
   for (const pool of pools) {
+    // Members of a ring show when they started, which says more than their network.
+    if (pool.ring !== undefined && pool.present.some(({ origin }) => origin !== undefined)) continue;
     if (pool.product === "serf" && pool.plane === "lan") yield* inPool(pool);
   }
   for (const log of evidence.logs) {

@@ -6,6 +6,7 @@ import type { Pools } from "../pools.ts";
 import { RUN, type FirstStep } from "../steps.ts";
 import { capital, counted, listed } from "../words.ts";
 import { ipOf } from "./raftState.ts";
+import { stepOfLog } from "./ringSystems.ts";
 
 type Sighting = Extract<LogFact, { readonly name: string; readonly ip: string }>;
 
@@ -60,8 +61,8 @@ function findingOf(log: AgentLog, own: Side, other: Side, plane: "lan" | "wan"):
         ? []
         : ["Raft was not read, so it may be merged too"]),
     ],
-    toBeCertain: isThere ? "" : RUN.someMembers,
-    step: isFederation ? "removeWanJoins" : FIRST_STEPS[log.product],
+    toBeCertain: isThere ? "" : log.product === "ring" ? RUN.ringPages : RUN.someMembers,
+    step: isFederation ? "removeWanJoins" : stepOfLog(log, FIRST_STEPS[log.product]),
     members: [],
     sinceMs: first?.atMs,
   };

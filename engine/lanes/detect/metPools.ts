@@ -10,6 +10,8 @@ import { startQuestion, WAVE_MS } from "./waves.ts";
 
 export function* metPools({ pools, evidence }: Pools): Generator<Finding> {
   for (const pool of pools) {
+    // A ring has no such clock.
+    if (pool.ring !== undefined) continue;
     const met = sidesOfMet(pool.present);
     if (met === undefined) {
       yield* broughtAlong(pool, evidence.raft);

@@ -6,6 +6,7 @@ import type { Finding } from "../finding.ts";
 import { ASK, inWords, RUN, type FirstStep } from "../steps.ts";
 import { ipOf } from "./raftState.ts";
 import { listed, subnetOf } from "../words.ts";
+import { stepOfLog } from "./ringSystems.ts";
 
 /** Maximum number of joins of one burst that are looked at. */
 const BURST_MAX = 200;
@@ -187,7 +188,10 @@ function findingOf(log: AgentLog, wave: LogWave, raft: readonly RaftConfiguratio
       ...(isSerf ? [] : [aboutRaft]),
     ],
     toBeCertain: `${inWords(isSerf ? ASK.serfMembers : log.product === "nomad" ? ASK.nomadRaft : ASK.consulRaft)}; and ${RUN.lanes}`,
-    step: merged !== undefined && log.product === "consul" ? "saveRaft" : FIRST_STEPS[log.product],
+    step:
+      merged !== undefined && log.product === "consul"
+        ? "saveRaft"
+        : stepOfLog(log, FIRST_STEPS[log.product]),
     members: [],
     sinceMs: first?.atMs,
   };

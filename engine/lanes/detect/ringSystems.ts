@@ -1,30 +1,192 @@
 /**
- * Kind P, by names: Loki, Tempo and Mimir all keep their rings in memberlist pools on the same port. Without a
- * `cluster_label`, only the join addresses keep the pools apart. Members have the names of their hosts.
+ * Merged pools of Loki, Tempo, Mimir and Alertmanager. Without a label, only the join addresses keep their pools apart.
+ * Heartbeats under the keys of two products are proof; names and keys alone are signs.
  */
-import type { SeenMember } from "../../evidence/evidence.ts";
-import type { AgentLog } from "../../evidence/logFact.ts";
+import type { Evidence, SeenMember, SeenStore } from "../../evidence/evidence.ts";
+import type { AgentLog, LogFact } from "../../evidence/logFact.ts";
+import { sidesOfMet } from "../../evidence/metSides.ts";
+import {
+  hostOf,
+  isAlertmanager,
+  isNamedAtStart,
+  ringBit,
+  startOfPeer,
+  systemOfName,
+  systemOfRings,
+} from "../../view/ring.ts";
 import { firstSeen, type Finding } from "../finding.ts";
-import { sureness, type Pool, type Pools } from "../pools.ts";
-import { ASK, inWords, RUN } from "../steps.ts";
-import { capital, counted, namedAll } from "../words.ts";
+import { grouped, sureness, type Pool, type Pools } from "../pools.ts";
+import { ASK, inWords, RUN, type FirstStep } from "../steps.ts";
+import { capital, counted, listed, namedAll } from "../words.ts";
 
-/** Programs that keep their rings in memberlist pools, as they are written in members' names. */
-export const RING_SYSTEMS: readonly string[] = ["loki", "tempo", "mimir", "cortex", "pyroscope"];
+export { RING_SYSTEMS } from "../../view/ring.ts";
 
-/** One finding for each system except the one with the most members. */
 export function* ringSystems({ pools, evidence }: Pools): Generator<Finding> {
   for (const log of evidence.logs) yield* otherSystem(log);
-  for (const pool of pools) {
+  // The first finding of a kind is shown, and the page of one ring has only some of the members.
+  for (const pool of [...pools].sort((a, b) => b.members.length - a.members.length)) {
     if (pool.product !== "serf" || pool.present.some(({ agent }) => agent.datacenter !== "")) continue;
-    const bySystem = RING_SYSTEMS.map((system) => ({
-      system,
-      members: pool.present.filter(({ name }) => systemOf(name) === system),
-    })).filter(({ members }) => members.length > 0);
-    const [own, ...others] = bySystem.sort((a, b) => b.members.length - a.members.length);
-    if (own === undefined) continue;
-    for (const other of others) yield findingOf(pool, own.system, other.system, other.members);
+    const products = twoProducts(pool);
+    yield* products.length > 0 || pool.ring !== "members" ? products : twoClusters(pool);
   }
+  yield* namedInLogs(evidence);
+  for (const store of evidence.stores) yield* twoProductsKeys(store, pools);
+  yield* strayInstances(evidence);
+}
+
+function systemOf({ system, name }: SeenMember): string {
+  return system ?? systemOfName(name);
+}
+
+function mixId(systems: readonly string[]): string {
+  return `mix/P/${[...systems].sort().join("/")}`;
+}
+
+/** One finding for each product except the one with the most members. */
+function twoProducts(pool: Pool): Finding[] {
+  // A ring sends requests to its unhealthy instances too.
+  const listedThere = pool.ring === "instances" ? pool.members : pool.present;
+  const [first, ...others] = [...grouped(listedThere, systemOf)].sort(
+    ([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1),
+  );
+  if (first === undefined) return [];
+  return others.map((second) => {
+    const [[own], [other, members]] = [first, second];
+    const proofs = [second, first].flatMap(([system, all]) => {
+      const proven = all.filter((member) => member.system !== undefined);
+      const owners = system === "mimir" ? "Mimir, Cortex, and Pyroscope have" : `${capital(system)} has`;
+      return proven.length === 0 ? [] : [`heartbeats in a ring that only ${owners}: ${namedAll(proven)}`];
+    });
+    const isProven = proofs.length === 2;
+    const count = `${pool.present.some((member) => systemOf(member) === "") ? "at least " : ""}${counted(members.length, "member")}`;
+    return {
+      id: mixId([own, other]),
+      kind: "P",
+      ...sureness(pool, isProven ? "certain" : "likely", RUN.lanes),
+      sentence: `${capital(count)} of ${capital(other)}${isProven ? "" : ", by name,"} ${members.length === 1 ? "is" : "are"} in the ring pool of ${capital(own)}.`,
+      evidence: [`${pool.from}: ${namedAll(members)}`, ...proofs],
+      step: "labelRings",
+      members,
+      sinceMs: firstSeen(members),
+    };
+  });
+}
+
+/** Two clusters of one product have the same keys. */
+function* twoClusters(pool: Pool): Generator<Finding> {
+  const met = sidesOfMet(pool.present);
+  if (met !== undefined && met.own.length > 0) {
+    yield {
+      id: "mix/P/",
+      kind: "P",
+      certainty: "likely",
+      sentence: `${capital(counted(met.came.length, "member"))} of another ${isAlertmanager(pool.members) ? "Alertmanager " : ""}cluster joined this pool of ${met.own.length}: two pools merged.`,
+      evidence: [`${pool.from}: ${namedAll(met.came)} came together, and had been running long before`],
+      toBeCertain: "check whose members these are: two parts of one cluster that reconnect look the same",
+      step: labelStep(pool),
+      members: met.came,
+      sinceMs: firstSeen(met.came),
+    };
+    return;
+  }
+  // Two releases of one chart have pods of the same names. One pair may be a pod that crashed and started elsewhere.
+  const alive = pool.present.filter(({ state }) => state === "alive");
+  const twins = [...grouped(alive, ({ name }) => hostOf(name))].filter(
+    ([, members]) => new Set(members.map(({ ip }) => ip)).size > 1,
+  );
+  if (twins.length < 2) return;
+  const members = twins.flatMap(([, same]) => same);
+  yield {
+    id: "mix/P/",
+    kind: "P",
+    certainty: "possible",
+    sentence: `${listed(twins.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
+    evidence: [`${pool.from}: ${namedAll(members)}`],
+    toBeCertain: "read the members again in two minutes: after a crash, the old address is gone by then",
+    step: "readRings",
+    members,
+    sinceMs: firstSeen(members),
+  };
+}
+
+/** Logs name members when a probe fails. Where labels refuse gossip, the pools are being separated already. */
+function* namedInLogs({ logs }: Evidence): Generator<Finding> {
+  const rings = logs.filter(({ product }) => product === "ring");
+  if (rings.some(({ facts }) => facts.some((fact) => "refusal" in fact && fact.refusal === "label"))) return;
+  for (const { from, facts } of rings) {
+    const named = facts.filter((fact) => fact.kind === "ringMember");
+    const last = new Map(named.map((fact) => [systemOfName(fact.member), fact]));
+    last.delete("");
+    if (last.size < 2) continue;
+    yield {
+      id: mixId([...last.keys()]),
+      kind: "P",
+      certainty: "possible",
+      sentence: `This log names members of ${listed([...last.keys()].sort().map(capital))}. If one member wrote it, they were in one pool.`,
+      evidence: [...last.values()].map(({ line, member }) => `${from}, line ${line}: ${member}`),
+      toBeCertain: RUN.ringLive,
+      step: "readRings",
+      members: [],
+      sinceMs: undefined,
+    };
+  }
+}
+
+/** A store keeps the other side's keys after a separation, so pasted keys count only where names don't settle it. */
+function* twoProductsKeys(
+  { from, system, keys, strays }: SeenStore,
+  pools: readonly Pool[],
+): Generator<Finding> {
+  const keyOf = new Map(keys.map((key) => [systemOfRings(ringBit(key)), key]));
+  keyOf.delete("");
+  const systems = [...new Set([system, ...keyOf.keys()])].filter((each) => each !== "").sort();
+  const isLive = strays !== undefined;
+  const named = new Set(
+    pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(systemOf))),
+  );
+  if (systems.length < 2 || (!isLive && !named.has("") && systems.some((each) => named.has(each)))) return;
+  yield {
+    id: mixId(systems),
+    kind: "P",
+    certainty: isLive ? "likely" : "possible",
+    sentence: `${listed(systems.map(capital))} ${isLive ? "both have rings in this pool" : "are in one pool, or once were: one member has the keys of both"}.`,
+    evidence: [...keyOf].map(([owner, key]) => `${from}: ${key} is a key of ${capital(owner)}`),
+    toBeCertain: isLive ? RUN.ringPages : RUN.ringLive,
+    step: isLive ? "labelRings" : "readRings",
+    members: [],
+    sinceMs: undefined,
+  };
+}
+
+/** Only memberlist forgets who is gone. */
+function* strayInstances({ lists, stores }: Evidence): Generator<Finding> {
+  const found = [
+    ...stores.flatMap(({ from, strays = [] }) =>
+      strays
+        .filter(({ isUnhealthy }) => isUnhealthy)
+        .map(({ key, id, ip }) => ({ id, ip, from: `${from}, ${key}` })),
+    ),
+    ...lists.flatMap(({ from, ring, members }) =>
+      members
+        .filter(({ state }) => ring === "instances" && state === "failed")
+        .map(({ name, ip }) => ({ id: name, ip, from })),
+    ),
+  ];
+  if (found.length === 0) return;
+  yield {
+    id: "strayInstance",
+    kind: "strayInstance",
+    certainty: "certain",
+    sentence: `A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
+    evidence: found
+      .map(({ id, ip, from }) => `${from}: ${id} ${ip}`)
+      .sort()
+      .slice(0, 10),
+    toBeCertain: "",
+    step: "forgetInstances",
+    members: [],
+    sinceMs: undefined,
+  };
 }
 
 /** An instance that the ring names doesn't have the service of this system: it is of another one. */
@@ -51,28 +213,51 @@ function* otherSystem({ from, facts }: AgentLog): Generator<Finding> {
 export function mayBeRing({ product, members }: Pick<Pool, "product" | "members">): boolean {
   if (product !== "serf" || members.some(({ port, agent }) => port !== RING_PORT || agent.datacenter !== ""))
     return false;
-  return members.filter(({ name }) => systemOf(name) !== undefined).length * 2 > members.length;
+  return (
+    members.filter(({ name }) => systemOfName(name) !== "" || isNamedAtStart(name)).length * 2 >
+    members.length
+  );
 }
 
 /** The default of these programs, and Serf's too. */
 const RING_PORT = 7946;
 
-/** The system that is a word of the host's name; undefined if there are two, as in `loki-to-tempo`. */
-function systemOf(name: string): string | undefined {
-  const words = name.toLowerCase().split(/[^a-z]+/);
-  const named = RING_SYSTEMS.filter((system) => words.includes(system));
-  return named.length === 1 ? named[0] : undefined;
+export function labelStep({ members }: Pick<Pool, "members">): FirstStep {
+  return isAlertmanager(members) ? "labelAlertmanagers" : "labelRings";
 }
 
-function findingOf(pool: Pool, own: string, other: string, members: readonly SeenMember[]): Finding {
-  return {
-    id: `mix/P/${[own, other].sort().join("/")}`,
-    kind: "P",
-    ...sureness(pool, "likely", RUN.lanes),
-    sentence: `${capital(counted(members.length, "member"))} of ${capital(other)}, by name, ${members.length === 1 ? "is" : "are"} in the ring pool of ${capital(own)}.`,
-    evidence: [`${pool.from}: ${namedAll(members)}`],
-    step: "labelRings",
-    members,
-    sinceMs: firstSeen(members),
+/** A log shows by the names of its peers that it is Alertmanager's. */
+export function stepOfLog({ facts }: AgentLog, step: FirstStep): FirstStep {
+  const isPeer = (fact: LogFact): boolean => "name" in fact && startOfPeer(fact.name) !== undefined;
+  return step === "labelRings" && facts.some(isPeer) ? "labelAlertmanagers" : step;
+}
+
+/** A finding with advice that fits, if it is about one of `rings`; undefined if it only shows how their members restart. */
+export function forRings(
+  finding: Finding,
+  rings: readonly Pool[],
+  areAllRings: boolean,
+): Finding | undefined {
+  const { kind, step, members, toBeCertain } = finding;
+  const pool =
+    rings.find((ring) => members.some((member) => ring.members.includes(member))) ??
+    (areAllRings ? rings[0] : undefined);
+  if (pool === undefined) return finding;
+  const isRing =
+    pool.ring !== undefined ||
+    pool.members.every(({ name }) => isNamedAtStart(name) && systemOfName(name) !== "");
+  if (!isRing) return step === "cut" ? { ...finding, step: "labelOrCut" } : finding;
+  const isRestart =
+    isAlertmanager(pool.members) || new Set(members.map(({ name }) => hostOf(name))).size < members.length;
+  if (kind === "deadNameReturns" || (kind === "sharedAddress" && isRestart)) return undefined;
+  // Instances aren't members: they have other names and ports, and each ring has only some.
+  const isCompared = kind === "H" || kind === "nameConflict" || kind === "sharedAddress";
+  if (isCompared && rings.some(({ ring }) => ring === "instances")) return undefined;
+  const steps: Partial<Record<FirstStep, FirstStep>> = {
+    cut: labelStep(pool),
+    correctSetting: "readRings",
+    renameOne: "renameInRing",
   };
+  const own = steps[step];
+  return own === undefined ? finding : { ...finding, step: own, toBeCertain: toBeCertain && RUN.ringPages };
 }

@@ -94,7 +94,9 @@ export class RunbookOperator {
       case "saveSnapshots":
       case "restoreSnapshot":
       case "readSnapshots":
-        // The key-value store and the files of hosts are not simulated.
+      case "restart":
+      case "forget":
+        // The key-value store, rings and the files of hosts are not simulated.
         return;
       default:
         return unreachable(action);

@@ -57,6 +57,7 @@ function refusalOf(whole: RunbookCase): string | undefined {
     return "This runbook can't be simulated, because member lists don't show which side refuses the other. Correct the config files, then run `lanekeeper rehearse` on them.";
   if (kind === "B")
     return "There is nothing to simulate: the only step that can fail is that the agent in both pools starts again.";
+  if (poolKind === "ring") return "This runbook can't be simulated: Lanekeeper's own members keep no rings.";
   if (poolKind === "memberlist")
     return "This runbook can't be simulated: it is for Serf, and this pool has no force-leave.";
   const twice = unaddressable(whole);

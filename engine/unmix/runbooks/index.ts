@@ -1,10 +1,12 @@
 /** The runbook of each kind of mix. */
+import { isAlertmanager } from "../../view/ring.ts";
 import type { RunbookCase } from "../case.ts";
 import type { MixKind } from "../../lanes/finding.ts";
 import type { Runbook } from "../step.ts";
 import { bridge } from "./bridge.ts";
 import { federation } from "./federation.ts";
 import { half } from "./half.ts";
+import { alertmanagerLabels, ringLabels } from "./labels.ts";
 import { mingle } from "./mingle.ts";
 import { nomadFederation, nomadRaft } from "./nomad.ts";
 import { plain } from "./plain.ts";
@@ -19,7 +21,12 @@ const RUNBOOKS: Readonly<Record<MixKind, Runbook>> = {
   B: bridge,
 };
 
-export function runbookOf({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Runbook {
+export function runbookOf({
+  kind,
+  poolKind,
+  members = [],
+}: Pick<RunbookCase, "kind" | "poolKind"> & Partial<Pick<RunbookCase, "members">>): Runbook {
+  if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
   if (poolKind === "nomad" && kind === "R") return nomadRaft;
   if (poolKind === "nomad" && kind === "W") return nomadFederation;
   return RUNBOOKS[kind];

@@ -158,12 +158,9 @@ describe("lanekeeper firewall", () => {
     const keys = ["firewall", ...sides, "--dialect", "gossip-keys"];
     expect(run(...keys, "--ring").stdout).toContain("cluster_label: side-a");
     expect(run(...keys, "--no-ring").stdout).toContain("serf keygen");
-    for (const command of [["force-leave"], runbook]) {
-      const refused = run(...command, ...sides, "--ring");
-      expect(refused).toMatchObject({ status: 1, stdout: "" });
-      expect(refused.stderr).toContain("lanekeeper firewall --ring --dialect gossip-keys");
-    }
-    expect(readdirSync(folder)).not.toContain("ring");
+    const refused = run("force-leave", ...sides, "--ring");
+    expect(refused).toMatchObject({ status: 1, stdout: "" });
+    expect(refused.stderr).toContain("lanekeeper unmix plan");
     expect(run("firewall", "--from", list, "--a", "dc1", "--b", "dc2", "--ring").stderr).toContain(
       "lists agents of Consul",
     );

@@ -1,0 +1,68 @@
+/** Reads what Loki, Tempo, Mimir and Alertmanager serve about themselves: the source of their pages, and their metrics. */
+import type { Block, Command } from "./block.ts";
+import { readPageTable, type PageTable } from "./pageTable.ts";
+import { findRecords } from "./records.ts";
+import { promptOf } from "./terminal.ts";
+
+const PAGE = /^\s*<(?:!DOCTYPE html|html)\b/i;
+const TITLE = /<title>(?:Memberlist|[\w ]{0,40}Ring Status)/;
+const HEAD_LINES = 15;
+const METRIC = /^(?:# (?:HELP|TYPE) \w|\w+(?:\{.*\})? [-+\d.eINafn]+(?: \d+)?$)/;
+const OWN_METRIC = /^(?:# \w{4} )?(?:loki|tempo|cortex|pyroscope|alertmanager|memberlist_client)_/;
+/** A row of the store's table, as a browser copies it. */
+const KEY_ROW = /^([\w./-]{1,200})\s+(?:(?:partitionR|r)ingDesc|version: \d)/;
+
+export function readRingPage(lines: string[], at: number, command: Command): Block | undefined {
+  const line = lines[at] ?? "";
+  if (OWN_METRIC.test(line) && METRIC.test(line)) return readMetrics(lines, at);
+  if (PAGE.test(line) && lines.slice(at, at + HEAD_LINES).some((each) => TITLE.test(each)))
+    return readSource(lines, at, command);
+  const keys: string[] = [];
+  for (let row = KEY_ROW.exec(line); row !== null; row = KEY_ROW.exec(lines[at + keys.length] ?? ""))
+    keys.push(row[1] ?? "");
+  return keys.length === 0 ? undefined : storeBlock(keys, "", at + keys.length);
+}
+
+function readMetrics(lines: readonly string[], at: number): Block {
+  const keys = new Set<string>();
+  let system = "";
+  let next = at;
+  for (; METRIC.test(lines[next] ?? ""); next += 1) {
+    const line = lines[next] ?? "";
+    // Older Lokis and Tempos have the prefix `cortex`, as Mimir does.
+    const own = /^(loki|tempo|alertmanager)_(?:memberlist_client|cluster)_/.exec(line)?.[1];
+    // The metrics of another program follow.
+    if (own !== undefined && system !== "" && own !== system) break;
+    system = own ?? system;
+    // Only as one member serves them: with more labels, they may be those of several pools.
+    const key = /memberlist_client_kv_store_value_\w{1,40}\{key="([^"]{1,200})"\}/.exec(line)?.[1];
+    if (key !== undefined && (own ?? "") === system) keys.add(key);
+  }
+  return storeBlock([...keys], system, next);
+}
+
+function storeBlock(keys: readonly string[], system: string, next: number): Block {
+  return { kind: "found", next, lists: [], raft: [], counts: [], stores: [{ keys, system }], unreadAt: [] };
+}
+
+function readSource(lines: string[], at: number, command: Command): Block | undefined {
+  const tables: PageTable["records"][] = [];
+  const isEnd = (line = "</html>"): boolean => line.includes("</html>") || promptOf(line)?.isSure === true;
+  let end = at;
+  while (!isEnd(lines[end])) {
+    const table = readPageTable(lines, end);
+    if (table !== undefined) tables.push(table.records);
+    end = table?.next ?? end + 1;
+  }
+  if (end === at) return undefined;
+  // The page ends without a newline, so the next prompt or page follows in its last line.
+  const [, rest] = /<\/html>(.*)/.exec(lines[end] ?? "") ?? [];
+  if (rest !== undefined) lines[end] = rest;
+  const isCut = rest === undefined && lines[end - 1]?.includes("</html>") !== true;
+  const found = findRecords(
+    tables.map((SortedMembers) => ({ SortedMembers })),
+    { ...command, isPartial: command.isPartial || isCut },
+  );
+  const keys = tables.flat().flatMap((record) => record["Key"] ?? []);
+  return { kind: "found", next: end, ...found, stores: [{ keys, system: "" }], unreadAt: [] };
+}

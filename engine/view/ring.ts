@@ -1,0 +1,110 @@
+/** The rings of Loki, Tempo and Mimir and the pool of Alertmanager: what keys and names show of a member. */
+import type { MemberId, PoolView } from "./view.ts";
+
+/** Programs that keep their rings in memberlist pools, as they are written in members' names. */
+export const RING_SYSTEMS: readonly string[] = ["loki", "tempo", "mimir", "cortex", "pyroscope"];
+export const ALERTMANAGER = "alertmanager";
+
+interface Ring {
+  /** How its key ends; users choose the prefix. The first ring that fits counts. */
+  readonly key: string;
+  readonly role: string;
+  /** The only product that has this key. */
+  readonly system?: string;
+  /** Where the products show it. */
+  readonly pages: readonly string[];
+}
+
+/**
+ * A ring's position is its bit in the column `rings`, which recordings keep: add new ones at the end.
+ * Source: the ring keys and routes of Loki 2.9 and 3.7, Tempo 2.8 and 3.0; mimir pkg/storegateway, pkg/ruler.
+ */
+const RINGS: readonly Ring[] = [
+  // Alertmanager has no ring, but every peer has the silences.
+  { key: "sil", role: "", system: ALERTMANAGER, pages: [] },
+  { key: "rulers/ring", role: "ruler", pages: ["/ruler/ring"] },
+  { key: "ring", role: "ingester", pages: ["/ring", "/ingester/ring"] },
+  { key: "distributor", role: "distributor", pages: ["/distributor/ring"] },
+  { key: "compactor", role: "compactor", pages: ["/compactor/ring"] },
+  { key: "rulers", role: "ruler", system: "loki", pages: ["/ruler/ring"] },
+  { key: "scheduler", role: "scheduler", system: "loki", pages: ["/scheduler/ring"] },
+  { key: "index-gateway", role: "index-gateway", system: "loki", pages: ["/indexgateway/ring"] },
+  { key: "pattern-ring", role: "pattern-ingester", system: "loki", pages: ["/pattern/ring"] },
+  { key: "ingest-limits", role: "ingest-limits", system: "loki", pages: ["/ingest-limits/ring"] },
+  { key: "live-store", role: "live-store", system: "tempo", pages: ["/live-store/ring"] },
+  {
+    key: "metrics-generator",
+    role: "metrics-generator",
+    system: "tempo",
+    pages: ["/metrics-generator/ring"],
+  },
+  { key: "backend-worker", role: "backend-worker", system: "tempo", pages: ["/backend-worker/ring"] },
+  { key: "store-gateway", role: "store-gateway", system: "mimir", pages: ["/store-gateway/ring"] },
+  { key: "query-scheduler", role: "scheduler", pages: ["/query-scheduler/ring"] },
+];
+
+export const RING_PAGES: readonly string[] = [...new Set(RINGS.flatMap(({ pages }) => pages))];
+
+/** The bit of a key in the column `rings`; 0 for a key that isn't known. */
+export function ringBit(key: string): number {
+  const at = RINGS.findIndex((ring) => `/${key}`.endsWith(`/${ring.key}`));
+  return at < 0 ? 0 : 1 << at;
+}
+
+function ringsIn(bits: number): Ring[] {
+  return RINGS.filter((_, at) => (bits & (1 << at)) !== 0);
+}
+
+/** `ingester,distributor`. */
+export function ringRoles(bits: number): string {
+  return [...new Set(ringsIn(bits).map(({ role }) => role))].join();
+}
+
+/** The product that alone has one of these rings; "" if there is none, or several. */
+export function systemOfRings(bits: number, name = ""): string {
+  const [system = "", ...others] = new Set(ringsIn(bits).flatMap((ring) => ring.system ?? []));
+  if (others.length > 0) return "";
+  // These two have the keys of Mimir.
+  const named = systemOfName(name);
+  return system === "mimir" && (named === "cortex" || named === "pyroscope") ? named : system;
+}
+
+/** The product that is a word of the name; "" if there is none, or two as in `loki-to-tempo`. */
+export function systemOfName(name: string): string {
+  const words = name.toLowerCase().split(/[^a-z]+/);
+  const [system = "", ...others] = RING_SYSTEMS.filter((each) => words.includes(each));
+  return others.length === 0 ? system : "";
+}
+
+/** The product of a member, "" where no key shows it. */
+export function systemOf({ columns, strings }: Pick<PoolView, "columns" | "strings">, id: MemberId): string {
+  const bits = columns.rings[id] ?? 0;
+  return bits === 0 ? "" : systemOfRings(bits, strings[columns.name[id] ?? 0]);
+}
+
+export function isAlertmanager(members: readonly { readonly system?: string }[]): boolean {
+  return members.some(({ system }) => system === ALERTMANAGER);
+}
+
+/** Whether it is a pool of Loki, Tempo, Mimir or Alertmanager, which labels separate and which have no force-leave. */
+export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">): boolean {
+  return info.kind === "ring" || columns.rings.some((bits) => bits !== 0);
+}
+
+/** A member's name without the suffix that it draws at each start. By default, that is its id in the rings. */
+export function hostOf(name: string): string {
+  return name.replace(/-[0-9a-f]{8}$/, "");
+}
+
+const ULID_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+/** When an Alertmanager started, ms since 1970: its name is a ULID of that moment. Undefined for other names. */
+export function startOfPeer(name: string): number | undefined {
+  if (!/^0[0-9A-HJKMNP-TV-Z]{25}$/.test(name)) return undefined;
+  return Array.from(name.slice(0, 10)).reduce((ms, digit) => ms * 32 + ULID_DIGITS.indexOf(digit), 0);
+}
+
+/** Whether the member gets another name when it restarts. */
+export function isNamedAtStart(name: string): boolean {
+  return hostOf(name) !== name || startOfPeer(name) !== undefined;
+}
