@@ -4,7 +4,7 @@ import type { AgentStatus } from "../view/cluster.ts";
 import { formatAddress } from "../base/address.ts";
 import type { Plane } from "../view/view.ts";
 import type { SerfSnapshot } from "../serf/snapshot.ts";
-import type { RunningNode } from "./stage.ts";
+import type { RunningNode } from "./runtime.ts";
 import type { AgentPlan } from "./topology.ts";
 
 export class Agent implements NetworkEnd {

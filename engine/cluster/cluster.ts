@@ -1,6 +1,6 @@
 /**
- * A cluster of agents on a stage: it starts them, brings them together in their pools, watches, disturbs and stops
- * them. The same class serves sockets and virtual time; `localCluster.ts` and `simulatedCluster.ts` bring the stage and
+ * A cluster of agents on a runtime: it starts them, brings them together in their pools, watches, disturbs and stops
+ * them. The same class serves sockets and virtual time; `localCluster.ts` and `simulatedCluster.ts` bring the runtime and
  * the clock.
  */
 import { assert } from "../base/assert.ts";
@@ -19,14 +19,14 @@ import { ClusterPool } from "./clusterPool.ts";
 import { Faults, type FaultGround } from "./faults.ts";
 import { Gathering } from "./gathering.ts";
 import { nodeOf } from "./nodes.ts";
-import type { RunningNode, Stage } from "./stage.ts";
+import type { RunningNode, Runtime } from "./runtime.ts";
 import { planStranger, type AgentPlan, type Placing, type Topology } from "./topology.ts";
 
 export interface ClusterMake {
   readonly spec: ClusterSpec;
   readonly topology: Topology;
   readonly placing: Placing;
-  readonly stage: Stage;
+  readonly runtime: Runtime;
   /** Gossip key of an encrypted cluster. */
   readonly key: Secret | undefined;
 }
@@ -58,8 +58,8 @@ export class Cluster implements FaultGround {
     this.faults = new Faults(this);
   }
 
-  get stage(): Stage {
-    return this.make.stage;
+  get runtime(): Runtime {
+    return this.make.runtime;
   }
 
   get spec(): ClusterSpec {
@@ -183,29 +183,29 @@ export class Cluster implements FaultGround {
   }
 
   private addPool(key: string, name: string, plane: Plane): void {
-    const { spec, stage } = this.make;
+    const { spec, runtime } = this.make;
     const { product: kind, isEncrypted: encrypted, runs } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
     const info = { id: `${spec.name}/${key}`, name, kind, plane, attach, encrypted };
     const keyring = this.keyring();
     const security = { label: spec.label, ...(keyring === undefined ? {} : { keyring }) };
-    this.pools.set(key, new ClusterPool(key, { ...info, environment: "development" }, stage, security));
+    this.pools.set(key, new ClusterPool(key, { ...info, environment: "development" }, runtime, security));
   }
 
   private startAgent(agent: Agent, keyring: Keyring | undefined): void {
-    const { spec, stage } = this.make;
+    const { spec, runtime } = this.make;
     for (const plane of ["lan", "wan"] as const) {
       const node = nodeOf(agent.plan, plane, {
         spec,
         keyring,
-        random: stage.random,
-        codec: stage.codec,
+        random: runtime.random,
+        codec: runtime.codec,
         identities: this.identities,
         hush: this.hush,
         snapshot: agent.snapshot,
       });
       if (node === undefined) continue;
-      const running = stage.run(agent, node, (event) => this.hear(agent, plane, running, event));
+      const running = runtime.run(agent, node, (event) => this.hear(agent, plane, running, event));
       agent.nodes.set(plane, running);
       this.pools.get(this.poolKey(agent, plane))?.joined(running);
     }
@@ -231,7 +231,7 @@ export class Cluster implements FaultGround {
     this.pools.get(this.poolKey(agent, plane))?.heard(running, event);
     if (event.kind === "joinFinished")
       for (const gathering of this.gatherings) gathering.heard(running, event);
-    if (event.kind === "left") this.stage.after(0, () => this.halt(agent, "has left"));
+    if (event.kind === "left") this.runtime.after(0, () => this.halt(agent, "has left"));
     for (const listener of this.listeners) listener(agent, plane, event);
   }
 
@@ -240,7 +240,7 @@ export class Cluster implements FaultGround {
   }
 
   private strayKeyring(): Keyring {
-    const { random } = this.make.stage;
+    const { random } = this.make.runtime;
     return new Keyring(this.aead, [new Secret(Uint8Array.from({ length: 16 }, () => random.below(256)))]);
   }
 }

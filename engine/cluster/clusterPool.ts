@@ -19,14 +19,14 @@ import type { Vitals } from "../view/vitals.ts";
 import type { WireAnswer, WireWish } from "../view/wireMessages.ts";
 import type { PacketSecurity } from "../wire/packet.ts";
 import { MessageTally } from "../wire/tally.ts";
-import type { NodeTraffic, RunningNode, Stage } from "./stage.ts";
+import type { NodeTraffic, RunningNode, Runtime } from "./runtime.ts";
 
 /** Members whose own view is kept beside the others', and rows of all these views together. */
 const VANTAGES_MAX = 48;
 const VANTAGE_ROWS_MAX = 20_000;
-/** A ping whose helper is paused never ends by itself, ms of the stage. */
+/** A ping whose helper is paused never ends by itself, ms of the runtime. */
 const PING_MS_MAX = 5_000;
-/** Changes within this time, ms of the stage, are read at once. */
+/** Changes within this time, ms of the runtime, are read at once. */
 const READ_WITHIN_MS = 100;
 /** More for each member, since reading takes as long as the table. */
 const READ_WITHIN_MS_A_MEMBER = 0.1;
@@ -52,7 +52,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   constructor(
     readonly key: string,
     info: PoolInfo,
-    private readonly stage: Stage,
+    private readonly runtime: Runtime,
     security: PacketSecurity,
   ) {
     super();
@@ -61,11 +61,11 @@ export class ClusterPool extends FedPool implements PoolSource {
       this.observer.ledger,
       () => this.traffic(),
       () => this.vitals(),
-      { now: () => stage.now, wallMs: () => stage.wallMs },
+      { now: () => runtime.now, wallMs: () => runtime.wallMs },
     );
     this.tap = new WireTap({
       security,
-      epochMs: () => stage.wallMs - stage.now,
+      epochMs: () => runtime.wallMs - runtime.now,
       clock: now,
       onSwitch: (isOn) => {
         this.isTapped = isOn;
@@ -96,7 +96,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     this.gone.add(member.node.swim.tally);
     addTraffic(this.goneTraffic, member.traffic);
     const message = `${member.node.options.name} ${why}.`;
-    this.observer.vantageFailed(this.stage.wallMs, vantageOf(member), {
+    this.observer.vantageFailed(this.runtime.wallMs, vantageOf(member), {
       kind: "unreachable",
       message,
       advice: "Undo the fault to see its view again.",
@@ -119,14 +119,14 @@ export class ClusterPool extends FedPool implements PoolSource {
       case "memberFailed":
         return this.readSoon(member);
       case "memberReaped":
-        this.observer.heardLeave(this.stage.wallMs, member.node.options.name, {
+        this.observer.heardLeave(this.runtime.wallMs, member.node.options.name, {
           node: event.name,
           prune: true,
         });
         return this.readSoon(member);
       case "coordinateHeard":
         if (!this.isFirst(member)) return;
-        this.observer.heardPong(this.stage.wallMs, event.name, event.rttMs, event.coordinate);
+        this.observer.heardPong(this.runtime.wallMs, event.name, event.rttMs, event.coordinate);
         return this.feed.notify();
       case "swim":
         return this.heardSwim(member, event.event);
@@ -137,7 +137,7 @@ export class ClusterPool extends FedPool implements PoolSource {
 
   /** Notes on the timeline what was done to the cluster. */
   noteFault(detail: string): void {
-    const atMs = this.stage.wallMs;
+    const atMs = this.runtime.wallMs;
     this.observer.ledger.note({ atMs, kind: "fault", member: "", by: "", incarnation: 0, detail });
     this.feed.notify();
   }
@@ -151,7 +151,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       return Promise.resolve({ kind: "notAsked", reason: `${probe.helper} doesn't know ${probe.member}` });
     const key = `${probe.helper}\0${probe.member}`;
     return new Promise((resolve) => {
-      const forget = this.stage.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
+      const forget = this.runtime.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
       this.pings.set(key, (answer) => {
         forget();
         this.pings.delete(key);
@@ -214,7 +214,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     const { name: node, from } = event;
     const incarnation = member.node.swim.member(node)?.incarnation ?? 0;
     const by = member.node.options.name;
-    this.observer.heardGossip(this.stage.wallMs, by, { kind: "suspect", node, from, incarnation });
+    this.observer.heardGossip(this.runtime.wallMs, by, { kind: "suspect", node, from, incarnation });
     this.readSoon(member);
   }
 
@@ -245,7 +245,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   private plan(): void {
     if (this.isReadPlanned) return;
     this.isReadPlanned = true;
-    this.stage.after(READ_WITHIN_MS + READ_WITHIN_MS_A_MEMBER * this.members.size, () => {
+    this.runtime.after(READ_WITHIN_MS + READ_WITHIN_MS_A_MEMBER * this.members.size, () => {
       this.isReadPlanned = false;
       this.read();
     });
@@ -254,7 +254,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   private readOne(member: RunningNode): number {
     const table = ownTable(member.node);
     if (table === undefined) return 0;
-    this.observer.heardState(this.stage.wallMs, vantageOf(member), table.rows, table.serf);
+    this.observer.heardState(this.runtime.wallMs, vantageOf(member), table.rows, table.serf);
     return table.rows.count;
   }
 

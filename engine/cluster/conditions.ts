@@ -48,7 +48,7 @@ export function watched(
   return {
     end,
     isSo: () => {
-      const { now } = cluster.stage;
+      const { now } = cluster.runtime;
       if (!hasNews || now - lookedAt < LOOK_EVERY_MS_A_MEMBER * cluster.agents.length) return answer;
       [hasNews, lookedAt, answer] = [false, now, isSo(cluster)];
       return answer;

@@ -5,15 +5,15 @@ import type { ActiveFault, Fault, FaultRequest, FaultTargets } from "../view/clu
 import { faultText } from "../view/faultText.ts";
 import type { Disturbance } from "../simulator/network.ts";
 import type { Agent } from "./agent.ts";
-import type { Stage } from "./stage.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** What faults act on; the cluster. */
 export interface FaultGround {
-  readonly stage: Stage;
+  readonly runtime: Runtime;
   readonly agents: readonly Agent[];
   kill(agent: Agent): void;
   pause(agent: Agent, isPaused: boolean): void;
-  /** `rate`: seconds that pass on the agent's clock in each second of the stage. */
+  /** `rate`: seconds that pass on the agent's clock in each second of the runtime. */
   setClockRate(agent: Agent, rate: number): void;
   leave(agent: Agent): void;
   restart(agent: Agent, key?: "cluster's" | "another"): void;
@@ -45,17 +45,17 @@ export class Faults {
     if (forMs !== undefined && !(forMs > 0)) return fail("a fault lasts longer than 0 s");
     const undo = this.begin(fault);
     if (!undo.ok) return undo;
-    const { stage } = this.ground;
+    const { runtime } = this.ground;
     const id = this.nextId;
     this.nextId += 1;
-    const sinceMs = stage.wallMs;
+    const sinceMs = runtime.wallMs;
     const row = {
       id,
       text: faultText(fault),
       sinceMs,
       untilMs: forMs === undefined ? undefined : sinceMs + forMs,
     };
-    const forget = forMs === undefined ? () => undefined : stage.after(forMs, () => void this.undo(id));
+    const forget = forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
     this.held.set(id, { row, undo: undo.value, forget });
     this.ground.noteFault(row.text);
     return ok(row);
@@ -156,7 +156,7 @@ export class Faults {
     let forget: () => void = () => undefined;
     const turn = (isPaused: boolean): void => {
       agents.forEach((agent) => ground.pause(agent, isPaused));
-      forget = ground.stage.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
+      forget = ground.runtime.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
     };
     turn(true);
     return () => {
@@ -185,7 +185,7 @@ export class Faults {
       return fail(PROBLEM_PROBABILITY);
     const ways: (readonly [string[], string[]])[] = [[namesOf(from.value), namesOf(to.value)]];
     if (!fault.isOneWay) ways.push([namesOf(to.value), namesOf(from.value)]);
-    const { network } = this.ground.stage;
+    const { network } = this.ground.runtime;
     const undos = ways.map(([one, other]) =>
       fault.kind === "partition"
         ? network.cut(

@@ -8,7 +8,7 @@
  * knows all after few and short exchanges, and every other member needs a single long one.
  */
 import type { SerfEvent } from "../serf/events.ts";
-import type { RunningNode } from "./stage.ts";
+import type { RunningNode } from "./runtime.ts";
 
 /** Exchanges that run at the same time. */
 const AT_ONCE = 8;

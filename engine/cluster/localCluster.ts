@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../base/result.ts";
 import { Secret } from "../base/secret.ts";
 import type { ClusterSpec } from "../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
-import { SocketStage } from "./socketStage.ts";
+import { SocketRuntime } from "./socketRuntime.ts";
 import { planTopology, type Placing, type Topology } from "./topology.ts";
 
 export interface LocalCluster {
@@ -35,12 +35,12 @@ export async function startLocalCluster(
   const placing = options.placing ?? (await placingHere(standard.value));
   const topology = placing === "addresses" ? standard : planTopology(spec, placing);
   if (!topology.ok) return topology;
-  const stage = new SocketStage();
+  const runtime = new SocketRuntime();
   const key = spec.isEncrypted ? (options.key ?? new Secret(randomBytes(32))) : undefined;
-  const cluster = new Cluster({ spec, topology: topology.value, placing, stage, key });
+  const cluster = new Cluster({ spec, topology: topology.value, placing, runtime, key });
   const end = (): void => {
     cluster.stop();
-    stage.end();
+    runtime.end();
   };
   const problem = await Promise.all(cluster.startAll().map(({ ready }) => ready)).then(
     () => undefined,

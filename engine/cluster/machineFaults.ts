@@ -38,11 +38,11 @@ export class Pausable<C, E> implements Machine<C, E> {
   }
 }
 
-/** Gives a machine its own clock. If it runs slower than the stage's, its periods, timeouts and round trips stretch. */
+/** Gives a machine its own clock. If it runs slower than the runtime's, its periods, timeouts and round trips stretch. */
 export class OwnClock<C, E> implements Machine<C, E> {
   /** Seconds that pass inside in each second outside. */
   private rate = 1;
-  /** The same moment on the stage's clock and on this one. */
+  /** The same moment on the runtime's clock and on this one. */
   private outside: Instant = 0;
   private inside: Instant = 0;
 

@@ -6,7 +6,7 @@ import { sha256 } from "../base/sha256.ts";
 import type { ClusterSpec } from "../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
 import { planTopology, sizeOf } from "./topology.ts";
-import { VirtualStage } from "./virtualStage.ts";
+import { VirtualRuntime } from "./virtualRuntime.ts";
 
 /** Longest time that the members of a simulated cluster take to come together, virtual ms. */
 const GATHER_MS_MAX = 60_000;
@@ -17,7 +17,7 @@ const PERIOD_MS = 1_000;
 
 export interface SimulatedCluster {
   readonly cluster: Cluster;
-  readonly stage: VirtualStage;
+  readonly runtime: VirtualRuntime;
 }
 
 /** Makes a cluster whose members have come together. `startedMs` is the first time on its clock, ms since 1970. */
@@ -26,13 +26,13 @@ export function simulateCluster(spec: ClusterSpec, startedMs: number): Result<Si
   if (!topology.ok) return topology;
   const zones = spec.datacenters.map(({ name }) => name);
   const isLarge = sizeOf(spec) >= SPREAD_FROM;
-  const stage = new VirtualStage(spec.seed, zones, startedMs, isLarge ? PERIOD_MS : 0);
+  const runtime = new VirtualRuntime(spec.seed, zones, startedMs, isLarge ? PERIOD_MS : 0);
   // This key protects nothing: no packet leaves the process.
   const key = spec.isEncrypted ? new Secret(sha256(bytesFromText(`seed:${spec.seed}`))) : undefined;
-  const cluster = new Cluster({ spec, topology: topology.value, placing: "addresses", stage, key });
+  const cluster = new Cluster({ spec, topology: topology.value, placing: "addresses", runtime, key });
   cluster.startAll();
   let isGathered = false;
   cluster.gather(() => (isGathered = true));
-  stage.world.run(GATHER_MS_MAX, () => isGathered);
-  return ok({ cluster, stage });
+  runtime.world.run(GATHER_MS_MAX, () => isGathered);
+  return ok({ cluster, runtime });
 }

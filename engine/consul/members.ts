@@ -1,8 +1,8 @@
 /** Tells what a member is by its Serf tags, for every product. Nothing is guessed from names or ports. */
-import type { AgentFacts, TagRecord } from "./agentFacts.ts";
+import { NO_FACTS, type AgentFacts, type TagRecord } from "./agentFacts.ts";
 import { consulFacts } from "./consul.ts";
 import { nomadFacts } from "./nomad.ts";
-import { plainSerfFacts } from "./plainSerf.ts";
+import { OBSERVER_TAGS } from "./tags.ts";
 
 /** Reads the tags of one member. */
 export function agentFacts(tags: TagRecord): AgentFacts {
@@ -11,4 +11,14 @@ export function agentFacts(tags: TagRecord): AgentFacts {
   const isConsul = tags["vsn"] !== undefined || tags["dc"] !== undefined || tags["build"] !== undefined;
   if ((role === "consul" || role === "node") && isConsul) return consulFacts(tags);
   return role === "nomad" ? nomadFacts(tags) : plainSerfFacts(tags);
+}
+
+/** Tags of a Serf agent outside Consul and Nomad. Users choose them freely; `dc` and `datacenter` are common. */
+function plainSerfFacts(tags: TagRecord): AgentFacts {
+  const isObserver = OBSERVER_TAGS.every(([name, value]) => tags[name] === value);
+  return {
+    ...NO_FACTS,
+    datacenter: tags["dc"] ?? tags["datacenter"] ?? "",
+    ...(isObserver ? { isObserver } : {}),
+  };
 }

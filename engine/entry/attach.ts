@@ -10,7 +10,7 @@ import { ConsulHttp } from "../host/consulHttp.ts";
 import { NomadAgent } from "../host/nomadAgent.ts";
 import { resolveHost } from "../host/resolve.ts";
 import { SerfAgent } from "../host/serfAgent.ts";
-import { parseCidrs, ShadowPool } from "../host/shadowPool.ts";
+import { parseCidrs, GuestPool } from "../host/guestPool.ts";
 import { tlsProblem } from "../host/http.ts";
 import type { PoolSource } from "../observer/source.ts";
 import type { PoolInfo, PoolProblem } from "../view/view.ts";
@@ -29,7 +29,7 @@ export function attachPool(
 export function attachShadow(
   request: AttachRequest,
   trace?: (line: string) => void,
-): Promise<Result<ShadowPool, PoolProblem>> {
+): Promise<Result<GuestPool, PoolProblem>> {
   return firstThatAnswers(request, async (ip) => {
     const pool = shadowOf(request, ip, trace);
     return { pool, problem: await firstAnswer(pool) };
@@ -115,7 +115,7 @@ async function firstThatAnswers<Pool extends PoolSource>(
   return fail(last ?? { kind: "internal", message: "No address was tried.", advice: "Report this." });
 }
 
-function shadowOf(request: AttachRequest, ip: string, trace?: (line: string) => void): ShadowPool {
+function shadowOf(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
   const { keys, label } = request;
   const keyring =
     keys.length === 0
@@ -124,7 +124,7 @@ function shadowOf(request: AttachRequest, ip: string, trace?: (line: string) => 
           new NodeAead(),
           keys.map((key) => new Secret(key)),
         );
-  return new ShadowPool({
+  return new GuestPool({
     info: poolInfo(request, keyring !== undefined),
     seed: { ip, port: request.seed.port },
     seedName: request.seed.host,
@@ -147,7 +147,7 @@ function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
   return bytes === undefined ? undefined : new Secret(bytes);
 }
 
-async function firstAnswer(pool: ShadowPool): Promise<PoolProblem | undefined> {
+async function firstAnswer(pool: GuestPool): Promise<PoolProblem | undefined> {
   const answered = new Promise<PoolProblem | undefined>((resolve) => (pool.onAnswer = resolve));
   // The system refuses to bind to an address that this machine does not have.
   const started = await pool.start().then(

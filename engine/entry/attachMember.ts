@@ -6,7 +6,7 @@ import { NodeAead } from "../host/aead.ts";
 import { addressTowards, freePort } from "../host/localAddress.ts";
 import { MemberPool } from "../host/memberPool.ts";
 import { resolveHost } from "../host/resolve.ts";
-import { parseCidrs } from "../host/shadowPool.ts";
+import { parseCidrs } from "../host/guestPool.ts";
 import {
   consequencesOfJoining,
   type MemberWish,

@@ -7,7 +7,7 @@ import type { Plane, PoolInfo } from "../view/view.ts";
 import type { AttachRequest } from "../view/poolProtocol.ts";
 import { parseKeyFile } from "../wire/keyring.ts";
 import { apiPlace, type ApiFlags, type Environment } from "./apiAccess.ts";
-import { readStream } from "./readStream.ts";
+import { readStream } from "./readText.ts";
 import { decodeText } from "./decodeText.ts";
 
 export interface PoolAccess extends ApiFlags {

@@ -3,7 +3,7 @@ import { fail, ok, type Result } from "../base/result.ts";
 import { leaderIn } from "../consul/consul.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { ApiPool } from "../host/apiPool.ts";
-import { ShadowPool } from "../host/shadowPool.ts";
+import { GuestPool } from "../host/guestPool.ts";
 import type { JoinSide } from "../lanes/joinCheck.ts";
 import type { PoolSource } from "../observer/source.ts";
 import type { AttachRequest } from "../view/poolProtocol.ts";
@@ -77,7 +77,7 @@ async function sideOf(place: string, pool: PoolSource, label: string): Promise<J
     isRing: view.info.kind === "ring",
     isEncrypted: view.info.encrypted,
     label,
-    leader: pool instanceof ShadowPool ? leaderIn(pool.userState) : raft.find((peer) => peer.leader)?.node,
+    leader: pool instanceof GuestPool ? leaderIn(pool.userState) : raft.find((peer) => peer.leader)?.node,
     hasRaftData: pool instanceof ApiPool ? await pool.hasRaftData() : undefined,
   };
 }

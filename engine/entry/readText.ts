@@ -1,7 +1,7 @@
 /** Reads texts of any size piece by piece, in whatever encoding, also compressed with gzip. */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { pipeline } from "node:stream";
+import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { PasteStream, type Paste } from "../evidence/parse/paste.ts";
 import { decoderFor } from "./decodeText.ts";
@@ -80,4 +80,20 @@ async function* inParts(bytes: Bytes): AsyncGenerator<Uint8Array> {
     [held, size] = [[], 0];
   }
   if (size > 0) yield Buffer.concat(held);
+}
+
+/**
+ * Reads standard input to its end.
+ * Returns all bytes. Reading stops early after more than `bytesMax` of them; the caller has to check the length.
+ */
+export async function readStream(stdin: Readable, bytesMax = Infinity): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of stdin) {
+    const bytes = Buffer.from(chunk as Uint8Array);
+    chunks.push(bytes);
+    sizeBytes += bytes.length;
+    if (sizeBytes > bytesMax) break;
+  }
+  return Buffer.concat(chunks);
 }

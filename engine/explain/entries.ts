@@ -2,8 +2,8 @@
  * Splits a selected text into messages. It may have the log formats of the agents, of what wraps them, or be a bare
  * error. A message of several lines stays one. Never throws; bounded by the limits below.
  */
-import { continuationEnd } from "../evidence/parse/continuation.ts";
 import {
+  continuationEnd,
   hostColumnOf,
   isJsonPart,
   isViewersOwn,

@@ -3,11 +3,10 @@ import { markdownSentence } from "../base/markdown.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../base/terminal.ts";
 import { visible } from "../base/visible.ts";
 import type { FindingRow } from "../view/view.ts";
-import type { Diagnosis } from "./diagnosis.ts";
+import type { Diagnosis, Verdict } from "./diagnosis.ts";
 import { isMix, type Finding } from "./finding.ts";
 import { askAll, shellWord } from "./gaps.ts";
 import { FIRST, type FirstStep } from "./steps.ts";
-import type { Verdict } from "./verdict.ts";
 import { capital, counted, listed } from "./words.ts";
 
 /** The markup of each kind of line. */

@@ -1,7 +1,7 @@
 /** Whom an agent rejoins when it starts, as its data folder says, and whether they belong together. */
 import type { StartFile, StartMember } from "../consul/dataFolder.ts";
 import { isInLane, withOthers, type Lane } from "./lane.ts";
-import type { Verdict } from "./verdict.ts";
+import type { Verdict } from "./diagnosis.ts";
 import { counted, listed } from "./words.ts";
 
 export interface NextStart {

@@ -1,7 +1,7 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 import { hideSecrets } from "../base/hideSecrets.ts";
 import type { PoolProblem } from "../view/view.ts";
-import { usualService } from "./services.ts";
+import { usualService } from "./problems.ts";
 
 /** How a connection or a request failed. */
 export type HostFailure =

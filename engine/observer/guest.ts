@@ -27,10 +27,18 @@ import { decodePushPullColumns, type PushPullColumns } from "../wire/pushPullCol
 import { decodeRingStore } from "../wire/ringStore.ts";
 import { MemberPaces, ReadingAllowance, readScale, type GuestBudget } from "./budget.ts";
 import type { Endpoint, GuestDoor } from "./door.ts";
-import { PoolProblems, type PoolProblemsChanged } from "./poolProblems.ts";
-import { isAboutKey, labelAppeared, noState, quarantined, waitsForUser, wireProblem } from "./problems.ts";
+import {
+  isAboutKey,
+  labelAppeared,
+  noState,
+  PoolProblems,
+  quarantined,
+  waitsForUser,
+  wireProblem,
+  type PoolProblemsChanged,
+} from "./problems.ts";
 import { Probes, type ProbeAnswered } from "./probes.ts";
-import { Reading } from "./reading.ts";
+import { Reading } from "./answer.ts";
 import { testimonyOf, type Testimony } from "./ringWitness.ts";
 import { Rounds, type Target } from "./rounds.ts";
 

@@ -22,14 +22,11 @@ import {
 } from "../view/view.ts";
 import type { Dead, HeardAlive, Suspect } from "../wire/messages.ts";
 import type { PushPullColumns } from "../wire/pushPullColumns.ts";
-import { Absences } from "./absences.ts";
-import { Accusations } from "./accusations.ts";
 import type { AgentReading } from "./agentReading.ts";
 import { Answer, answerOfKnown, memberAt, readState, stateIn } from "./answer.ts";
-import { isGone, isStaying, supersedes } from "./belief.ts";
-import { changeNews } from "./changeNews.ts";
-import { CutOff } from "./cutOff.ts";
+import { Absences, Accusations, changeNews, CutOff, isGone, isStaying, supersedes } from "./belief.ts";
 import { datacenterOf } from "./datacenter.ts";
+import type { GuestEvent } from "./guest.ts";
 import { Identities } from "./identities.ts";
 import { Ledger } from "./ledger.ts";
 import { MemberLimit } from "./limit.ts";
@@ -404,5 +401,31 @@ export class Observer {
   private note(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: string): void {
     const member = this.ledger.table.name(id);
     this.ledger.note({ atMs: nowMs, kind, member, by, incarnation: this.ledger.incarnation(id), detail });
+  }
+}
+
+/**
+ * Passes a guest's events to the observer that folds them, for live pools and for pools in virtual time.
+ * `nowMs`: ms since 1970. Unasked datagrams and answers to probes do not change the view.
+ */
+export function hearGuest(observer: Observer, nowMs: number, event: GuestEvent): void {
+  switch (event.kind) {
+    case "stateRead":
+      return observer.heardState(nowMs, event.from, event.rows, event.serf, event.rings);
+    case "gossip":
+      return observer.heardGossip(nowMs, event.from, event.message);
+    case "leave":
+      return observer.heardLeave(nowMs, event.from, event.intent);
+    case "pong":
+      return observer.heardPong(nowMs, event.name, event.rttMs, event.coordinate);
+    case "unanswered":
+      return observer.vantageFailed(nowMs, event.address, event.problem);
+    case "poolProblems":
+      return observer.setPoolProblems(event.problems);
+    case "unasked":
+    case "probed":
+      return;
+    default:
+      return unreachable(event);
   }
 }

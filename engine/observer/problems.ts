@@ -1,11 +1,11 @@
 /** A message for each way in which observing a pool fails: what happened, where, and what to do. */
 import { hideSecrets } from "../base/hideSecrets.ts";
-import type { StreamEnd } from "../base/machine.ts";
+import type { Outbox, StreamEnd } from "../base/machine.ts";
 import { listed } from "../lanes/words.ts";
 import type { PoolProblem } from "../view/view.ts";
 import type { WireError } from "../wire/error.ts";
+import type { Framing } from "../wire/framing.ts";
 import { decodeStreamMessage } from "../wire/streamMessage.ts";
-import { usualService } from "./services.ts";
 
 /** First bytes that identify other services. */
 const BANNERS: readonly (readonly [RegExp, string])[] = [
@@ -102,7 +102,7 @@ export function peerProblem(address: string, text: string): PoolProblem {
   );
 }
 
-export function udpBlocked(address: string): PoolProblem {
+function udpBlocked(address: string): PoolProblem {
   return problem(
     "udpBlocked",
     `${address} answers over TCP but not over UDP. Suspicions are read every few seconds, so short ones are missed.`,
@@ -111,7 +111,7 @@ export function udpBlocked(address: string): PoolProblem {
 }
 
 /** Who reads our encrypted question has the key. Source: memberlist config.go, GossipVerifyOutgoing. */
-export function openAnswers(addresses: readonly string[]): PoolProblem {
+function openAnswers(addresses: readonly string[]): PoolProblem {
   return problem(
     "keyNotNeeded",
     `Only a part of the pool encrypts its gossip. Answers without encryption come from ${listed(addresses)}.`,
@@ -219,4 +219,72 @@ function bannerOf(head: Uint8Array): string | undefined {
 
 function problem(kind: PoolProblem["kind"], message: string, advice: string): PoolProblem {
   return { kind, message: hideSecrets(message), advice };
+}
+
+export interface PoolProblemsChanged {
+  readonly kind: "poolProblems";
+  readonly problems: readonly PoolProblem[];
+}
+
+/** Problems of the whole pool that come and go while it is watched. Each change is told. */
+export class PoolProblems {
+  private udpBlockedAt: string | undefined = undefined;
+  /** Members that have the key, but whose last answer was not encrypted. */
+  private readonly openly = new Set<string>();
+
+  constructor(private readonly hasKey: boolean) {}
+
+  get isUdpBlocked(): boolean {
+    return this.udpBlockedAt !== undefined;
+  }
+
+  /** `at` answers over TCP, but not over UDP. */
+  udpFails(at: string, out: Outbox<PoolProblemsChanged>): void {
+    if (this.isUdpBlocked) return;
+    this.udpBlockedAt = at;
+    this.tell(out);
+  }
+
+  udpPasses(out: Outbox<PoolProblemsChanged>): void {
+    if (!this.isUdpBlocked) return;
+    this.udpBlockedAt = undefined;
+    this.tell(out);
+  }
+
+  /** In a pool on its way to encryption, a member that has the key reads what is encrypted and answers in clear. */
+  answered(from: string, framing: readonly Framing[], out: Outbox<PoolProblemsChanged>): void {
+    const isOpen = this.hasKey && !framing.some(({ layer }) => layer === "encryption");
+    if (isOpen === this.openly.has(from)) return;
+    if (isOpen) this.openly.add(from);
+    else this.openly.delete(from);
+    this.tell(out);
+  }
+
+  private tell(out: Outbox<PoolProblemsChanged>): void {
+    const udp = this.udpBlockedAt === undefined ? [] : [udpBlocked(this.udpBlockedAt)];
+    const open = this.openly.size === 0 ? [] : [openAnswers([...this.openly])];
+    out.event({ kind: "poolProblems", problems: [...udp, ...open] });
+  }
+}
+
+const SERVICES: ReadonlyMap<number, string> = new Map([
+  [8300, "Consul's server RPC port"],
+  [8500, "Consul's HTTP port"],
+  [8501, "Consul's HTTPS port"],
+  [8502, "Consul's gRPC port"],
+  [8600, "Consul's DNS port"],
+  [7373, "Serf's RPC port"],
+  [4646, "Nomad's HTTP port"],
+  [4647, "Nomad's RPC port"],
+  [22, "SSH"],
+  [80, "HTTP"],
+  [443, "HTTPS"],
+]);
+
+/**
+ * Ports of other services, to tell users what they probably reached. Source: consul, nomad and serf default ports.
+ * What usually listens on the port of `ip:port`; undefined if the port is not in the list.
+ */
+export function usualService(address: string): string | undefined {
+  return SERVICES.get(Number(address.slice(address.lastIndexOf(":") + 1)));
 }

@@ -22,7 +22,7 @@ export class Membership {
   constructor(
     private readonly name: string,
     private readonly config: SerfConfig,
-    private readonly stage: StepContext,
+    private readonly context: StepContext,
     identities: Identities,
     private readonly sayGoodbye: () => void,
     private readonly onReaped: (name: string) => void,
@@ -41,7 +41,7 @@ export class Membership {
   /** Takes a join intent, from gossip or derived from a push/pull; returns whether it is new. */
   takeJoin(intent: JoinIntent): boolean {
     this.clock.witness(intent.time);
-    return this.members.joinIntent(this.stage.now, intent).isNews;
+    return this.members.joinIntent(this.context.now, intent).isNews;
   }
 
   /** Returns whether to pass the intent on. If it is about us and we stay, we refute it. */
@@ -52,7 +52,7 @@ export class Membership {
       this.announce();
       return false;
     }
-    const { isNews, events } = this.members.leaveIntent(this.stage.now, intent);
+    const { isNews, events } = this.members.leaveIntent(this.context.now, intent);
     this.tell(...events);
     return isNews;
   }
@@ -61,19 +61,19 @@ export class Membership {
   announce(): void {
     const intent = { time: this.clock.time, node: this.name };
     this.takeJoin(intent);
-    this.stage.spread("intents", encodeSerfMessage({ kind: "join", ...intent }));
+    this.context.spread("intents", encodeSerfMessage({ kind: "join", ...intent }));
   }
 
   /** Begins to leave, or returns why not. */
   leave(): string | undefined {
     if (this.farewell.phase === "left") return "we have left already";
     if (this.farewell.phase !== "staying") return "Leave already in progress";
-    this.farewell.begin(this.stage.now + this.config.broadcastTimeoutMs);
+    this.farewell.begin(this.context.now + this.config.broadcastTimeoutMs);
     const intent = { time: this.clock.tick(), node: this.name, prune: false };
     this.takeLeave(intent);
     if (!this.hasOthers()) this.intentSpread(true);
     else
-      this.stage.spread("intents", encodeSerfMessage({ kind: "leave", ...intent }), () =>
+      this.context.spread("intents", encodeSerfMessage({ kind: "leave", ...intent }), () =>
         this.intentSpread(true),
       );
     return undefined;
@@ -88,10 +88,10 @@ export class Membership {
     }
     const intent = { time: this.clock.tick(), node, prune };
     this.takeLeave(intent);
-    this.forcing.set(node, this.stage.now + this.config.broadcastTimeoutMs);
+    this.forcing.set(node, this.context.now + this.config.broadcastTimeoutMs);
     if (!this.hasOthers()) this.forced(node, true);
     else
-      this.stage.spread("intents", encodeSerfMessage({ kind: "leave", ...intent }), () =>
+      this.context.spread("intents", encodeSerfMessage({ kind: "leave", ...intent }), () =>
         this.forced(node, true),
       );
     return undefined;
@@ -101,18 +101,18 @@ export class Membership {
     for (const event of events) {
       if (event === undefined) continue;
       if (event.kind === "memberReaped") this.onReaped(event.name);
-      this.stage.event(event);
+      this.context.event(event);
     }
   }
 
   due(): void {
-    const { now } = this.stage;
+    const { now } = this.context;
     this.tell(...this.members.finishPruning(now));
     for (const [node, until] of this.forcing) if (now >= until) this.forced(node, false);
     if (now < this.farewell.deadline) return;
     if (this.farewell.phase === "spreadingIntent") return this.intentSpread(false);
     this.farewell.end();
-    this.stage.event({ kind: "left", isSpread: this.farewell.isSpread });
+    this.context.event({ kind: "left", isSpread: this.farewell.isSpread });
   }
 
   /** Swim may call this while it fills a packet, so `sayGoodbye` only queues its command for swim. */
@@ -123,7 +123,7 @@ export class Membership {
   }
 
   private forced(node: string, isSpread: boolean): void {
-    if (this.forcing.delete(node)) this.stage.event({ kind: "forceLeaveFinished", node, isSpread });
+    if (this.forcing.delete(node)) this.context.event({ kind: "forceLeaveFinished", node, isSpread });
   }
 
   private hasOthers(): boolean {

@@ -8,10 +8,10 @@
  */
 import { assert } from "../base/assert.ts";
 import { missingAgents, named, returnedMembers } from "./checks.ts";
-import { allFailed } from "./runbooks/waitFailed.ts";
-import { runbookOf } from "./runbooks/index.ts";
 import { logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
+import { runbookOf } from "./runbooks/index.ts";
+import { allFailed } from "./runbooks/waitFailed.ts";
 import { actionKey, type Action, type Check, type Context, type Step } from "./step.ts";
 
 export interface BoardStep {
@@ -188,4 +188,26 @@ function reopened(journal: Journal, backTo: StepId, reason: string, nowMs: numbe
 
 function namesOf({ case: { members } }: Journal, ids: readonly number[]): string {
   return ids.map((id) => members[id]?.name ?? "?").join(", ");
+}
+
+// What a person can do about the open step now, found out by trying it on the runbook machine.
+
+/** Statements that would help now: after them, the step is done or lacks less. */
+export function wordsThatCount(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
+  const { current, check } = boardOf(journal, seen, nowMs);
+  if (current === undefined) return [];
+  return (["done", "kept"] as const).filter((what) => {
+    const after = boardOf(say(journal, { step: current.id, what }, nowMs), seen, nowMs).check;
+    return (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
+  });
+}
+
+/** Whether the open step is a cut, which a verification can check. */
+export function isCutStep({ current }: Board): boolean {
+  return current?.id === "isolate" || current?.id === "cutRpc";
+}
+
+/** Whether the runbook waits for a person, not for the pool. */
+export function needsPerson(journal: Journal, board: Board, seen: Observation, nowMs: number): boolean {
+  return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
 }

@@ -3,7 +3,7 @@
  */
 import { parseCidr } from "../base/address.ts";
 import { bytesFromText } from "../base/bytes.ts";
-import { readTerms, type FilterTerm } from "./filterTerms.ts";
+import { readTerms, type FilterTerm } from "./filter.ts";
 import type { PoolInfo } from "./view.ts";
 
 export interface MembersCommand {

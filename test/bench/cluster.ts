@@ -89,7 +89,7 @@ async function atRest(members: number): Promise<void> {
 function inMemory(members: number): void {
   const simulated = simulateCluster(spec(members, { runs: "simulated" }), 0);
   if (!simulated.ok) throw new Error(simulated.error);
-  const { world } = simulated.value.stage;
+  const { world } = simulated.value.runtime;
   world.run(world.now + 60_000);
   const before = cpuMs();
   world.run(world.now + 600_000);

@@ -48,7 +48,8 @@ describe.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not in
         ),
       ]);
       const printed = /lanekeeper unmix plan .*/.exec(text.text)?.[0] ?? "none was printed";
-      const { code, err } = await user.run(printed);
+      // The member that ran the join announced itself again, so the clock may not tell its side: the command asks for it.
+      const { code, err } = await user.run(`${printed} --assign b4=b`);
       expect(code, `${printed}\n${err}`).toBe(0);
     }, 240_000);
   },

@@ -1,7 +1,7 @@
 /** Watching a Consul datacenter: its LAN pool and the WAN pool of its servers, with and without key. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
 import {
@@ -25,7 +25,7 @@ describe.each([
   { net: `${LOOPBACK}.10`, key: randomBytes(32) },
 ])("a datacenter of one server and clients, key $key.length", ({ net, key }) => {
   const agents: RunningAgent[] = [];
-  const pools: ShadowPool[] = [];
+  const pools: GuestPool[] = [];
 
   beforeAll(async () => {
     if (isSkipped) return;
@@ -70,7 +70,7 @@ describe.each([
 
 describe("a WAN pool with one server per datacenter", () => {
   const servers: RunningAgent[] = [];
-  const pools: ShadowPool[] = [];
+  const pools: GuestPool[] = [];
   const net = `${LOOPBACK}.11`;
   const key = randomBytes(16);
   const kills = isFull ? 10 : 1;

@@ -3,7 +3,7 @@
  * Two pools of three members get the same events; we observe first one of them, then the other.
  */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
 import { attach, everySees } from "./watching.ts";
@@ -13,7 +13,7 @@ const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not 
 const PAIRS = 50;
 const NETS = [`${LOOPBACK}.1`, `${LOOPBACK}.2`] as const;
 const pools: RunningAgent[][] = [];
-let watcher: ShadowPool | undefined;
+let watcher: GuestPool | undefined;
 
 beforeAll(async () => {
   if (isSkipped) return;

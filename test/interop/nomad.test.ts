@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { attachPool } from "../../engine/entry/attach.ts";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import { diagnose } from "../../engine/lanes/diagnosis.ts";
 import { preflightReport } from "../../engine/entry/preflight.ts";
 import { unmeasuredBuilds } from "../../engine/view/measured.ts";
@@ -19,7 +19,7 @@ const isSkipped = skip(
 describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
   const agents: RunningAgent[] = [];
   const key = randomBytes(32);
-  let pool: ShadowPool;
+  let pool: GuestPool;
 
   beforeAll(async () => {
     const shared = { key: key.toString("base64") };

@@ -1,6 +1,6 @@
 /** What must be true of a guest in any pool of Serf agents, whatever their version and key. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../agents/agents.ts";
 import {
   attach,
@@ -20,7 +20,7 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
   describe(`a pool of ${program}, ${key === undefined ? "without key" : `with a key of ${key.length} bytes`}`, () => {
     const isSkipped = skip("interop", findAgent(program) !== undefined, `${program} is not installed`);
     const members: RunningAgent[] = [];
-    const pools: ShadowPool[] = [];
+    const pools: GuestPool[] = [];
 
     beforeAll(async () => {
       if (isSkipped) return;
@@ -43,7 +43,7 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
       await Promise.all(members.map((member) => member.stop()));
     });
 
-    const watch = async (cidrs: readonly string[]): Promise<ShadowPool> => {
+    const watch = async (cidrs: readonly string[]): Promise<GuestPool> => {
       const pool = await attach({ host: `${net}.1`, port: 7946, plane: "lan", key, cidrs });
       pools.push(pool);
       return pool;

@@ -1,7 +1,7 @@
 /** Watching real agents in a test: attach, compare what we show with what they list, kill and listen. */
 import { expect } from "vitest";
 import { attachShadow } from "../../engine/entry/attach.ts";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import { memberRow, type MemberRow, type Plane } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
@@ -33,19 +33,19 @@ export function attachRequest({ host, port, plane, key, cidrs }: Place): AttachR
 }
 
 /** Attaches as a guest, or throws with the reason why that is not possible. */
-export async function attach(place: Place): Promise<ShadowPool> {
+export async function attach(place: Place): Promise<GuestPool> {
   const attached = await attachShadow(attachRequest(place));
   if (!attached.ok) throw new Error(attached.error.message);
   return attached.value;
 }
 
-export function shown(pool: ShadowPool): MemberRow[] {
+export function shown(pool: GuestPool): MemberRow[] {
   const view = pool.snapshot();
   return Array.from({ length: view.count }, (_, id) => memberRow(view, id)).sort(nameOrder);
 }
 
 /** Our table in the format of the agents' own lists. */
-export function shownAsListed(pool: ShadowPool): ListedMember[] {
+export function shownAsListed(pool: GuestPool): ListedMember[] {
   return shown(pool).map(({ name, address, state, tags }) => ({
     name,
     address,
@@ -84,7 +84,7 @@ export async function everySees(
 }
 
 /** Collects what happens in a pool from now on. */
-export function listen(pool: ShadowPool): PoolEvent[] {
+export function listen(pool: GuestPool): PoolEvent[] {
   const heard: PoolEvent[] = [];
   pool.onChange(() => {
     pool.takeDelta();

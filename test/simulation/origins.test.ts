@@ -1,6 +1,6 @@
 /** What a watched pool shows while others join it; `origins.full.test.ts` plays the same with hundreds of seeds. */
 import { expect, it } from "vitest";
-import { metSideWords } from "../../engine/entry/commands/sideWords.ts";
+import { metSideWords } from "../../engine/entry/commands/accessWords.ts";
 import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
 import { rosterOfView } from "../../engine/firewall/roster.ts";
 import { splitMembers, type Split } from "../../engine/firewall/sides.ts";

@@ -4,8 +4,7 @@ import { SeededRandom } from "../../engine/base/random.ts";
 import { guestBudget } from "../../engine/observer/budget.ts";
 import { GuestDoor } from "../../engine/observer/door.ts";
 import { Guest } from "../../engine/observer/guest.ts";
-import { hearGuest } from "../../engine/observer/hearGuest.ts";
-import { Observer } from "../../engine/observer/observer.ts";
+import { hearGuest, Observer } from "../../engine/observer/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 

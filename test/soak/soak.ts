@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { ShadowPool } from "../../engine/host/shadowPool.ts";
+import type { GuestPool } from "../../engine/host/guestPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import { findAgent, startSerf, type RunningAgent } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
@@ -101,7 +101,7 @@ async function trouble(agents: Map<number, RunningAgent>, index: number, kind: n
 }
 
 /** What most agents list and the observer does not show, after it had its time; "" when nothing. */
-async function missing(pool: ShadowPool, agents: ReadonlyMap<number, RunningAgent>): Promise<string> {
+async function missing(pool: GuestPool, agents: ReadonlyMap<number, RunningAgent>): Promise<string> {
   const deadline = performance.now() + BEHIND_MS_MAX;
   for (;;) {
     const wanted = await median(agents);
@@ -131,7 +131,7 @@ async function median(agents: ReadonlyMap<number, RunningAgent>): Promise<Readon
   return new Map(settled);
 }
 
-function rows(pool: ShadowPool): { name: string; state: string }[] {
+function rows(pool: GuestPool): { name: string; state: string }[] {
   const view = pool.snapshot();
   return Array.from({ length: view.count }, (_, id) => memberRow(view, id));
 }

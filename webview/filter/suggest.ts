@@ -1,6 +1,5 @@
 /** Suggests how to continue a filter: first keys, then the values that this pool has. Pure. */
-import { ODDITIES } from "../../engine/view/filter.ts";
-import { FILTER_KEYS } from "../../engine/view/filterTerms.ts";
+import { FILTER_KEYS, ODDITIES } from "../../engine/view/filter.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import { stateOf, type PoolView } from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";

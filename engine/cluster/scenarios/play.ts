@@ -23,10 +23,10 @@ export function scenarioSpec({ id, product, datacenters }: ClusterScenario, seed
 export function playScenario(scenario: ClusterScenario, seed: number): Played {
   const simulated = simulateCluster(scenarioSpec(scenario, seed), STARTED_MS);
   assert(simulated.ok, "a scenario's cluster can be made");
-  const { cluster, stage } = simulated.value;
+  const { cluster, runtime } = simulated.value;
   const scene = new Scene(cluster);
   for (const { isSo, maxMs } of scenario.play(scene)) {
-    if (!isSo()) stage.world.run(stage.now + maxMs, isSo);
+    if (!isSo()) runtime.world.run(runtime.now + maxMs, isSo);
   }
   cluster.stop();
   const verdict = verdictText(scene);

@@ -15,7 +15,7 @@ export class Scene {
   private readonly startedAt: number;
 
   constructor(readonly cluster: Cluster) {
-    this.startedAt = cluster.stage.now;
+    this.startedAt = cluster.runtime.now;
   }
 
   /** Begins the next step. */
@@ -26,7 +26,7 @@ export class Scene {
   }
 
   tell(words: string): void {
-    const seconds = ((this.cluster.stage.now - this.startedAt) / 1_000).toFixed(3);
+    const seconds = ((this.cluster.runtime.now - this.startedAt) / 1_000).toFixed(3);
     this.lines.push(`${seconds.padStart(8)}  ${words}`);
   }
 

@@ -1,4 +1,4 @@
-/** What a scenario waits for: `isSo` is asked until it is true, or until `maxMs` of the stage's time are over. */
+/** What a scenario waits for: `isSo` is asked until it is true, or until `maxMs` of the runtime's time are over. */
 export interface Wait {
   readonly isSo: () => boolean;
   readonly maxMs: number;

@@ -100,7 +100,7 @@ export class ClusterRun {
       tell(false);
       const { isSo, maxMs } = wait.value;
       const ended = this.engine.pacer?.watchUntil(isSo, maxMs);
-      this.awaited = { isSo, until: this.cluster.stage.now + maxMs, ended };
+      this.awaited = { isSo, until: this.cluster.runtime.now + maxMs, ended };
       await ended;
       this.awaited = undefined;
       if (this.state === "stopped") return;
@@ -230,7 +230,7 @@ export class ClusterRun {
     const step = this.scenario?.step;
     while (this.awaited !== undefined && this.scenario?.step === step) {
       const { isSo, until, ended } = this.awaited;
-      await this.engine.pacer?.runUntil(isSo, until - this.cluster.stage.now);
+      await this.engine.pacer?.runUntil(isSo, until - this.cluster.runtime.now);
       await ended;
     }
     return ok("played");
@@ -311,8 +311,8 @@ async function onSockets(spec: ClusterSpec): Promise<Result<Engine, string>> {
 function inVirtualTime(spec: ClusterSpec): Result<Engine, string> {
   const simulated = simulateCluster(spec, Date.now());
   if (!simulated.ok) return simulated;
-  const { cluster, stage } = simulated.value;
-  const pacer = new Pacer(stage.world);
+  const { cluster, runtime } = simulated.value;
+  const pacer = new Pacer(runtime.world);
   pacer.start();
   const notes = [`Simulated time: nothing is sent. The same random seed (${spec.seed}) gives the same run.`];
   if (sizeOf(spec) > COORDINATES_MAX)

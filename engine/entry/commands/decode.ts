@@ -9,7 +9,7 @@ import { NodeAead } from "../../host/aead.ts";
 import { decodeToJson, type DescribedMessage, type Description } from "../../wire/describe.ts";
 import type { WireError } from "../../wire/error.ts";
 import { Keyring, parseKeyFile } from "../../wire/keyring.ts";
-import { readStream } from "../readStream.ts";
+import { readStream } from "../readText.ts";
 import { decodeText } from "../decodeText.ts";
 
 export interface DecodeArguments {

@@ -7,7 +7,7 @@ import type { Widening } from "../../firewall/cidrs.ts";
 import type { RuleFile } from "../../firewall/dialect.ts";
 import { DIALECTS, dialectOf } from "../../firewall/dialects/index.ts";
 import { buildPolicy, CAREFUL } from "../../firewall/buildPolicy.ts";
-import { setReadme } from "../../unmix/setReadme.ts";
+import { setReadme } from "../../unmix/ruleSet.ts";
 import type { Policy } from "../../firewall/policy.ts";
 import { readRoster, readSides, sourcesOf, type RosterOptions, type SideOptions } from "./rosterSource.ts";
 import type { Product } from "../../lint/model/agent.ts";

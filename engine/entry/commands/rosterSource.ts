@@ -24,8 +24,7 @@ import type { ApiFlags } from "../apiAccess.ts";
 import { attachRequest } from "../attachRequest.ts";
 import { readGiven } from "../debugArchive.ts";
 import { decodeText } from "../decodeText.ts";
-import { readStream } from "../readStream.ts";
-import { openText } from "../readText.ts";
+import { openText, readStream } from "../readText.ts";
 import { talk, type CommandProblem } from "./talk.ts";
 import { problemText } from "../problemText.ts";
 

@@ -19,7 +19,7 @@ import {
   readSources,
   type ReadOptions,
 } from "./runbookSource.ts";
-import { goOnText } from "./goOn.ts";
+import { nextCommandsText } from "./nextCommands.ts";
 import { talk, terminalOf } from "./talk.ts";
 
 /** Shows the commands that are allowed now, and notes that people may have run them. */
@@ -115,7 +115,7 @@ async function show(
     document,
     commands.flatMap(({ files }) => files),
   );
-  const next = goOnText(folder, journal, board).split("\n").map(visible).join("\n");
+  const next = nextCommandsText(folder, journal, board).split("\n").map(visible).join("\n");
   process.stdout.write(stepText(journal, board, commands, nowMs, terminalOf(process.stdout)) + next);
   return board.alarm === "" ? 0 : 1;
 }

@@ -12,7 +12,7 @@ import { actionKey } from "../../unmix/step.ts";
 import { JOURNAL_FILE, writeFolder } from "../runbookFolder.ts";
 import { readBy } from "./accessWords.ts";
 import { readCase, type CaseSourceOptions } from "./caseSource.ts";
-import { goOnText } from "./goOn.ts";
+import { nextCommandsText } from "./nextCommands.ts";
 import { sourcesOf } from "./rosterSource.ts";
 import { nothingRead } from "./runbookSource.ts";
 import { talk, terminalOf } from "./talk.ts";
@@ -42,7 +42,8 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
     );
   for (const warning of set?.value.policy.warnings ?? []) talk(0, `note: ${warning}`);
   process.stdout.write(
-    stepText(journal, board, [], nowMs, terminalOf(process.stdout)) + goOnText(output, journal, board),
+    stepText(journal, board, [], nowMs, terminalOf(process.stdout)) +
+      nextCommandsText(output, journal, board),
   );
   return talk(0, `wrote ${output}; runbook.md in it records every step`);
 }

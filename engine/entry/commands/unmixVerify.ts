@@ -7,13 +7,13 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { namesText } from "../../firewall/refusal.ts";
 import { rosterOfView } from "../../firewall/roster.ts";
 import { splitMembers, type Split } from "../../firewall/sides.ts";
-import type { ShadowPool } from "../../host/shadowPool.ts";
+import type { GuestPool } from "../../host/guestPool.ts";
 import { readScale } from "../../observer/budget.ts";
 import type { PoolSource } from "../../observer/source.ts";
 import { readLists, type SidedList } from "../../unmix/agentLists.ts";
 import type { ListsSay } from "../../unmix/brokenCuts.ts";
 import { caseSplit } from "../../unmix/case.ts";
-import { planIsolation, type IsolationPlan, type RoundResult } from "../../unmix/isolation.ts";
+import { planIsolation, runIsolation, type IsolationPlan, type RoundResult } from "../../unmix/isolation.ts";
 import { isolationMarkdown, reportIsolation } from "../../unmix/isolationReport.ts";
 import { hasRollbackTimer, rowsOf } from "../../unmix/isolationRows.ts";
 import type { Journal } from "../../unmix/journal.ts";
@@ -22,7 +22,6 @@ import { observeView } from "../../unmix/observation.ts";
 import { boardOf, currentStep, isolated, observe } from "../../unmix/runbook.ts";
 import { runbookMarkdown } from "../../unmix/runbookText.ts";
 import { casePlan } from "../../unmix/runbookView.ts";
-import { runIsolation } from "../../unmix/runIsolation.ts";
 import { waitText } from "../../unmix/windows.ts";
 import type { Plane } from "../../view/view.ts";
 import { attachShadow } from "../attach.ts";
@@ -68,7 +67,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
   if (journal === undefined && from.length > 1)
     return talk(2, "several --from need a runbook, whose members are known: --record FOLDER");
   const plane = journal?.value.case.plane ?? options.plane;
-  const pools: ShadowPool[] = [];
+  const pools: GuestPool[] = [];
   try {
     for (const place of from) {
       const request = await attachRequest(place, { ...options, plane });
@@ -92,7 +91,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
 async function verify(
   { plan, split, lists: read, undecided }: IsolationQuestion,
   pools: readonly PoolSource[],
-  asking: ShadowPool,
+  asking: GuestPool,
   plane: Plane,
   options: VerifyOptions,
 ): Promise<number> {
@@ -113,7 +112,7 @@ async function verify(
   return isRecorded && reportIsolation(results, lists).holds && undecided === "" ? 0 : 1;
 }
 
-function askAll(pool: ShadowPool, plan: IsolationPlan): Promise<RoundResult[]> {
+function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
   return runIsolation(plan, {
     ask: (probe) => pool.probe(probe),
     isCancelled: () => false,

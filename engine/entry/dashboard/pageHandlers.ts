@@ -1,10 +1,9 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../observer/source.ts";
-import { LENGTH_MAX } from "../../view/filterTerms.ts";
+import { LENGTH_MAX } from "../../view/filter.ts";
 import { NO_KEYRING } from "../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../view/view.ts";
-import type { PoolWords } from "../commands/accessWords.ts";
-import { metSideWords } from "../commands/sideWords.ts";
+import { metSideWords, type PoolWords } from "../commands/accessWords.ts";
 import { typedWord } from "../typedWord.ts";
 import type { Handlers, SidesRequest } from "../../../webview/protocol.ts";
 

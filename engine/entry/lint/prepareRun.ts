@@ -15,7 +15,7 @@ import { Source } from "../../lint/model/source.ts";
 import { parseYaml } from "../../lint/parse/yaml.ts";
 import { RULES } from "../../lint/rules/index.ts";
 import { sessionOf, type SessionOptions } from "../../lint/session.ts";
-import { readStream } from "../readStream.ts";
+import { readStream } from "../readText.ts";
 import { discover, rootOf, type Workspace } from "./discover.ts";
 import type { Format } from "./render.ts";
 import { RULE_NAMES } from "./ruleCatalogue.ts";

@@ -2,8 +2,7 @@
 import { parseHostPort } from "../../base/address.ts";
 import type { LogFact } from "../logFact.ts";
 import type { Block, BlockReader, Told } from "./block.ts";
-import { continuationEnd } from "./continuation.ts";
-import { hostColumnOf, isViewersOwn } from "./envelope.ts";
+import { continuationEnd, hostColumnOf, isViewersOwn } from "./envelope.ts";
 import { readFact, type BareFact } from "./logFacts.ts";
 import { readLogLines, type LogLine } from "./logLine.ts";
 

@@ -1,7 +1,6 @@
 /** Reads single log lines. Texts: memberlist state.go, net.go; serf serf.go; consul agent/consul; raft, raft-autopilot. */
 import type { Plane } from "../../view/view.ts";
-import type { LogFact } from "../logFact.ts";
-import { refusalOf, refusedMember } from "./refusal.ts";
+import type { LogFact, Refusal } from "../logFact.ts";
 
 /** A fact without its place; distributes over the union. */
 export type BareFact = LogFact extends infer Fact
@@ -175,4 +174,31 @@ function words(list: string): string[] {
 
 function planeOf(pool: string): Plane {
   return pool === "WAN" ? "wan" : "lan";
+}
+
+// Finds out why a join or a member was refused, from the messages of memberlist and Consul.
+
+/** Source: consul agent/consul/merge.go, merge_ce.go; memberlist net.go, state.go, config.go (IPAllowed). */
+const REASONS: readonly (readonly [RegExp, Refusal])[] = [
+  [/part of wrong datacenter/, "wrongDatacenter"],
+  [/part of (?:wrong )?segment|part of partition/, "wrongSegment"],
+  [/is not a server/, "notServer"],
+  [/has conflicting node ID/, "conflictingId"],
+  [/could decrypt the message|encryption is not configured|remote state is not encrypted/i, "encryption"],
+  [/unacceptable label/, "label"],
+  [/is not allowed/, "addressNotAllowed"],
+  [/Must be a server to join WAN/, "notWanMember"],
+  [
+    /connection refused|i\/o timeout|no route to host|connection reset|unreachable|EOF|no such host/,
+    "unreachable",
+  ],
+];
+
+function refusalOf(text: string): Refusal {
+  return REASONS.find(([words]) => words.test(text))?.[1] ?? "other";
+}
+
+/** `s21` for `Member 's21' part of wrong datacenter 'dc2'`; "" if the text names no member. */
+function refusedMember(text: string): string {
+  return /Member '([^']{1,256})'/.exec(text)?.[1] ?? "";
 }

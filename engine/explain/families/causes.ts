@@ -238,7 +238,7 @@ export const CAUSES: readonly Cause[] = [
     example: "rpc error: code = Unimplemented desc = unknown service logproto.Pusher",
     means:
       "The ring gave an address for {service}, but the program there doesn't have that service. Members of another system are in this ring.",
-    todo: "Open the pages /ring and /memberlist of this member and look for instances of another system. To keep the systems apart, give each one its own `cluster_label`. This command writes the steps: `lanekeeper firewall --ring --dialect gossip-keys`.",
+    todo: "Open the pages /ring and /memberlist of this member and look for instances of another system. To keep the systems apart, give each one its own `cluster_label`. This command writes the steps: `lanekeeper firewall --ring --format gossip-keys`.",
     source: "grpc-go server.go, handleStream",
   },
   {

@@ -107,7 +107,7 @@ export const RING_CLIENT: readonly Explanation[] = [
     weight: "watch",
     means:
       "{member|A member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --dialect gossip-keys`.",
+    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --format gossip-keys`.",
     source: "grafana/dskit ring/basic_lifecycler_delegates.go, AutoForgetDelegate",
   },
   {
@@ -138,7 +138,7 @@ export const RING_CLIENT: readonly Explanation[] = [
     saidBy: "Loki, Tempo or Mimir",
     weight: "watch",
     means: "{member} hadn't renewed its entry in the ring for that long, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --dialect gossip-keys`.",
+    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --format gossip-keys`.",
     source: "grafana/loki pkg/ingester/ingester.go, setupAutoForget",
   },
   {

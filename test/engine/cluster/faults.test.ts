@@ -34,14 +34,14 @@ const FAULTS: readonly Fault[] = [
 ];
 
 it.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) => {
-  const { cluster, stage } = played({ isEncrypted: true });
+  const { cluster, runtime } = played({ isEncrypted: true });
   const injected = cluster.inject({ fault, forMs: 20_000 });
-  expect(injected).toMatchObject({ ok: true, value: { untilMs: stage.wallMs + 20_000 } });
-  stage.world.run(stage.now + 19_000);
+  expect(injected).toMatchObject({ ok: true, value: { untilMs: runtime.wallMs + 20_000 } });
+  runtime.world.run(runtime.now + 19_000);
   expect(cluster.faults.active).toHaveLength(1);
-  stage.world.run(stage.now + 300_000);
+  runtime.world.run(runtime.now + 300_000);
   expect(cluster.faults.active).toEqual([]);
-  expect(stage.network.isUndisturbed).toBe(true);
+  expect(runtime.network.isUndisturbed).toBe(true);
   expect(agreement(cluster)).toBe(true);
   const planned = cluster.agents.filter(({ plan }) => plan.role !== "rogue");
   expect(planned.map(({ state }) => state)).toEqual(planned.map(() => "running"));
@@ -55,9 +55,9 @@ it.each([
   ["wrongKey", "failed"],
   ["leave", "left"],
 ] as const)("a member under %s is %s to the others", (kind, status) => {
-  const { cluster, stage } = played({ isEncrypted: true });
+  const { cluster, runtime } = played({ isEncrypted: true });
   cluster.inject({ fault: { kind, targets: ["dc1-client-1"] } });
-  stage.world.run(stage.now + 30_000);
+  runtime.world.run(runtime.now + 30_000);
   expect(seen({ agent: (each) => cluster.agent(each) }, "dc1-server-2", "dc1-client-1")).toBe(status);
 });
 
@@ -70,18 +70,18 @@ it("a member that does not run cannot leave", () => {
 });
 
 it("a member with a wrong key is locked out of an unencrypted pool too", () => {
-  const { cluster, stage } = played();
+  const { cluster, runtime } = played();
   cluster.inject({ fault: { kind: "wrongKey", targets: ["dc1-client-1"] } });
-  stage.world.run(stage.now + 30_000);
+  runtime.world.run(runtime.now + 30_000);
   expect(seen({ agent: (each) => cluster.agent(each) }, "dc1-server-2", "dc1-client-1")).toBe("failed");
 });
 
 it("a member with a slow clock probes less often, and still answers", () => {
-  const { cluster, stage } = played();
+  const { cluster, runtime } = played();
   const slow = cluster.agent("dc1-client-1")?.nodes.get("lan");
   const probed = (forMs: number): number => {
     const before = slow?.node.swim.tally.sent[0] ?? 0;
-    stage.world.run(stage.now + forMs);
+    runtime.world.run(runtime.now + forMs);
     return (slow?.node.swim.tally.sent[0] ?? 0) - before;
   };
   expect(probed(60_000)).toBe(60);
@@ -92,9 +92,9 @@ it("a member with a slow clock probes less often, and still answers", () => {
 });
 
 it("a rogue is in the pool that it joined, and nowhere else", () => {
-  const { cluster, stage } = played();
+  const { cluster, runtime } = played();
   cluster.inject({ fault: { kind: "rogueJoin", targets: ["dc2"] } });
-  stage.world.run(stage.now + 10_000);
+  runtime.world.run(runtime.now + 10_000);
   expect(seen({ agent: (each) => cluster.agent(each) }, "dc2-client-1", "rogue-1")).toBe("alive");
   expect(seen({ agent: (each) => cluster.agent(each) }, "dc1-client-1", "rogue-1")).toBeUndefined();
 });

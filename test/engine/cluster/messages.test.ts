@@ -5,7 +5,7 @@ import { startLocalCluster } from "../../../engine/cluster/localCluster.ts";
 import { simulateCluster } from "../../../engine/cluster/simulatedCluster.ts";
 import { attachMember, planMember } from "../../../engine/entry/attachMember.ts";
 import { NodeAead } from "../../../engine/host/aead.ts";
-import { ShadowPool } from "../../../engine/host/shadowPool.ts";
+import { GuestPool } from "../../../engine/host/guestPool.ts";
 import type { WireMessage } from "../../../engine/view/wireMessages.ts";
 import { Keyring } from "../../../engine/wire/keyring.ts";
 import { eventually } from "../../agents/agents.ts";
@@ -17,13 +17,13 @@ it("hears a ping and its ack, both ways of a push/pull, and who is asked to ping
   const datacenters = [{ name: "dc1", servers: 1, clients: 3 }];
   const made = simulateCluster(specOf({ datacenters, isEncrypted: true, label: "blue" }), 0);
   if (!made.ok) throw new Error(made.error);
-  const { cluster, stage } = made.value;
+  const { cluster, runtime } = made.value;
   const pool = cluster.pools.get("lan/dc1");
   const heard: WireMessage[] = [];
   let after = 0;
   const run = (seconds: number): void => {
     for (let i = 0; i < seconds; i += 1) {
-      stage.world.run(stage.now + 1_000);
+      runtime.world.run(runtime.now + 1_000);
       const answer = pool?.wireMessages({ after });
       if (answer?.kind !== "told") continue;
       after = answer.latest;
@@ -61,7 +61,7 @@ it("shows all that a guest sends to an encrypted pool, and the answers", async (
   const { cluster, key } = made.value;
   const seed = cluster.agents[0]?.plan.lan;
   if (seed === undefined || key === undefined) throw new Error("no member, or no key");
-  const pool = new ShadowPool({
+  const pool = new GuestPool({
     info: {
       id: "test",
       name: "test",

@@ -8,7 +8,7 @@ import { specOf } from "./clusters.ts";
 it("a client lets the pool vote when somebody else has its name, a server does not", () => {
   const made = simulateCluster(specOf(), 0);
   if (!made.ok) throw new Error(made.error);
-  const { cluster, stage } = made.value;
+  const { cluster, runtime } = made.value;
   const votes = ["dc1-client-1", "dc1-server-1"].map((name) => {
     const events: SerfEvent["kind"][] = [];
     const out = {
@@ -22,8 +22,8 @@ it("a client lets the pool vote when somebody else has its name, a server does n
     const identity = { node: name, ...from, meta: new Uint8Array(0), versions: [1, 5, 2, 2, 5, 4] as const };
     const bytes = encodeMessage({ kind: "alive", incarnation: 9, ...identity });
     const node = cluster.agent(name)?.nodes.get("lan")?.node;
-    node?.step(stage.now, { kind: "datagram", from, bytes }, out);
-    node?.step(stage.now + 60_000, { kind: "deadline" }, out);
+    node?.step(runtime.now, { kind: "datagram", from, bytes }, out);
+    node?.step(runtime.now + 60_000, { kind: "deadline" }, out);
     return events.includes("nameVoteFinished");
   });
   expect(votes).toEqual([true, false]);

@@ -11,7 +11,7 @@ import { DIALECTS, dialectOf } from "../../../engine/firewall/dialects/index.ts"
 import type { Roster } from "../../../engine/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../../engine/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY } from "../../../engine/firewall/ports.ts";
-import { setReadme } from "../../../engine/unmix/setReadme.ts";
+import { setReadme } from "../../../engine/unmix/ruleSet.ts";
 import { datacenterSides } from "../../../engine/firewall/sides.ts";
 import { droppedBy, type Packet, type Policy, type PolicyOptions } from "../../../engine/firewall/policy.ts";
 import { roster, member, mixedRoster, someRoster, someIp } from "./rosters.ts";

@@ -6,7 +6,7 @@ import { diagnosisMarkdown } from "../../../engine/lanes/diagnosisText.ts";
 import { diagnose } from "../../../engine/lanes/diagnosis.ts";
 import { explain } from "../../../engine/explain/explain.ts";
 import { explainText } from "../../../engine/explain/explainText.ts";
-import { ShadowPool } from "../../../engine/host/shadowPool.ts";
+import { GuestPool } from "../../../engine/host/guestPool.ts";
 import { memberRow, type PoolInfo, type PoolView } from "../../../engine/view/view.ts";
 import { encodePushPull } from "../../../engine/wire/pushPull.ts";
 import type { PushPullNode } from "../../../engine/wire/messages.ts";
@@ -46,9 +46,9 @@ async function peer(answer: (socket: Socket) => void): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-async function watch(port: number): Promise<{ pool: ShadowPool; answered: Promise<string | undefined> }> {
+async function watch(port: number): Promise<{ pool: GuestPool; answered: Promise<string | undefined> }> {
   const seed = { ip: IP, port };
-  const pool = new ShadowPool({
+  const pool = new GuestPool({
     info: INFO,
     seed,
     security: { label: "" },

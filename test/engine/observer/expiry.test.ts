@@ -1,6 +1,6 @@
 /** What members once said does not count for ever. */
 import { expect, it } from "vitest";
-import { Absences } from "../../../engine/observer/absences.ts";
+import { Absences } from "../../../engine/observer/belief.ts";
 import { Observer } from "../../../engine/observer/observer.ts";
 import { memberRow, type MemberState, type PoolInfo } from "../../../engine/view/view.ts";
 import type { PushPullNode } from "../../../engine/wire/messages.ts";

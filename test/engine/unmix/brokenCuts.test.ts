@@ -8,8 +8,7 @@ import {
   type ListsSay,
   type SideSays,
 } from "../../../engine/unmix/brokenCuts.ts";
-import { planIsolation } from "../../../engine/unmix/isolation.ts";
-import { runIsolation } from "../../../engine/unmix/runIsolation.ts";
+import { planIsolation, runIsolation } from "../../../engine/unmix/isolation.ts";
 import type { MemberProbe, ProbeAnswer } from "../../../engine/view/probe.ts";
 import { member } from "../firewall/rosters.ts";
 

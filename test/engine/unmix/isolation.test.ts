@@ -6,11 +6,11 @@ import {
   judgeRound,
   planIsolation,
   probesOf,
+  runIsolation,
   type Round,
   type RoundResult,
 } from "../../../engine/unmix/isolation.ts";
 import { isolationMarkdown, reportIsolation } from "../../../engine/unmix/isolationReport.ts";
-import { runIsolation } from "../../../engine/unmix/runIsolation.ts";
 import type { MemberProbe, ProbeAnswer } from "../../../engine/view/probe.ts";
 import { member } from "../firewall/rosters.ts";
 

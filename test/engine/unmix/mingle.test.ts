@@ -7,8 +7,7 @@ import { agentCommands } from "../../../engine/unmix/agentCommands.ts";
 import { openCase, type RunbookCase } from "../../../engine/unmix/case.ts";
 import { openJournal, type Journal } from "../../../engine/unmix/journal.ts";
 import { observeEvidence } from "../../../engine/unmix/observation.ts";
-import { boardOf, observe, offer, say, type Board } from "../../../engine/unmix/runbook.ts";
-import { wordsThatCount } from "../../../engine/unmix/openStep.ts";
+import { boardOf, observe, offer, say, wordsThatCount, type Board } from "../../../engine/unmix/runbook.ts";
 
 const START_MS = 1_790_000_000_000;
 const SERVERS = ["a1", "a2", "a3"];

@@ -2,15 +2,23 @@
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../engine/evidence/parse/paste.ts";
 import { rosterOfView, type RosterMember } from "../../../engine/firewall/roster.ts";
-import { allFailed } from "../../../engine/unmix/runbooks/waitFailed.ts";
 import { datacenterSides, membersAgainstRest } from "../../../engine/firewall/sides.ts";
 import { largerFirst, openCase, type RunbookCase } from "../../../engine/unmix/case.ts";
 import { agentsToRead } from "../../../engine/unmix/checks.ts";
 import { commandsOf } from "../../../engine/unmix/commands.ts";
 import { openJournal, type Journal } from "../../../engine/unmix/journal.ts";
 import { NOTHING_SEEN, observeEvidence, observeView } from "../../../engine/unmix/observation.ts";
-import { boardOf, observe, say } from "../../../engine/unmix/runbook.ts";
+import {
+  boardOf,
+  isCutStep,
+  needsPerson,
+  observe,
+  say,
+  wordsThatCount,
+} from "../../../engine/unmix/runbook.ts";
+import { allFailed } from "../../../engine/unmix/runbooks/waitFailed.ts";
 import { failureLimitMs, failureWindow } from "../../../engine/unmix/windows.ts";
+import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/board.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { roster, member, mixedRoster } from "../firewall/rosters.ts";
 
@@ -258,4 +266,30 @@ describe("the wait for failures", () => {
     expect(after(limitMs - 1_000).current?.id).toBe("waitFailed");
     expect(after(limitMs + 1_000).current?.id).toBe("isolate");
   });
+});
+
+const later = OPENED_AT_MS + 1_000;
+
+it("asks for a person's word where nothing can be observed", () => {
+  const journal = sampleJournal();
+  expect(wordsThatCount(journal, NOTHING_SEEN, later)).toEqual(["done"]);
+  expect(needsPerson(journal, boardOf(journal, NOTHING_SEEN, later), NOTHING_SEEN, later)).toBe(true);
+});
+
+it("takes no word for what is observed: evidence waits for the agents' lists", () => {
+  const journal = observe(say(sampleJournal(), { step: "freeze", what: "done" }, later), NOTHING_SEEN, later);
+  const board = boardOf(journal, NOTHING_SEEN, later + 1);
+  expect(board.current?.id).toBe("evidence");
+  expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
+  expect(needsPerson(journal, board, NOTHING_SEEN, later + 1)).toBe(false);
+});
+
+it("accepts no statement about a cut whose rules were never shown, and offers a verification there", () => {
+  const opened = sampleJournal();
+  const journal = { ...opened, verified: { freeze: later, evidence: later, lanes: later } };
+  const board = boardOf(journal, NOTHING_SEEN, later + 1);
+  expect(board.current?.id).toBe("isolate");
+  expect(isCutStep(board)).toBe(true);
+  expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
+  expect(board.actions).toEqual([{ kind: "cut", ports: "gossip" }]);
 });

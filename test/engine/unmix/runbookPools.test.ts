@@ -42,7 +42,7 @@ function join(made: SimulatedCluster): void {
   const [one, other] = ["dc1-client-1", "dc2-client-1"].map((name) => made.cluster.agent(name));
   if (one === undefined || other === undefined) throw new Error("both are in the cluster");
   made.cluster.joinThrough(one, other);
-  made.stage.world.run(made.stage.now + 60_000);
+  made.runtime.world.run(made.runtime.now + 60_000);
 }
 
 function cut(made: SimulatedCluster): void {
@@ -69,20 +69,20 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
   beforeEach(() => {
     [merged, twin] = [cluster("a"), cluster("b")];
     join(merged);
-    twin.stage.world.run(merged.stage.now);
+    twin.runtime.world.run(merged.runtime.now);
     const view = observed(merged, "dc1");
     own = { id: view.info.id };
-    const atMs = merged.stage.wallMs;
+    const atMs = merged.runtime.wallMs;
     const verified = { freeze: atMs, evidence: atMs, lanes: atMs, isolate: atMs };
     journal = { ...openJournal(caseOf(view), atMs), verified };
   });
 
   /** Looks every three seconds, as the window does. */
   function look(forMs: number, views: () => readonly PoolView[]): { board: Board; through: string } {
-    const untilMs = merged.stage.wallMs + forMs;
+    const untilMs = merged.runtime.wallMs + forMs;
     for (;;) {
-      for (const { stage } of [merged, twin]) stage.world.run(stage.now + 3_000);
-      const nowMs = merged.stage.wallMs;
+      for (const { runtime } of [merged, twin]) runtime.world.run(runtime.now + 3_000);
+      const nowMs = merged.runtime.wallMs;
       const pools = views().map((view) => ({ view, aheadMs: 0 }));
       const { seen, through } = observePools(pools, own, journal.case, nowMs);
       if (seen !== undefined) journal = observe(journal, seen, nowMs);
@@ -129,7 +129,7 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
     const later = look(30_000, () => [observed(merged, "dc1"), viewOf(twin, "dc1")]).board;
     expect([later.alarm, later.current?.id]).toEqual(["", "forceLeave"]);
     const pools = [observed(merged, "dc1"), viewOf(twin, "dc1")].map((view) => ({ view, aheadMs: 0 }));
-    expect(observePools(pools, own, journal.case, merged.stage.wallMs).seen?.newcomers).toEqual([]);
+    expect(observePools(pools, own, journal.case, merged.runtime.wallMs).seen?.newcomers).toEqual([]);
   });
 
   it("needs the other half, and takes it from an address that was not watched before", () => {
@@ -201,12 +201,12 @@ it("a runbook of a test cluster learns from all pools of that cluster, and not f
       views.map((view) => ({ view, aheadMs: 0 })),
       { id: dc1.info.id, testCluster },
       caseOf(dc1),
-      made.stage.wallMs,
+      made.runtime.wallMs,
     ).seen?.lists.length;
   expect(read(dc1, dc2)).toBe(6);
   expect(read(dc1, observed(made, "dc2"))).toBe(3);
   expect(read(dc2)).toBeUndefined();
-  const later = simulateCluster(made.cluster.spec, made.stage.wallMs);
+  const later = simulateCluster(made.cluster.spec, made.runtime.wallMs);
   if (!later.ok) throw new Error(later.error);
   expect(read(viewOf(later.value, "dc1"), viewOf(later.value, "dc2"))).toBeUndefined();
 });

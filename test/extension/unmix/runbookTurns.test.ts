@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import type { Journal } from "../../../engine/unmix/journal.ts";
 import { NOTHING_SEEN } from "../../../engine/unmix/observation.ts";
-import { needsPerson } from "../../../engine/unmix/openStep.ts";
-import { boardOf, observe, say } from "../../../engine/unmix/runbook.ts";
+import { boardOf, needsPerson, observe, say } from "../../../engine/unmix/runbook.ts";
 import { backTurn, barText, turnOf, type TurnFacts } from "../../../extension/unmix/runbookTurns.ts";
 import { OPENED_AT_MS, sampleJournal } from "./board.ts";
 

@@ -18,24 +18,24 @@ async function paused(): Promise<{ run: ClusterRun; tell: (command: ClusterComma
 
 it("stands still while it is paused, and plays one protocol period a step", async () => {
   const { run, tell } = await paused();
-  const { stage } = run.cluster;
-  const before = stage.now;
+  const { runtime } = run.cluster;
+  const before = runtime.now;
   expect(run.status.state).toBe("paused");
   expect(await tell({ kind: "step" })).toBe("played 1000 ms");
-  expect(stage.now).toBe(before + 1_000);
+  expect(runtime.now).toBe(before + 1_000);
   expect(await tell({ kind: "pause", isPaused: false })).toBe("running");
 });
 
 it("runs until a killed member is suspected, then failed everywhere, then agreed on", async () => {
   const { run, tell } = await paused();
   run.cluster.inject({ fault: { kind: "kill", targets: ["dc1-client-1"] } });
-  const { stage } = run.cluster;
-  const killedAt = stage.now;
+  const { runtime } = run.cluster;
+  const killedAt = runtime.now;
   expect(await tell({ kind: "runUntil", what: "suspect" })).toBe("reached: suspect");
-  const suspectedAt = stage.now;
+  const suspectedAt = runtime.now;
   expect(suspectedAt - killedAt).toBeLessThan(6_000);
   expect(await tell({ kind: "runUntil", what: "failed" })).toBe("reached: failed");
-  expect(stage.now).toBeGreaterThan(suspectedAt);
+  expect(runtime.now).toBeGreaterThan(suspectedAt);
   expect(await tell({ kind: "runUntil", what: "converged" })).toBe("reached: converged");
   expect(run.cluster.agent("dc1-server-1")?.nodes.get("lan")?.node.members.find("dc1-client-1")?.status).toBe(
     "failed",

@@ -7,7 +7,7 @@ import type { Journal } from "../../unmix/journal.ts";
 import type { Board } from "../../unmix/runbook.ts";
 
 /** Returns "" when all steps are done. */
-export function goOnText(folder: string, journal: Journal, { steps, current, check }: Board): string {
+export function nextCommandsText(folder: string, journal: Journal, { steps, current, check }: Board): string {
   if (current === undefined) return "";
   const place = typedWord(folder);
   const isCut = (id: string): boolean => id === "isolate" || id === "cutRpc";

@@ -1,4 +1,4 @@
-/** A stage of real sockets: one driver for each node, wall-clock time, and faults applied at each node's gate. */
+/** A runtime of real sockets: one driver for each node, wall-clock time, and faults applied at each node's gate. */
 import { formatAddress, type Address } from "../base/address.ts";
 import type { SerfCommand, SerfEvent } from "../serf/events.ts";
 import type { SerfNode } from "../serf/node.ts";
@@ -9,9 +9,9 @@ import { Overheard, type WireListener } from "../host/overheard.ts";
 import { Network, type NetworkEnd } from "../simulator/network.ts";
 import { WIRE_CODEC } from "../swim/codec.ts";
 import { Gate, OwnClock, Pausable } from "./machineFaults.ts";
-import type { NodeTraffic, RunningNode, Stage } from "./stage.ts";
+import type { NodeTraffic, RunningNode, Runtime } from "./runtime.ts";
 
-export class SocketStage implements Stage {
+export class SocketRuntime implements Runtime {
   readonly random = systemRandom;
   readonly codec = WIRE_CODEC;
   readonly network = new Network(systemRandom);
@@ -56,7 +56,7 @@ export class SocketStage implements Stage {
     this.after(ms, action);
   }
 
-  /** Cancels all timers of the stage. */
+  /** Cancels all timers of the runtime. */
   end(): void {
     for (const timer of this.timers) clearTimeout(timer);
     this.timers.clear();
@@ -74,13 +74,13 @@ class SocketNode implements RunningNode {
   constructor(
     end: NetworkEnd,
     readonly node: SerfNode,
-    stage: SocketStage,
+    runtime: SocketRuntime,
     onEvent: (event: SerfEvent) => void,
   ) {
     this.clock = new OwnClock(node);
     this.pausable = new Pausable(this.clock);
     this.wire = new Overheard(this.pausable);
-    this.driver = new Driver(new Gate(end, this.wire, stage), onEvent);
+    this.driver = new Driver(new Gate(end, this.wire, runtime), onEvent);
     this.ready = this.driver.listen(node.options.address);
   }
 

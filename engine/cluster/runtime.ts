@@ -1,5 +1,5 @@
 /**
- * Where the members of a cluster run: on sockets (`socketStage.ts`) or in virtual time (`virtualStage.ts`). Faults and
+ * Where the members of a cluster run: on sockets (`socketRuntime.ts`) or in virtual time (`virtualRuntime.ts`). Faults and
  * commands work the same on both.
  */
 import type { Random } from "../base/random.ts";
@@ -10,9 +10,9 @@ import type { SerfNode } from "../serf/node.ts";
 import type { WireListener } from "../host/overheard.ts";
 import type { Network, NetworkEnd } from "../simulator/network.ts";
 
-export interface Stage {
+export interface Runtime {
   readonly now: Instant;
-  /** The stage's clock in ms since 1970. */
+  /** The runtime's clock in ms since 1970. */
   readonly wallMs: number;
   /** Cuts and disturbances between agents, by name. On sockets, all of its links are perfect. */
   readonly network: Network;
@@ -25,7 +25,7 @@ export interface Stage {
   run(end: NetworkEnd, node: SerfNode, onEvent: (event: SerfEvent) => void): RunningNode;
 }
 
-/** A node on a stage. */
+/** A node on a runtime. */
 export interface RunningNode {
   readonly node: SerfNode;
   /** Resolves when the node listens; rejects with the system's error when it cannot. */
@@ -35,7 +35,7 @@ export interface RunningNode {
   command(command: SerfCommand): void;
   /** Pauses the node as SIGSTOP would, or resumes it; input waits meanwhile. */
   setPaused(isPaused: boolean): void;
-  /** `rate`: seconds that pass on the node's clock in each second of the stage. */
+  /** `rate`: seconds that pass on the node's clock in each second of the runtime. */
   setClockRate(rate: number): void;
   /** Listens to what the node sends and receives; undefined ends that. */
   listen(listener: WireListener | undefined): void;

@@ -1,4 +1,4 @@
-/** A stage in virtual time: the same nodes run in a world of the simulator. Same seed, same play. */
+/** A runtime in virtual time: the same nodes run in a world of the simulator. Same seed, same play. */
 import { SeededRandom } from "../base/random.ts";
 import { Overheard, type WireListener } from "../host/overheard.ts";
 import type { SerfCommand, SerfEvent } from "../serf/events.ts";
@@ -8,13 +8,13 @@ import { SharedCodec } from "../simulator/sharedCodec.ts";
 import { World } from "../simulator/world.ts";
 import type { WorldNode } from "../simulator/worldNode.ts";
 import { OwnClock, Pausable } from "./machineFaults.ts";
-import type { NodeTraffic, RunningNode, Stage } from "./stage.ts";
+import type { NodeTraffic, RunningNode, Runtime } from "./runtime.ts";
 
 /** Links within a datacenter and between two: ms one way. */
 const NEAR: Link = link({ kind: "uniform", minMs: 0.2, maxMs: 0.8 });
 const FAR: Link = link({ kind: "lognormal", medianMs: 20, sigma: 0.1 });
 
-export class VirtualStage implements Stage {
+export class VirtualRuntime implements Runtime {
   readonly random: SeededRandom;
   readonly codec = new SharedCodec();
   readonly network: Network;

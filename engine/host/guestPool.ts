@@ -8,8 +8,7 @@ import type { PacketSecurity } from "../wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../observer/budget.ts";
 import { GuestDoor } from "../observer/door.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../observer/guest.ts";
-import { hearGuest } from "../observer/hearGuest.ts";
-import { Observer } from "../observer/observer.ts";
+import { hearGuest, Observer } from "../observer/observer.ts";
 import { vitalsOf } from "../observer/vitalsMeter.ts";
 import type { PoolSource } from "../observer/source.ts";
 import { epochMs, now, wallMs } from "./clock.ts";
@@ -21,7 +20,7 @@ import { SeedName } from "./resolve.ts";
 import { WireTap } from "./wireTap.ts";
 import { WireTrace } from "./wireTrace.ts";
 
-export interface ShadowOptions {
+export interface GuestPoolOptions {
   readonly info: PoolInfo;
   /** One resolved address that the user named. */
   readonly seed: Address;
@@ -45,7 +44,7 @@ const TIMEOUTS = {
   wan: { pingTimeoutMs: 4_000, streamTimeoutMs: 30_000 },
 } as const;
 
-export class ShadowPool extends FedPool implements PoolSource {
+export class GuestPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
   protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
@@ -61,7 +60,7 @@ export class ShadowPool extends FedPool implements PoolSource {
   /** Called for every answer and every failure. The command line and the preflight wait for the first call. */
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
 
-  constructor(private readonly options: ShadowOptions) {
+  constructor(private readonly options: GuestPoolOptions) {
     super();
     const { info, seed, seedName, security, confirmed } = options;
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
