@@ -140,11 +140,14 @@ const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary",
 /** Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in `Chart.yaml`. */
 export function readChartValues(source: Source, document: Document): Fragment[] {
   const { root } = document;
+  const hasComponents = (node: ConfigNode): boolean =>
+    COMPONENTS.some((name) => entryOf(node, name) !== undefined);
+  const isRootOfChart = hasComponents(root);
   const byValues = root.entries.flatMap(({ keys: [key], value }) => {
     const system = /^(loki|mimir|tempo)(?:-distributed)?$/.exec(key?.text ?? "")?.[1];
     const enabled = nodeAt(value, "enabled");
     const isOff = enabled?.kind === "boolean" && !enabled.value;
-    const isChart = COMPONENTS.some((name) => (entryOf(root, name) ?? entryOf(value, name)) !== undefined);
+    const isChart = isRootOfChart || hasComponents(value);
     return key === undefined || system === undefined || isOff || !isChart
       ? []
       : [chartDefault(source, system, document.place(key.span))];
