@@ -2,14 +2,14 @@
 import type { SeenMember } from "../../evidence/evidence.ts";
 import { sidesOfMet, type MetSides } from "../../evidence/metSides.ts";
 import { firstSeen, type Finding } from "../finding.ts";
-import { byDatacenter, byRegion, type Pool, type Pools } from "../pools.ts";
+import { byDatacenter, byRegion, isWanSelf, type Pool, type Pools } from "../pools.ts";
 import type { FirstStep } from "../steps.ts";
 import { capital, counted, namedAll, namesOf } from "../words.ts";
 import { stateBetween, type RaftState } from "./raftState.ts";
 import { startQuestion, WAVE_MS } from "./waves.ts";
 
 export function* metPools({ pools, evidence }: Pools): Generator<Finding> {
-  for (const pool of pools) {
+  for (const pool of pools.map(withoutOtherPlane)) {
     // A ring has no such clock.
     if (pool.ring !== undefined) continue;
     const met = sidesOfMet(pool.present);
@@ -22,6 +22,12 @@ export function* metPools({ pools, evidence }: Pools): Generator<Finding> {
     if (name === undefined) continue;
     yield findingOf(pool, name, met, stateBetween(met.own, met.came, evidence.raft));
   }
+}
+
+/** A datacenter's own members come from another pool too, when its LAN and WAN pools merge: `mingle` reports that. */
+function withoutOtherPlane(pool: Pool): Pool {
+  if (pool.product !== "consul") return pool;
+  return { ...pool, present: pool.present.filter((member) => isWanSelf(member) === (pool.plane === "wan")) };
 }
 
 /** Members that never joined anybody came with one that joined this pool: it was in a pool with them, or has just met them. */
