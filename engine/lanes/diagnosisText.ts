@@ -59,7 +59,7 @@ export function findingTitle({
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): string {
-  const words: Readonly<Partial<Record<string, string>>> = KIND_WORDS;
+  const words: Readonly<Partial<Record<string, string>>> = { ...KIND_WORDS, onePool: KIND_WORDS.P };
   return `${words[kind] ?? kind} (${certainty}): ${sentence}`;
 }
 

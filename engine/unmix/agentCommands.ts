@@ -126,8 +126,14 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
       const peer = peerOf(member);
       return peer === undefined ? [] : [...onEach([member]), `${join} ${shellWord(formatAddress(peer))}`];
     }),
-    notes:
-      alone.length === 0 ? [] : [`No other member of the same side has a known address: ${named(alone)}.`],
+    notes: [
+      ...(alone.length === 0
+        ? []
+        : [`No other member of the same side has a known address: ${named(alone)}.`]),
+      ...(poolKind === "nomad"
+        ? ["With ACLs, Nomad 2.1 and later needs a token with agent:write in NOMAD_TOKEN."]
+        : []),
+    ],
   };
 }
 

@@ -53,7 +53,7 @@ describe("two plain Serf pools that one join made one", () => {
     const code = await observePools(places, once, new Promise(() => undefined));
     const shown = printed.mock.calls.join("");
     printed.mockRestore();
-    expect([code, shown]).toEqual([3, expect.stringMatching(/^certain \(onePool\): .* are one pool/m)]);
+    expect([code, shown]).toEqual([3, expect.stringMatching(/^Merged pools \(certain\): .* are one pool/m)]);
   });
 });
 

@@ -26,7 +26,7 @@
 
 <header class="runbook-head">
   <h2>{runbook.title}</h2>
-  <span class="chip">{runbook.kind} · {runbook.kindTitle} · {runbook.certainty}</span>
+  <span class="chip">{runbook.kindTitle} · {runbook.certainty}</span>
   <span class="quiet">{t`${doneCount} of ${runbook.steps.length} steps done`}</span>
   <button
     type="button"

@@ -144,7 +144,7 @@ describe("kind P, the rings of two systems", () => {
     const listed = (port: number): Evidence =>
       evidence([ring("loki-dev-0", "loki-prod-0").map((each) => ({ ...each, port }))]);
     expect(findMixes(listed(7946), lanes).map(({ step }) => step)).toEqual(["labelOrCut"]);
-    expect(findMixes(listed(8301), lanes).map(({ step }) => step)).toEqual(["cut"]);
+    expect(findMixes(listed(8301), lanes).map(({ step }) => step)).toEqual(["readRaft"]);
   });
 
   it("is not seen in a name that says nothing, nor in tagged pools", () => {
