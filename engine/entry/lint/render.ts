@@ -1,4 +1,5 @@
 /** Picks the report format, and names files so that a click finds them, whichever folders were linted. */
+import type { Writable } from "node:stream";
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import { unreachable } from "../../base/assert.ts";
@@ -11,6 +12,7 @@ import { junitReport } from "../../lint/report/junit.ts";
 import type { Report } from "../../lint/report/report.ts";
 import { sarifReport } from "../../lint/report/sarif.ts";
 import { stylishReport } from "../../lint/report/stylish.ts";
+import { terminalOf } from "../commands/talk.ts";
 import { VERSION } from "../version.ts";
 import { withPage } from "./rulePages.ts";
 
@@ -22,11 +24,7 @@ interface Found extends Omit<Report, "version"> {
   readonly shownPath: (path: string) => string;
 }
 
-export function render(
-  found: Found,
-  format: Format,
-  { isTTY, columns }: { readonly isTTY?: boolean; readonly columns?: number },
-): string {
+export function render(found: Found, format: Format, stdout: Writable): string {
   const findings = found.findings.map((finding) => placed(printable(finding, found.fixes), found.shownPath));
   const prints = findings.map(
     (finding, i) => [finding, found.fingerprints.get(found.findings[i] ?? finding) ?? ""] as const,
@@ -34,10 +32,7 @@ export function render(
   const report: Report = { ...found, findings, fingerprints: new Map(prints), version: VERSION };
   switch (format) {
     case "stylish":
-      return stylishReport(report, {
-        colours: isTTY === true && process.env["NO_COLOR"] === undefined,
-        width: isTTY === true ? columns : undefined,
-      });
+      return stylishReport(report, terminalOf(stdout));
     case "json":
       return jsonReport(report);
     case "sarif":

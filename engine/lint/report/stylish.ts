@@ -1,4 +1,5 @@
 /** `--format stylish`: for a person at a terminal. A file, its findings below it, related places under each. */
+import { wrapped, type Terminal } from "../../base/terminal.ts";
 import type { Finding, Severity } from "../finding.ts";
 import { byPath, counted, countsText, type Report } from "./report.ts";
 
@@ -6,19 +7,13 @@ const COLOUR: Readonly<Record<Severity, number>> = { error: 31, warning: 33, inf
 const UNDERLINE = 4;
 const DIM = 2;
 
-export interface Terminal {
-  readonly colours: boolean;
-  /** Columns; messages are wrapped to it. Undefined for a pipe or file, where a finding is one line. */
-  readonly width?: number | undefined;
-}
-
 export function stylishReport(report: Report, terminal: Terminal): string {
   const paint: Paint = terminal.colours ? (text, code) => `\u001b[${code}m${text}\u001b[0m` : (text) => text;
   const worst = (findings: readonly Finding[]): number =>
     Math.min(...findings.map(({ severity }) => SEVERITIES.indexOf(severity)));
   const blocks = byPath(report.findings)
     .sort(([, a], [, b]) => worst(a) - worst(b))
-    .map(([path, here]) => fileBlock(path, here, paint, terminal.width));
+    .map(([path, here]) => fileBlock(path, here, paint, terminal));
   return `${[...blocks, summary(report)].join("\n\n")}\n`;
 }
 
@@ -27,23 +22,16 @@ type Paint = (text: string, code: number) => string;
 /** The file with the worst finding comes first. */
 const SEVERITIES: readonly Severity[] = ["error", "warning", "information", "hint"];
 
-function fileBlock(
-  path: string,
-  findings: readonly Finding[],
-  paint: Paint,
-  width: number | undefined,
-): string {
+function fileBlock(path: string, findings: readonly Finding[], paint: Paint, terminal: Terminal): string {
   const placeWidth = Math.max(...findings.map(({ line, column }) => `${line}:${column}`.length));
   const wordWidth = Math.max(...findings.map(({ severity }) => severity.length));
   const indent = " ".repeat(placeWidth + wordWidth + 6);
   const lines = findings.flatMap(({ line, column, severity, message, rule, related }) => {
     const place = `${line}:${column}`.padStart(placeWidth);
     const word = paint(severity.padEnd(wordWidth), COLOUR[severity]);
-    const [first = "", ...more] = wrapped(`${message}  ${rule}`, width, indent.length);
+    const text = wrapped(indent, `${message}  ${rule}`, terminal).slice(indent.length, -rule.length);
     return [
-      ...[`  ${place}  ${word}  ${first}`, ...more.map((row) => `${indent}${row}`)].map((row) =>
-        row.endsWith(rule) ? `${row.slice(0, -rule.length)}${paint(rule, DIM)}` : row,
-      ),
+      `  ${place}  ${word}  ${text}${paint(rule, DIM)}`,
       ...related
         .map((other) => ({ ...other, place: `${other.path}:${other.line}` }))
         .filter((other) => !message.includes(other.place))
@@ -51,21 +39,6 @@ function fileBlock(
     ];
   });
   return [paint(path, UNDERLINE), ...lines].join("\n");
-}
-
-/** Rows that fit beside an indent; a terminal that is too narrow for that wraps by itself. */
-function wrapped(text: string, width = Infinity, indent: number): string[] {
-  const space = width - indent;
-  if (space < 40) return [text];
-  const rows: string[] = [];
-  let rest = text;
-  while (rest.length > space) {
-    const at = rest.lastIndexOf(" ", space);
-    if (at <= 0) break;
-    rows.push(rest.slice(0, at).trimEnd());
-    rest = rest.slice(at).trimStart();
-  }
-  return [...rows, rest];
 }
 
 /** Says that nothing was found only where nothing is hidden, left out or not understood. */
