@@ -10,7 +10,7 @@ import { visible } from "../../base/visible.ts";
 import { NOMAD_PORTS } from "../../consul/nomad.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../lanes/joinCheck.ts";
 import { readJoinSide, withoutLogins, type JoinAccess } from "../joinSide.ts";
-import { ringOption } from "./options.ts";
+import { keyFileOption, labelOption, planeOption, ringOption } from "./options.ts";
 import { talk } from "./talk.ts";
 
 interface CheckJoinOptions {
@@ -39,9 +39,9 @@ export function addCheckJoinCommand(program: Command): void {
     .argument("<from>", "the agent that would join: HOST:PORT of its gossip port, or the URL of its HTTP API")
     .argument("<to>", "the address that it would join, in the same forms; rpc://HOST:PORT asks a Serf agent")
     .description("find out whether a join would merge two clusters, without joining anything")
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
+    .addOption(keyFileOption())
     .option("--to-key-file <file>", "the same for TO, if it uses other keys")
-    .option("--label <label>", "memberlist label of the pool")
+    .addOption(labelOption())
     .option("--to-label <label>", "the same for TO, if it has another one")
     .option(
       "--token-file <file>",
@@ -52,11 +52,7 @@ export function addCheckJoinCommand(program: Command): void {
       "--ca-file <file>",
       "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
     )
-    .addOption(
-      new Option("--plane <plane>", "which pools would be joined; wan for `consul join -wan`")
-        .choices(["lan", "wan"])
-        .default("lan"),
-    )
+    .addOption(planeOption("which pools would be joined; wan for `consul join -wan`"))
     .addOption(ringOption())
     .addOption(new Option("--format <format>", "output format").choices(["text", "json"]).default("text"))
     .action(async (from: string, to: string, options: CheckJoinOptions) => {

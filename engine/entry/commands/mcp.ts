@@ -2,8 +2,9 @@
  * `lanekeeper mcp [POOL…]`: answers an assistant's questions by the Model Context Protocol. Reaches only pools that the command
  * names. Exit codes: 0 the client has ended it, 2 wrong use.
  */
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import type { PoolAccess } from "../attachRequest.ts";
+import { keyFileOption, planeOption } from "./options.ts";
 
 export function addMcpCommand(program: Command): void {
   program
@@ -12,18 +13,14 @@ export function addMcpCommand(program: Command): void {
     .description(
       "answer questions of an assistant over standard input and output (MCP); every tool only reads",
     )
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
+    .addOption(keyFileOption())
     .option("--label <label>", "memberlist label of the pools")
     .option(
       "--token-file <file>",
       "file with the ACL token for HTTP APIs (default: as `consul` and `nomad` read it)",
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
-    .addOption(
-      new Option("--plane <plane>", "which gossip pool uses these addresses")
-        .choices(["lan", "wan"])
-        .default("lan"),
-    )
+    .addOption(planeOption("which gossip pool uses these addresses"))
     .action(async (places: string[], options: Omit<PoolAccess, "cidr">) => {
       const { serveMcp } = await import("../mcp/server.ts");
       await serveMcp(places, { ...options, cidr: [] });

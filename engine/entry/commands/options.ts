@@ -10,16 +10,24 @@ export function formatOption(formats: readonly string[] = ["text", "json"]): Opt
   return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
 }
 
+export function keyFileOption(): Option {
+  return new Option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first");
+}
+
+export function labelOption(): Option {
+  return new Option("--label <label>", "memberlist label of the pool");
+}
+
+export function planeOption(description = "which gossip pool uses that address"): Option {
+  return new Option("--plane <plane>", description).choices(["lan", "wan"]).default("lan");
+}
+
 /** Options to reach a live pool, by gossip or through an API. */
 export function poolOptions(command: Command): Command {
   return apiOptions(command)
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
-    .option("--label <label>", "memberlist label of the pool")
-    .addOption(
-      new Option("--plane <plane>", "which gossip pool uses that address")
-        .choices(["lan", "wan"])
-        .default("lan"),
-    )
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(planeOption())
     .addOption(ringOption())
     .addOption(
       cidrOption("IP ranges of members that may be contacted too; without it, only the given member is"),
@@ -90,8 +98,8 @@ function readingOptions(command: Command): Command {
       "put a member on side a or b, or on neither: NAME=a, NAME=b, NAME=apart",
       [],
     )
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
-    .option("--label <label>", "memberlist label of the pool")
+    .addOption(keyFileOption())
+    .addOption(labelOption())
     .addOption(ringOption())
     .option(
       "--no-ring",

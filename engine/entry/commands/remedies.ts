@@ -1,5 +1,13 @@
 /** The options of `firewall` and `force-leave`. */
-import { apiOptions, bothSidesOptions, cidrOption, rosterOptions } from "./options.ts";
+import {
+  apiOptions,
+  bothSidesOptions,
+  cidrOption,
+  keyFileOption,
+  labelOption,
+  planeOption,
+  rosterOptions,
+} from "./options.ts";
 import { Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
 import { LEAVE_STYLES } from "../../unmix/leaveStyles.ts";
@@ -111,13 +119,9 @@ function addUnmixVerify(unmix: Command): void {
       [],
     )
     .addOption(cidrOption("IP ranges of members that may be contacted"))
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
-    .option("--label <label>", "memberlist label of the pool")
-    .addOption(
-      new Option("--plane <plane>", "which gossip pool uses that address")
-        .choices(["lan", "wan"])
-        .default("lan"),
-    )
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(planeOption())
     .option("--send", "send the pings; without it, only the plan is printed", false)
     .option(
       "--record <folder>",

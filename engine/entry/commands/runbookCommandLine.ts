@@ -1,5 +1,12 @@
 /** The options of `unmix plan`, `next`, `status` and `say`. */
-import { apiOptions, cidrOption, formatOption, rosterOptions } from "./options.ts";
+import {
+  apiOptions,
+  cidrOption,
+  formatOption,
+  keyFileOption,
+  labelOption,
+  rosterOptions,
+} from "./options.ts";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { DIALECTS } from "../../firewall/dialects/index.ts";
 import { KIND_NAMES } from "../../lanes/finding.ts";
@@ -126,8 +133,8 @@ function readOptions(command: Command): Command {
       "member lists to read: files, AGENT=FILE if you know which agent printed it, - for standard input, or HOST:PORT of a live member",
       [],
     )
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
-    .option("--label <label>", "memberlist label of the pool")
+    .addOption(keyFileOption())
+    .addOption(labelOption())
     .addOption(cidrOption("with a live pool: IP ranges of members that may be contacted too"))
     .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60");
 }

@@ -4,7 +4,7 @@ import { COLLECT_SCRIPT } from "./collect.ts";
 import type { DecodeArguments } from "./decode.ts";
 import type { DiagnoseOptions } from "./diagnose.ts";
 import type { ExplainOptions } from "./explain.ts";
-import { formatOption } from "./options.ts";
+import { formatOption, keyFileOption, labelOption } from "./options.ts";
 
 export function addTextCommands(program: Command): void {
   program
@@ -12,8 +12,8 @@ export function addTextCommands(program: Command): void {
     .argument("<file>", "file with the captured payload, or - for standard input")
     .description("decode a captured gossip payload")
     .option("--stream", "the file has one direction of a TCP connection instead of a datagram", false)
-    .option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first")
-    .option("--label <label>", "memberlist label of the pool")
+    .addOption(keyFileOption())
+    .addOption(labelOption())
     .addOption(formatOption(["json", "text"]))
     .action(async (file: string, options: Omit<DecodeArguments, "file">) => {
       const { runDecode } = await import("./decode.ts");
