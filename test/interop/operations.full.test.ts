@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
 import { eventually, findAgent, skip, type RunningAgent } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
@@ -65,7 +64,9 @@ describe.skipIf(lacksSerf)("Serf agents", () => {
     const [before, others] = await Promise.all([start(), lab.serfPool(`${net}.1`, "b", 3)]);
     const watch = await lab.watchFor(15_000, `${LOOPBACK}.${net}`, 7946);
     await Promise.all(before.map((agent) => agent.stop()));
-    await pause(10_000);
+    await eventually("the pool to fall silent", () =>
+      Promise.resolve(watch.events.some(({ kind }) => kind === "poolSilent")),
+    );
     const own = await start();
     await expectNoMerge(watch, 60_000);
     await own[1]?.command("join", `${others[1]?.ip}:7946`);
@@ -91,7 +92,7 @@ describe.skipIf(lacksConsul)("Consul agents", () => {
   });
 });
 
-/** The pool may have been silent, which is right while all its agents are stopped. */
+/** The pool was silent, which is right while all its agents are stopped. */
 async function expectNoMerge(watch: Watch, ms: number): Promise<void> {
   const end = Date.now() + ms;
   await eventually("the pool to be read again", () => Promise.resolve(watch.view.atMs >= end), 3 * ms);
