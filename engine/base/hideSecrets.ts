@@ -100,6 +100,11 @@ const PLACES: readonly RegExp[] = [
   [String.raw`\bcookie: ?`, String.raw`[^\n"']{1,4000}`],
   [String.raw`\bbearer +`, String.raw`[\w.~+/=-]{20,4000}`],
   [String.raw`\bsecret id {0,40}[=:] {0,40}`, String.raw`\S{1,400}`],
+  // In tables of keys and values, as Vault prints them. A member's row has more columns.
+  [
+    String.raw`^[ \t]{0,60}${SECRET_NAME}(?: {2,60}|\t{1,9})`,
+    String.raw`[^\s=:"'[{]\S{7,4000}(?=[ \t]{0,60}$)`,
+  ],
   // In programs and markup.
   [
     String.raw`(?:env\w{0,20}\(|\[)["']${SECRET_NAME}["'](?:(?<=\(.{3,102}),|\] ?=) ?["']`,

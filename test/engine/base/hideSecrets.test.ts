@@ -57,6 +57,8 @@ const PLACES = [
   String.raw`{\\\"token\\\":\\\"SECRET\\\"}`,
   "password: ab;SECRET",
   "routing_key: SECRET",
+  "password    SECRET",
+  "secret_key\tSECRET",
   "CONSUL_LICENSE=SECRET",
 ];
 
@@ -104,6 +106,7 @@ describe("a secret is hidden", () => {
 it.each([
   "consul-1  10.1.0.10:8300  9f1c2e3a-1111-4222-8333-444455556666  leader  true",
   "http://10.1.0.10:8500/v1/kv/ops@example",
+  "token-service-1  10.1.0.10:8301  alive",
   "ssh://git@git.example.net/ops",
   "consul members -token <token> -detailed",
   "ENV CONSUL_HTTP_TOKEN_FILE /run/secrets/token",
