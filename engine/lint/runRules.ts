@@ -1,11 +1,18 @@
 /** Runs rules over a fleet. Reports about an agent or a lane are kept until that agent or lane changes. */
 import type { LintFinding, Fix, PlacedFix, RelatedPlace } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { addTo, areSame } from "./model/collections.ts";
+import { addTo, areSame, flattened } from "./model/collections.ts";
+import type { JoinContact } from "./model/contacts.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { areCertain } from "./model/relation.ts";
 import type { SourceOf } from "./model/source.ts";
 import type { Report, Rule } from "./rule.ts";
+
+interface AgentReports {
+  readonly own: readonly Reported[];
+  /** Its contacts when no rule found anything in its joins. */
+  soundContacts: readonly JoinContact[] | undefined;
+}
 
 interface LaneReports {
   readonly agents: readonly Agent[];
@@ -15,11 +22,10 @@ interface LaneReports {
 type Reported = readonly [rule: Rule, report: Report];
 
 export class RuleRunner {
-  /** What agent rules reported. An `Agent` never changes: after an edit there is a new one, and the rules run again. */
-  private readonly ofAgents = new WeakMap<Agent, readonly Reported[]>();
+  /** An `Agent` never changes: after an edit there is a new one, and the rules run again. */
+  private readonly ofAgents = new WeakMap<Agent, AgentReports>();
   private ofLanes = new Map<string, LaneReports>();
-  /** Agents in whose joins no rule found anything, with the machines that each join reached then. */
-  private readonly soundJoins = new WeakMap<Agent, readonly ReturnType<Fleet["machinesOf"]>[]>();
+
   private readonly rules: { readonly [Scope in Rule["scope"]]: readonly (Rule & { scope: Scope })[] };
 
   constructor(rules: readonly Rule[]) {
@@ -47,9 +53,9 @@ export class RuleRunner {
   }
 
   private reports(fleet: Fleet): Reported[] {
-    const found: (readonly Reported[])[] = [];
-    for (const agent of fleet.agents)
-      if (!agent.isDev) found.push(this.aboutAgent(agent, fleet), this.aboutJoins(agent, fleet));
+    const found: (readonly Reported[])[] = [
+      flattened(fleet.index.those(isReal), (agent) => this.aboutAgent(agent, fleet)),
+    ];
     const lanes = new Map<string, LaneReports>();
     for (const lane of fleet.lanes) {
       const { id, agents } = lane;
@@ -65,20 +71,24 @@ export class RuleRunner {
   }
 
   private aboutAgent(agent: Agent, fleet: Fleet): readonly Reported[] {
-    const reports = this.ofAgents.get(agent) ?? checked(this.rules.agent, (rule) => rule.check(agent, fleet));
-    this.ofAgents.set(agent, reports);
-    return reports;
+    let known = this.ofAgents.get(agent);
+    if (known === undefined) {
+      known = {
+        own: checked(this.rules.agent, (rule) => rule.check(agent, fleet)),
+        soundContacts: undefined,
+      };
+      this.ofAgents.set(agent, known);
+    }
+    const contacts = fleet.contacts.of(agent);
+    if (known.soundContacts === contacts) return known.own;
+    const ofJoins = checked(this.rules.joins, (rule) => rule.check(agent, fleet));
+    if (ofJoins.length === 0) known.soundContacts = contacts;
+    return [...known.own, ...ofJoins];
   }
+}
 
-  private aboutJoins(agent: Agent, fleet: Fleet): readonly Reported[] {
-    const joined = agent.joins.map((join) => fleet.machinesOf(join, agent));
-    const before = this.soundJoins.get(agent);
-    if (before !== undefined && areSame(before, joined, (one, other) => areSame(one, other, areSame)))
-      return [];
-    const reports = checked(this.rules.joins, (rule) => rule.check(agent, fleet));
-    if (reports.length === 0) this.soundJoins.set(agent, joined);
-    return reports;
-  }
+function isReal({ isDev }: Agent): boolean {
+  return !isDev;
 }
 
 function checked<R extends Rule>(rules: readonly R[], check: (rule: R) => Iterable<Report>): Reported[] {

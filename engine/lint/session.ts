@@ -9,10 +9,11 @@ import { fileKind, readFacts, type ReadFile } from "./agents/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { byPlace, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { areSame, rememberedLast } from "./model/collections.ts";
+import { areSame, changeBetween, rememberedLast } from "./model/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
+import { ListIndex } from "./model/listIndex.ts";
 import { sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import { hasStatements } from "./parse/template.ts";
@@ -69,8 +70,8 @@ export function lintFleet(
 
 /** What the files meant at the last `update`. */
 interface Understood {
-  /** By their draft's id. An agent is reused while its assignments are the same objects. */
-  readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
+  /** One for each agent of the fleet. */
+  readonly drafts: readonly AgentDraft[];
   readonly fleet: Fleet;
   /** What the rules found in the fleet, by path. */
   readonly reported: ReadonlyMap<string, readonly LintFinding[]>;
@@ -84,13 +85,14 @@ export class FleetSession {
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = rememberedLast(sitesOf);
+  private facts = new ListIndex<FileFacts>([]);
   private last: Understood;
   private isDue = false;
 
   constructor(private readonly options: SessionOptions) {
     this.runner = new RuleRunner(options.rules);
     this.last = {
-      agents: new Map(),
+      drafts: [],
       fleet: this.fleetOf(partsOf([], [])),
       reported: new Map(),
       findings: [],
@@ -122,20 +124,19 @@ export class FleetSession {
     if (!this.isDue) return;
     this.isDue = false;
     const files = this.inOrder();
-    const facts = this.factsOf(files);
-    const agents = this.agentsOf(facts);
-    const parts = partsOf(
-      [...agents.values()].map(({ agent }) => agent),
-      facts,
-    );
+    const facts = (this.facts = new ListIndex(this.factsOf(files), this.facts));
+    const { drafts, places } = this.draftsOf(facts);
+    const parts = partsOf(this.agentsOf(drafts, places), facts.those(addsToFleet));
     // Most files of a repository concern no agent, and an edit of one leaves the fleet as it is.
     const isSame = PARTS.every((part) => areSame<unknown>(parts[part], this.last.fleet[part]));
-    const fleet = isSame ? this.last.fleet : this.fleetOf(parts);
+    const fleet = isSame ? this.last.fleet : this.fleetOf(parts, this.last.fleet);
     const reported = isSame ? this.last.reported : this.runner.run(fleet, this.sourceOf);
-    const findings = files
-      .filter(({ source, read }) => reported.has(source.path) || read?.facts.problems.length !== 0)
+    const paths = new Set([...facts.those(hasProblems).map(({ source }) => source.path), ...reported.keys()]);
+    const findings = [...paths]
+      .sort()
+      .flatMap((path) => this.openFiles.get(path) ?? [])
       .flatMap((file) => [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPlace));
-    this.last = { agents, fleet, reported, findings };
+    this.last = { drafts, fleet, reported, findings };
   }
 
   /** What `look` sees if these files had these texts; afterwards the session is as before. Needs an `update` first. */
@@ -197,22 +198,20 @@ export class FleetSession {
   }
 
   /** All agents, those of a role once for each inventory, with the place whose environment they are in. */
-  private draftsOf(facts: readonly FileFacts[]): { readonly draft: AgentDraft; readonly place: string }[] {
-    const placed = (drafts: readonly AgentDraft[]): { draft: AgentDraft; place: string }[] =>
-      drafts.map((draft) => ({ draft, place: draft.home.path }));
-    const ofRoles = facts.filter(
-      ({ source, fragments, launches }) => fragments.length + launches.length > 0 && isOfRole(source.path),
-    );
+  private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; places: string[] } {
+    const facts = index.items;
+    const ofRoles = index.those(isAgentOfRole);
     const inventories = ofRoles.length === 0 ? [] : inventoriesOf(this.inOrder().map(({ source }) => source));
-    if (inventories.length === 0) return placed(groupFiles(facts));
-    const others = facts.filter((each) => !ofRoles.includes(each));
-    const each = inventories.flatMap((inventory) =>
-      groupFiles(ofRoles.map((file) => this.factsFor(inventory, file))).map((draft) => ({
-        draft: { ...draft, id: `${draft.id}@${inventory.folder}` },
-        place: `${inventory.folder}/`,
-      })),
+    const drafts = groupFiles(
+      inventories.length === 0 ? facts : facts.filter((each) => !ofRoles.includes(each)),
     );
-    return [...placed(groupFiles(others)), ...each];
+    const places = drafts.map(({ home }) => home.path);
+    for (const inventory of inventories)
+      for (const draft of groupFiles(ofRoles.map((file) => this.factsFor(inventory, file)))) {
+        drafts.push({ ...draft, id: `${draft.id}@${inventory.folder}` });
+        places.push(`${inventory.folder}/`);
+      }
+    return { drafts, places };
   }
 
   private factsFor(inventory: Inventory, { source }: FileFacts): FileFacts {
@@ -242,30 +241,46 @@ export class FleetSession {
     });
   }
 
-  private agentsOf(facts: readonly FileFacts[]): Understood["agents"] {
-    const drafts = this.draftsOf(facts);
-    const siteAt = this.sitesOf(
-      drafts.map(({ place }) => place),
-      this.paths(),
-    );
-    return new Map(
-      drafts.map(({ draft, place }) => {
-        const site = siteAt(place);
-        const before = this.last.agents.get(draft.id);
-        const isSame = before?.agent.site === site && sameDraft(before.draft, draft);
-        return [draft.id, isSame ? before : { draft, agent: readAgent(draft, site) }];
-      }),
-    );
+  /** An agent is reused while its assignments are the same objects. */
+  private agentsOf(drafts: readonly AgentDraft[], places: readonly string[]): Agent[] {
+    const sites = this.sitesOf(places, this.paths());
+    const { last } = this;
+    const { start, removed, added } = changeBetween(last.drafts, drafts);
+    const replaced = new Map(removed.map(({ id }, at) => [id, start + at]));
+    return drafts.map((draft, at) => {
+      const isNew = at >= start && at < start + added.length;
+      const was = isNew
+        ? (replaced.get(draft.id) ?? -1)
+        : at < start
+          ? at
+          : at + removed.length - added.length;
+      const [before, agent, site] = [last.drafts[was], last.fleet.agents[was], sites[at] ?? ""];
+      return before !== undefined && agent?.site === site && sameDraft(before, draft)
+        ? agent
+        : readAgent(draft, site);
+    });
   }
 
-  private fleetOf(parts: Parts): Fleet {
+  private fleetOf(parts: Parts, before?: Fleet): Fleet {
     const { settings = NO_SETTINGS, shownPath = (path: string) => path } = this.options;
-    return buildFleet({ ...parts, settings, shownPath, source: this.sourceOf });
+    return buildFleet({ ...parts, settings, shownPath, source: this.sourceOf }, before);
   }
 }
 
 const PARTS = ["agents", "records", "headlessServices", "labelledPods", "rejoins"] as const;
 type Parts = Pick<Fleet, (typeof PARTS)[number]>;
+
+function isAgentOfRole({ source, fragments, launches }: FileFacts): boolean {
+  return fragments.length + launches.length > 0 && isOfRole(source.path);
+}
+
+function hasProblems({ problems }: FileFacts): boolean {
+  return problems.length > 0;
+}
+
+function addsToFleet(facts: FileFacts): boolean {
+  return Object.values(partsOf([], [facts])).some(({ length }) => length > 0);
+}
 
 function partsOf(agents: readonly Agent[], facts: readonly FileFacts[]): Parts {
   return {

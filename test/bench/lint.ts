@@ -259,7 +259,13 @@ function keystrokeRows(): void {
   row("100 lines among 40 files", few, `median ${few.middle.toFixed(2)} ms`, "3 ms", few.high <= 3);
   row("5000 lines among 40 files", long, `median ${long.middle.toFixed(2)} ms`, "15 ms", long.high <= 15);
   const times = many.high / few.high;
-  row("100 lines among 1,000 files", many, `${times.toFixed(1)} times that among 40`, "2 times", times <= 2);
+  row(
+    "100 lines among 1,000 files",
+    many,
+    `${times.toFixed(1)} times that among 40; median ${many.middle.toFixed(2)} ms`,
+    "2 times",
+    times <= 2,
+  );
 }
 
 /** Types one character at random places of an agent's file, and measures until there is plain data for an editor; in ms. */
@@ -268,7 +274,7 @@ function keystrokes(lines: number, files: number): { readonly middle: number; re
   const session = new FleetSession(options);
   for (let i = 1; i < files; i++) session.open(`dc${i % 5}/server-${i}.hcl`, hclOf(40, i));
   const text = hclOf(lines);
-  const warmUp = Math.round((1_200 * WARM_UP) / files);
+  const warmUp = 30 * WARM_UP;
   const times = Array.from({ length: 200 + warmUp }, () => {
     const at = random.below(text.length);
     return cpuMs(1, () => {

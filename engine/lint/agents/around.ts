@@ -77,6 +77,7 @@ export class Neighbourhood {
 
   constructor(files: Iterable<{ readonly source: Source; readonly influence: Influence }>) {
     for (const { source, influence } of files) {
+      if (influence === NOTHING) continue;
       const folder = folderOf(source.path);
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
       if (influence.values.size > 0) this.values.set(folder, influence.values);
@@ -86,6 +87,7 @@ export class Neighbourhood {
   }
 
   of({ path, text }: Source): Around {
+    if (this.withoutRing.length + this.values.size + this.scripts.length === 0) return ALONE;
     const folder = folderOf(path);
     if (this.withoutRing.length > 0 && /\.(?:ya?ml|tf)$/.test(path) && RING.test(text) && VALUES.test(text)) {
       const start = folder === "" ? "" : `${folder}/`;

@@ -10,7 +10,7 @@ import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
 import type { LintConfig, RuleSetting } from "./config.ts";
 import type { RuleNames } from "./ruleNames.ts";
-import { suppress } from "./suppress.ts";
+import { hasDirective, suppress } from "./suppress.ts";
 
 export interface Judgement extends Baselined {
   /** What `lanekeeper.yaml` and comments leave, by path, then place; the baseline may know some of them. */
@@ -46,7 +46,8 @@ export function refined(
 ): readonly LintFinding[] {
   const found = new Map<string, LintFinding[]>();
   for (const finding of [...session.findings(), ...live]) addTo(found, finding.path, finding);
-  return session.files().flatMap((file) => refine(file, found.get(file.path) ?? []));
+  const files = session.files().filter((file) => found.has(file.path) || hasDirective(file));
+  return files.flatMap((file) => refine(file, found.get(file.path) ?? []));
 }
 
 /** The sentences quote the files, and go to terminals, build logs and services that keep them. Edits stay as they are. */

@@ -75,6 +75,11 @@ interface Suppression {
   readonly written: DirectiveRule;
 }
 
+/** Looks at the comments only: this runs for every file after every edit. */
+export function hasDirective({ comments }: LintedFile): boolean {
+  return comments.some(({ text }) => text.includes("lanekeeper-"));
+}
+
 /** The findings that no comment excuses, and findings about the comments themselves; in no particular order. */
 export function suppress(
   file: LintedFile,
@@ -82,9 +87,7 @@ export function suppress(
   policy: CommentPolicy,
   names: RuleNames,
 ): readonly LintFinding[] {
-  // Looks at the comments only: this runs for every file after every edit.
-  const hasDirective = file.comments.some(({ text }) => text.includes("lanekeeper-"));
-  if (policy.noInlineConfig || !hasDirective) return findings;
+  if (policy.noInlineConfig || !hasDirective(file)) return findings;
   const reading = new CommentReading(file, policy, names);
   const left = findings.filter((finding) => !reading.excuses(finding));
   return [...left, ...reading.invalid, ...(policy.reportUnusedDisables ? reading.unused() : [])];

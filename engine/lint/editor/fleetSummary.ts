@@ -2,7 +2,7 @@
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import { addTo, remembered } from "../model/collections.ts";
+import { addTo, flattened } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SourceOf, Where } from "../model/source.ts";
@@ -16,14 +16,23 @@ export function fleetSummary(
   live: FleetSummary["live"] = [],
   knownCount = 0,
 ): FleetSummary {
-  const lanesOf = lanesByFile(fleet.lanes);
+  const { index } = fleet;
+  const lanesOf = (path: string): ConfigLane[] =>
+    index.sorted(
+      [...new Set(index.marked(filesOf, path).flatMap((agent) => fleet.laneOf(agent) ?? []))],
+      ({ agents }) => agents[0],
+    );
   const conflicts = conflictsByLane(findings, lanesOf);
-  const unnamed = new Set(fleet.agents.filter((agent) => !fleet.laneOf(agent)).flatMap(({ files }) => files));
-  const unnamedFiles = [...unnamed].filter((file) => !lanesOf.has(file)).sort();
+  const unnamed = new Set(index.those(isUnnamed).flatMap(filesOf));
+  const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
+  const shown = fleet.lanes.map((lane) => ({ lane, ...shownOf(lane, sourceOf) }));
   return {
-    lanes: fleet.lanes.map((lane) => laneSummary(lane, conflicts.get(lane) ?? [], sourceOf)),
-    lenses: fleet.lanes.flatMap((lane) => lenses(lane, sourceOf)),
-    fileCount: lanesOf.size + unnamedFiles.length,
+    lanes: shown.map(({ lane, summary }) => ({
+      ...summary,
+      conflicts: worstFirst(conflicts.get(lane) ?? []),
+    })),
+    lenses: flattened(shown, ({ lenses }) => lenses),
+    fileCount: index.count(filesOf),
     findingCount: findings.filter(isErrorOrWarning).length,
     knownCount,
     unnamedFiles,
@@ -31,8 +40,34 @@ export function fleetSummary(
   };
 }
 
-function laneSummary(lane: ConfigLane, conflicts: readonly LaneConflict[], sourceOf: SourceOf): LaneSummary {
-  const keys = lane.agents.flatMap(({ key }) => (key?.kind === "literal" ? [key.fingerprint] : []));
+function filesOf({ files }: Agent): readonly string[] {
+  return files;
+}
+
+function isUnnamed({ isDev, cluster }: Agent): boolean {
+  return isDev || cluster.kind === "unknown";
+}
+
+interface Shown {
+  readonly summary: Omit<LaneSummary, "conflicts">;
+  readonly lenses: readonly LaneLens[];
+}
+
+/** A lane is a new one after each edit of its files. */
+const SHOWN = new WeakMap<ConfigLane, Shown>();
+
+function shownOf(lane: ConfigLane, sourceOf: SourceOf): Shown {
+  const shown = SHOWN.get(lane) ?? { summary: laneSummary(lane, sourceOf), lenses: lensesOf(lane, sourceOf) };
+  SHOWN.set(lane, shown);
+  return shown;
+}
+
+function worstFirst(conflicts: readonly LaneConflict[]): LaneConflict[] {
+  return [...conflicts].sort((a, b) => Number(b.severity === "error") - Number(a.severity === "error"));
+}
+
+function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
+  const keys = flattened(lane.agents, ({ key }) => (key?.kind === "literal" ? [key.fingerprint] : []));
   const seeds = new Map<string, FindingPlace>();
   for (const { text, at } of lane.seeds) {
     const place = seeds.has(text) ? undefined : sourceOf(at.path)?.place(at.span);
@@ -46,35 +81,23 @@ function laneSummary(lane: ConfigLane, conflicts: readonly LaneConflict[], sourc
     keyFingerprints: [...new Set(keys)],
     serverCount: lane.servers.length,
     agentCount: lane.agents.length,
-    files: filesOf(lane),
+    files: [...new Set(flattened(lane.agents, filesOf))].sort(),
     seeds: [...seeds].map(([text, place]) => ({ text: hideSecrets(text), ...place })),
-    conflicts: [...conflicts].sort((a, b) => Number(b.severity === "error") - Number(a.severity === "error")),
   };
-}
-
-const filesOf = remembered((lane: ConfigLane) =>
-  [...new Set(lane.agents.flatMap(({ files }) => files))].sort(),
-);
-
-/** A file of a chart may start agents of several lanes. */
-function lanesByFile(lanes: readonly ConfigLane[]): ReadonlyMap<string, readonly ConfigLane[]> {
-  const found = new Map<string, ConfigLane[]>();
-  for (const lane of lanes) for (const file of filesOf(lane)) addTo(found, file, lane);
-  return found;
 }
 
 /** A finding that names a place of another lane is about the two of them. */
 function conflictsByLane(
   findings: readonly LintFinding[],
-  lanesOf: ReadonlyMap<string, readonly ConfigLane[]>,
+  lanesOf: (path: string) => readonly ConfigLane[],
 ): ReadonlyMap<ConfigLane, readonly LaneConflict[]> {
   const found = new Map<ConfigLane, LaneConflict[]>();
   for (const finding of findings) {
     if (!isErrorOrWarning(finding)) continue;
     const { rule, message, severity, related } = finding;
-    for (const lane of lanesOf.get(finding.path) ?? []) {
-      const there = related.find(({ path }) => foreignLane(lane, lanesOf.get(path)) !== undefined);
-      const other = there === undefined ? undefined : foreignLane(lane, lanesOf.get(there.path));
+    for (const lane of lanesOf(finding.path)) {
+      const there = related.find(({ path }) => foreignLane(lane, lanesOf(path)) !== undefined);
+      const other = there === undefined ? undefined : foreignLane(lane, lanesOf(there.path));
       if (there === undefined || other === undefined) continue;
       const conflict = {
         otherId: other.id,
@@ -92,25 +115,22 @@ function conflictsByLane(
 }
 
 /** The first of the lanes, unless `lane` is among them. */
-function foreignLane(lane: ConfigLane, lanes: readonly ConfigLane[] = []): ConfigLane | undefined {
+function foreignLane(lane: ConfigLane, lanes: readonly ConfigLane[]): ConfigLane | undefined {
   return lanes.includes(lane) ? undefined : lanes[0];
 }
 
 /** One code lens for each file, at its cluster's name, or else at its first seed. */
-function lenses(lane: ConfigLane, sourceOf: SourceOf): LaneLens[] {
-  const places = new Map<string, Where>();
-  for (const agent of lane.agents) {
-    for (const place of lensPlaces(agent)) if (!places.has(place.path)) places.set(place.path, place);
+function lensesOf({ id, agents }: ConfigLane, sourceOf: SourceOf): LaneLens[] {
+  const lenses = new Map<string, LaneLens>();
+  const add = ({ path, span }: Where): void => {
+    const place = lenses.has(path) ? undefined : sourceOf(path)?.place(span);
+    if (place !== undefined) lenses.set(path, Object.assign(place, { laneId: id }));
+  };
+  for (const { cluster, joins } of agents) {
+    if (cluster.kind === "named") add(cluster.setting.entry);
+    for (const { entry } of joins) add(entry);
   }
-  return [...places.values()].flatMap(({ path, span }) => {
-    const place = sourceOf(path)?.place(span);
-    return place === undefined ? [] : [{ ...place, laneId: lane.id }];
-  });
-}
-
-function lensPlaces({ cluster, joins }: Agent): Where[] {
-  const name = cluster.kind === "named" ? [cluster.setting.entry] : [];
-  return [...name, ...joins.map(({ entry }) => entry)];
+  return [...lenses.values()];
 }
 
 function placeOf({ path, span, line, column, endLine, endColumn }: FindingPlace): FindingPlace {

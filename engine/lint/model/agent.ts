@@ -12,7 +12,7 @@ import { known, type Known, type Located, type Scalar, type SettingPlace, type W
 export type GossipProduct = "consul" | "nomad" | "serf" | "memberlist";
 
 export interface Agent {
-  /** Stable while its first file and product stay the same. */
+  /** Unique in its fleet, and stable while its files and product stay the same. */
   readonly id: string;
   readonly product: GossipProduct;
   /** `loki`, `tempo`, `mimir`, … where the product is memberlist; else the product. */
@@ -126,6 +126,18 @@ export function clusterNoun(product: GossipProduct): string {
 /** The name that the agent's cluster has for its product; `undefined` where nobody can know it. */
 export function clusterOf({ cluster }: Agent): string | undefined {
   return cluster.kind === "unknown" ? undefined : cluster.name;
+}
+
+export function hasAutoJoin({ joins }: Agent): boolean {
+  return joins.some(({ target }) => target.kind === "autoJoin");
+}
+
+export function isNomad({ product }: Agent): boolean {
+  return product === "nomad";
+}
+
+export function isSerf({ product }: Agent): boolean {
+  return product === "serf";
 }
 
 /** Where the cluster's name is written, or else the agent as a whole. */

@@ -42,6 +42,12 @@ export function allowListOf(agent: Agent, key: AllowListKey): AllowList | undefi
   return lists.get(key);
 }
 
+/** Whether it is a real agent of Consul with an allow list for either pool. */
+export function hasAllowList({ product, isDev, settings }: Agent): boolean {
+  const hasList = settings.has("serf_lan_allowed_cidrs") || settings.has("serf_wan_allowed_cidrs");
+  return product === "consul" && !isDev && hasList;
+}
+
 /** The ranges as one text; lists with equal texts admit the same addresses. */
 export function allowListText({ entries }: AllowList): string {
   return entries.map(({ text }) => text).join(" ");

@@ -5,10 +5,11 @@
  */
 import { folderOf } from "../fileNames.ts";
 import { agentName, type Agent } from "./agent.ts";
-import { addTo, circlesOf, UnionFind } from "./collections.ts";
-import type { Contacts, Ownership } from "./contacts.ts";
+import { addTo, areSame, circlesOf, flattened, remembered, UnionFind } from "./collections.ts";
+import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
 import { understandEachOther } from "./gossip.ts";
 import type { Join } from "./join.ts";
+import type { ListIndex } from "./listIndex.ts";
 import { placeOf, type Relation } from "./relation.ts";
 import { areTwoEnvironments } from "./site.ts";
 import { known } from "./source.ts";
@@ -19,6 +20,7 @@ export interface AgentCluster {
 
 interface GrowingCluster extends AgentCluster {
   readonly agents: Agent[];
+  readonly division?: Division;
 }
 
 /** A LAN join that leads out of the agent's cluster. */
@@ -37,28 +39,44 @@ interface Bond {
   readonly isByFolder: boolean;
 }
 
+/** How the agents of one name fall apart. It stays the same object while they and their contacts do. */
+export interface Division {
+  readonly contacts: readonly (readonly JoinContact[])[];
+  readonly sets: readonly (readonly Agent[])[];
+  /** In the order of the agents. */
+  readonly components: ReadonlyMap<Agent, string>;
+  /** The same for agents that join lists connect, not only a folder. */
+  readonly joined: ReadonlyMap<Agent, string>;
+}
+
 export class Clusters {
   private readonly byAgent = new Map<Agent, GrowingCluster>();
-  private readonly components = new Map<Agent, string>();
-  /** The same for agents that join lists connect, not only a folder. */
-  private readonly joined = new Map<Agent, string>();
-  /** Agents that do not say where they belong, so that a join has to tell it. */
-  private readonly followers = new Set<Agent>();
+  private readonly byMembers = new Map<readonly Agent[], Division>();
   private found: readonly Crossing[] | undefined;
 
   constructor(
-    private readonly agents: readonly Agent[],
+    private readonly index: ListIndex<Agent>,
     private readonly contacts: Contacts,
     private readonly ownership: Ownership,
+    before?: Clusters,
   ) {
-    const names = new Map<string, Agent[]>();
-    for (const agent of agents) {
-      const name = nameOf(agent);
-      if (name === undefined) this.followers.add(agent);
-      else addTo(names, name, agent);
+    for (const members of index.groups(namesOf)) {
+      const own = members.map((agent) => contacts.of(agent));
+      const last = before?.byMembers.get(members);
+      const isSame = last !== undefined && areSame(last.contacts, own);
+      const division = isSame ? last : { contacts: own, ...this.divide(members) };
+      this.byMembers.set(members, division);
+      for (const agents of division.sets) {
+        const cluster = { agents: [...agents], division };
+        for (const agent of agents) this.byAgent.set(agent, cluster);
+      }
     }
-    for (const members of names.values()) this.divide(members);
-    this.follow(agents);
+    this.follow(new Set(index.those(isFollower)));
+  }
+
+  /** One for each name. */
+  get divisions(): readonly Division[] {
+    return [...this.byMembers.values()];
   }
 
   of(agent: Agent): AgentCluster {
@@ -67,25 +85,39 @@ export class Clusters {
 
   /** The same for agents of one name that joins connect, even across environments, and for no others. */
   componentOf(agent: Agent): string {
-    return this.components.get(agent) ?? agent.id;
+    return this.byAgent.get(agent)?.division?.components.get(agent) ?? agent.id;
   }
 
   /** What connects two agents, so that they would meet. */
   relation(one: Agent, other: Agent): Relation {
     if (this.componentOf(one) !== this.componentOf(other)) return { certainty: "unknown" };
-    return this.joined.get(one) === this.joined.get(other)
-      ? { certainty: "certain" }
-      : { certainty: "likely" };
+    const [own, theirs] = [one, other].map((agent) => this.byAgent.get(agent)?.division?.joined.get(agent));
+    return { certainty: own === theirs ? "certain" : "likely" };
   }
 
   /** Whether the agent's own files say which cluster it is in. */
   isNamed(agent: Agent): boolean {
-    return !this.followers.has(agent);
+    return !isFollower(agent);
   }
 
   /** The LAN joins that lead from one cluster into another one. */
   get crossings(): readonly Crossing[] {
-    return (this.found ??= this.agents.flatMap((agent) => this.crossingsOf(agent)));
+    if (this.found !== undefined) return this.found;
+    const open = this.divisions.filter((division) => !this.isByItself(division));
+    const agents = [...open.flatMap(({ sets }) => sets.flat()), ...this.index.those(isFollower)];
+    return (this.found = this.index
+      .sorted(agents, (agent) => agent)
+      .flatMap((agent) => this.crossingsOf(agent)));
+  }
+
+  /** Thousands of agents may name one seed, and mostly all who name it are of one cluster. */
+  private isByItself(division: Division): boolean {
+    const { seeds, isClosed } = reachOf(division);
+    const [first] = division.components.keys();
+    const own = first && this.of(first);
+    const isOwn = (seed: string): boolean =>
+      this.contacts.usersOf(seed).every((user) => this.of(user) === own);
+    return division.sets.length === 1 && isClosed && seeds.every(isOwn);
   }
 
   private crossingsOf(agent: Agent): readonly Crossing[] {
@@ -99,7 +131,7 @@ export class Clusters {
     });
   }
 
-  private divide(members: readonly Agent[]): void {
+  private divide(members: readonly Agent[]): Omit<Division, "contacts"> {
     const bonds = this.bondsOf(members);
     const isNamed = members[0]?.cluster.kind !== "unknown";
     const inside = bonds.filter(
@@ -107,23 +139,20 @@ export class Clusters {
     );
     const links = linked(members, inside);
     if (inside.length < bonds.length) this.joinHalves(members, bonds, links);
-    const components = linked(members, bonds);
-    const joined = linked(
+    const byAll = linked(members, bonds);
+    const byLists = linked(
       members,
       bonds.filter(({ isByFolder }) => !isByFolder),
     );
+    const [components, joined] = [new Map<Agent, string>(), new Map<Agent, string>()];
     const groups = new Map<number, Agent[]>();
     const names: string[] = [];
     members.forEach((agent, at) => {
-      this.components.set(agent, (names[components.find(at)] ??= `${agent.id}|component`));
-      this.joined.set(agent, members[joined.find(at)]?.id ?? "");
+      components.set(agent, (names[byAll.find(at)] ??= `${agent.id}|component`));
+      joined.set(agent, members[byLists.find(at)]?.id ?? "");
       addTo(groups, links.find(at), agent);
     });
-    for (const group of groups.values())
-      for (const agents of this.apart(group)) {
-        const cluster = { agents: [...agents] };
-        for (const agent of agents) this.byAgent.set(agent, cluster);
-      }
+    return { sets: [...groups.values()].flatMap((group) => this.apart(group)), components, joined };
   }
 
   private bondsOf(members: readonly Agent[]): readonly Bond[] {
@@ -236,7 +265,7 @@ export class Clusters {
   private serverSets(group: readonly Agent[]): Agent[][] {
     const servers = group.filter(isElector);
     const circles = circlesOf(servers, (server) =>
-      this.contacts.of(server).flatMap(({ owners }) => owners),
+      flattened(this.contacts.of(server), ({ owners }) => owners),
     ).flatMap(byPlace);
     const users = new Map<string, number>();
     for (const circle of circles)
@@ -264,14 +293,14 @@ export class Clusters {
   }
 
   /** Agents that name no cluster are in that of an agent that they join, or that joins them, or that has their seed. */
-  private follow(agents: readonly Agent[]): void {
-    if (this.followers.size === 0) return;
+  private follow(followers: ReadonlySet<Agent>): void {
+    if (followers.size === 0) return;
     const near = new Map<Agent, Agent[]>();
-    for (const agent of agents)
+    for (const agent of this.index.items)
       for (const contact of this.contacts.of(agent)) {
         for (const other of [...contact.owners, this.contacts.firstUser(contact, agent) ?? agent]) {
           if (other === agent) continue;
-          if (!this.followers.has(agent) && !this.followers.has(other)) continue;
+          if (!followers.has(agent) && !followers.has(other)) continue;
           addTo(near, agent, other);
           addTo(near, other, agent);
         }
@@ -288,13 +317,22 @@ export class Clusters {
       }
     };
     spread([...this.byAgent.keys()]);
-    for (const follower of this.followers) {
+    for (const follower of followers) {
       if (this.byAgent.has(follower)) continue;
       this.byAgent.set(follower, { agents: [follower] });
       spread([follower]);
     }
   }
 }
+
+/** The seeds that its agents name, and whether all the agents that they join are its own. */
+const reachOf = remembered(({ contacts, components }: Division) => {
+  const all = flattened(contacts, (each) => each);
+  return {
+    seeds: [...new Set(all.map(({ seed }) => seed))].filter((seed) => seed !== undefined),
+    isClosed: all.every(({ owners }) => owners.every((owner) => components.has(owner))),
+  };
+});
 
 function linked(members: readonly Agent[], bonds: readonly Bond[]): UnionFind {
   const links = new UnionFind(members.length);
@@ -307,6 +345,16 @@ function nameOf({ product, cluster, isDev }: Agent): string | undefined {
   if (isDev) return `${product} -dev`;
   if (cluster.kind !== "unknown") return `${product} ${cluster.name}`;
   return product === "serf" && cluster.setting === undefined ? product : undefined;
+}
+
+function namesOf(agent: Agent): string[] {
+  const name = nameOf(agent);
+  return name === undefined ? [] : [name];
+}
+
+/** It does not say where it belongs, so that a join has to tell it. */
+function isFollower(agent: Agent): boolean {
+  return nameOf(agent) === undefined;
 }
 
 /** A Compose project or a Helm release counts as a folder of its own, whatever files are beside it. */

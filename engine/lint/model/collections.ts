@@ -7,6 +7,13 @@ export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
+/** As `flatMap`, which in V8 takes ten times as long; for what is done to all files or agents after each edit. */
+export function flattened<T, Part>(items: readonly T[], partsOf: (item: T) => readonly Part[]): Part[] {
+  const all: Part[] = [];
+  for (const item of items) for (const part of partsOf(item)) all.push(part);
+  return all;
+}
+
 /** Works it out once for each thing, which must never change: an agent, a fleet, a file's text. */
 export function remembered<K extends object, T>(of: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, { readonly value: T }>();
@@ -52,6 +59,17 @@ export function areSame<T>(
   );
 }
 
+/** From the first item in which two lists differ to the last: those of the old list, and those of the new one. */
+export function changeBetween<T>(
+  old: readonly T[],
+  now: readonly T[],
+): { readonly start: number; readonly removed: readonly T[]; readonly added: readonly T[] } {
+  let [start, oldEnd, end] = [0, old.length, now.length];
+  while (start < oldEnd && start < end && old[start] === now[start]) start++;
+  for (; start < oldEnd && start < end && old[oldEnd - 1] === now[end - 1]; end--) oldEnd--;
+  return { start, removed: old.slice(start, oldEnd), added: now.slice(start, end) };
+}
+
 /** `undefined` if two values are equally frequent, or there is none. */
 export function majorityOf<T>(values: Iterable<T>): T | undefined {
   const counts = new Map<T, number>();
@@ -64,7 +82,7 @@ export class UnionFind {
   private readonly parents: number[];
 
   constructor(size: number) {
-    this.parents = Array.from({ length: size }, (_, index) => index);
+    this.parents = new Array<number>(size).fill(0).map((_, index) => index);
   }
 
   /** The item's group, as the smallest index in it. */
@@ -87,18 +105,14 @@ export function circlesOf<T>(items: readonly T[], next: (item: T) => Iterable<T>
   const outOf = new Map(items.map((item) => [item, [...next(item)].filter((other) => into.has(other))]));
   for (const [item, others] of outOf) for (const other of others) into.get(other)?.push(item);
   const seen = new Set<T>();
-  const done = items.flatMap((item) => reached(item, outOf, seen));
+  const done = flattened(items, (item) => reached(item, outOf, seen));
   const placed = new Set<T>();
-  const groups = done.reverse().map((item) => new Set(reached(item, into, placed)));
+  const groups = done.reverse().map((item) => reached(item, into, placed));
   const order = new Map(items.map((item, at) => [item, at]));
   const first = ([item]: readonly T[]): number => (item === undefined ? 0 : (order.get(item) ?? 0));
   return groups
-    .filter(({ size }) => size > 0)
-    .map((group) =>
-      items.length === group.size
-        ? [...items]
-        : [...group].sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)),
-    )
+    .filter(({ length }) => length > 0)
+    .map((group) => group.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)))
     .sort((a, b) => first(a) - first(b));
 }
 

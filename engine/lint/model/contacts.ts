@@ -1,10 +1,11 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
-import { addTo, remembered } from "./collections.ts";
+import { addTo, areSame, changeBetween, remembered } from "./collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
+import type { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
 import { areOneFleet, exampleOfSite } from "./site.ts";
 
@@ -17,8 +18,6 @@ const NOBODY = [[]] as const;
 
 /** Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services, hosts files. */
 export class Ownership {
-  private readonly byHost = new Map<string, Claim[]>();
-  private readonly byLabel = new Map<string, Claim[]>();
   private readonly ips = new Map<string, string[]>();
   /** Names for which DNS, or one hosts file, has several addresses: an agent joins all of them. */
   private readonly rounds = new Map<string, readonly string[]>();
@@ -28,27 +27,10 @@ export class Ownership {
   private readonly isolated = new Set<string>();
 
   constructor(
-    agents: readonly Agent[],
-    records: readonly NameRecord[],
+    private readonly index: ListIndex<Agent>,
+    private readonly records: readonly NameRecord[],
     resolved: FleetSettings["resolved"] = new Map(),
   ) {
-    for (const agent of agents) {
-      for (const address of agent.addresses) {
-        addTo(this.byHost, address.host, { agent, address });
-        if (address.isName) addTo(this.byLabel, firstLabel(address.host), { agent, address });
-      }
-      for (const { bind, port } of agent.product === "consul" ? segmentsOf(agent) : []) {
-        if (bind === undefined || agent.addresses.some(({ host }) => host === bind)) continue;
-        const address = {
-          host: bind,
-          isName: false,
-          plane: "lan",
-          scope: agent.nameScope,
-          at: port.at,
-        } as const;
-        addTo(this.byHost, bind, { agent, address });
-      }
-    }
     for (const { name, ip, nameScope } of records) addTo(this.ips, `${nameScope}|${name}`, ip);
     for (const [name, ips] of resolved) for (const ip of ips) addTo(this.ips, `|${name}`, ip);
     const inFiles = new Map<string, string[]>();
@@ -56,7 +38,21 @@ export class Ownership {
       if (nameScope === "") addTo(inFiles, `${at.path}\n${name}`, ip);
     for (const [key, ips] of [...inFiles, ...resolved])
       if (ips.length > 1) this.rounds.set(key.slice(key.indexOf("\n") + 1), ips);
-    for (const claims of this.byHost.values()) this.noteIsolation(claims);
+    for (const agent of index.sharing(hostsOf, areOfSeveralSites)) this.noteIsolation(agent);
+  }
+
+  /** The agents whose joins may reach others than they did in the fleet before, the new ones included. */
+  movedSince(before: Ownership): readonly Agent[] {
+    const agents = this.index.items;
+    const { removed, added } = changeBetween(before.index.items, agents);
+    const isolated = [this, before].map((each) => [...each.isolated].sort().join("\n"));
+    if (isolated[0] !== isolated[1] || !areSame(this.records, before.records)) return agents;
+    const hosts = new Set([...removed, ...added].flatMap(hostsOf));
+    const names = [...this.ips].flatMap(([key, ips]) =>
+      ips.some((ip) => hosts.has(ip)) ? [key.slice(key.lastIndexOf("|") + 1)] : [],
+    );
+    const marks = new Set([...hosts, ...names].flatMap((host) => [host, firstLabel(host)]));
+    return [...new Set([...added, ...[...marks].flatMap((mark) => this.index.marked(joinedHosts, mark))])];
   }
 
   /** The agents that the join reaches, perhaps the joiner itself; empty if no file describes one. */
@@ -69,10 +65,10 @@ export class Ownership {
   machinesOf(join: Join, joiner: Agent): readonly (readonly Agent[])[] {
     if (join.target.kind !== "host") return NOBODY;
     const { host, isName, port } = join.target;
-    if (!isName && !this.byHost.has(host)) return NOBODY;
+    if (!isName && this.index.marked(hostsOf, host).length === 0) return NOBODY;
     const before = this.machines.get(join);
     if (before !== undefined) return before;
-    const round = this.rounds.get(host)?.map((ip) => this.byHost.get(ip) ?? []);
+    const round = this.rounds.get(host)?.map((ip) => this.claimsAt(ip));
     const found = (round ?? [])
       .map((all) => this.nearest(all, host, joiner))
       .filter(({ length }) => length > 0);
@@ -106,18 +102,25 @@ export class Ownership {
     return site !== other && this.isolated.has(pair(site, other));
   }
 
+  private claimsAt(host: string): readonly Claim[] {
+    const all = this.index.marked(hostsOf, host).flatMap(claimsOf);
+    return all.filter(({ address }) => address.host === host);
+  }
+
   private claimsOn(host: string, isName: boolean, joiner: Agent): readonly Claim[] {
-    const exact = this.byHost.get(host) ?? [];
+    const exact = this.claimsAt(host);
     if (!isName) return exact;
     const scopes = new Set([joiner.nameScope, ""]);
     const ips = [...scopes].flatMap((scope) => this.ips.get(`${scope}|${host}`) ?? []);
-    const resolved = ips.flatMap((ip) => this.byHost.get(ip) ?? []);
+    const resolved = ips.flatMap((ip) => this.claimsAt(ip));
     if (exact.length + resolved.length > 0) return [...exact, ...resolved];
     // Within one site, a short name matches the first label of a full one.
-    const alike = this.byLabel.get(firstLabel(host)) ?? [];
-    return alike.filter(
-      ({ agent, address }) => agent.site === joiner.site && isShortName(host) !== isShortName(address.host),
-    );
+    const label = firstLabel(host);
+    const alike = this.index.marked(labelsOf, label).filter(({ site }) => site === joiner.site);
+    return alike
+      .flatMap(claimsOf)
+      .filter(({ address }) => address.isName && firstLabel(address.host) === label)
+      .filter(({ address }) => isShortName(host) !== isShortName(address.host));
   }
 
   /** Another environment's machine is reached only by an address that means one machine in both. */
@@ -128,13 +131,45 @@ export class Ownership {
   }
 
   /** If agents of two sites have the same address, the networks of these sites are separate. */
-  private noteIsolation(claims: readonly Claim[]): void {
-    if (claims.length < 2) return;
-    const literal = claims.filter(({ address }) => !address.isName && !isLoopbackHost(address.host));
-    const sites = [...new Set(literal.map(({ agent }) => agent.site))];
-    for (const one of sites)
-      for (const other of sites) if (one !== other) this.isolated.add(pair(one, other));
+  private noteIsolation(agent: Agent): void {
+    for (const { address } of claimsOf(agent)) {
+      if (address.isName || isLoopbackHost(address.host)) continue;
+      for (const { site } of this.index.marked(hostsOf, address.host))
+        if (site !== agent.site) this.isolated.add(pair(site, agent.site));
+    }
   }
+}
+
+/** Its addresses, and those on which only a segment listens. */
+function claimsOf(agent: Agent): Claim[] {
+  const claims = agent.addresses.map((address) => ({ agent, address }));
+  for (const { bind, port } of agent.product === "consul" ? segmentsOf(agent) : []) {
+    if (bind === undefined || agent.addresses.some(({ host }) => host === bind)) continue;
+    claims.push({
+      agent,
+      address: { host: bind, isName: false, plane: "lan", scope: agent.nameScope, at: port.at },
+    });
+  }
+  return claims;
+}
+
+function hostsOf(agent: Agent): string[] {
+  return claimsOf(agent).map(({ address }) => address.host);
+}
+
+function labelsOf({ addresses }: Agent): string[] {
+  return addresses.filter(({ isName }) => isName).map(({ host }) => firstLabel(host));
+}
+
+/** Of a name the first label, by which it may match. */
+function joinedHosts({ joins }: Agent): string[] {
+  return joins.flatMap(({ target }) =>
+    target.kind !== "host" ? [] : target.isName ? firstLabel(target.host) : target.host,
+  );
+}
+
+function areOfSeveralSites(agents: readonly Agent[]): boolean {
+  return agents.some(({ site }) => site !== agents[0]?.site);
 }
 
 /** Names and container addresses are valid only inside their project, loopback addresses only on one machine. */
@@ -187,32 +222,40 @@ const seedsOf = remembered((agent: Agent): readonly Omit<JoinContact, "owners">[
     }),
 );
 
+function seedMarks(agent: Agent): string[] {
+  return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
+}
+
 export class Contacts {
-  private readonly byAgent = new Map<Agent, readonly JoinContact[]>();
-  private readonly bySeed = new Map<string, Agent[]>();
+  private readonly byAgent: Map<Agent, readonly JoinContact[]>;
   private readonly splitNames: ReadonlySet<string>;
 
   constructor(
-    agents: readonly Agent[],
+    private readonly index: ListIndex<Agent>,
     private readonly ownership: Ownership,
     { splitHorizonNames }: FleetSettings,
+    before?: Contacts,
   ) {
     this.splitNames = new Set(splitHorizonNames.map((name) => name.toLowerCase()));
-    for (const agent of agents) {
-      const contacts = this.contactsOf(agent);
-      this.byAgent.set(agent, contacts);
-      for (const { seed } of contacts) if (seed !== undefined) addTo(this.bySeed, seed, agent);
-    }
+    this.byAgent = new Map(before?.byAgent);
+    for (const agent of changeBetween(before?.index.items ?? [], index.items).removed)
+      this.byAgent.delete(agent);
+    for (const agent of before === undefined ? index.items : ownership.movedSince(before.ownership))
+      this.byAgent.set(agent, this.contactsOf(agent));
   }
 
+  /** The very same list as in the fleet before means that all its joins, WAN joins too, reach whom they reached then. */
   of(agent: Agent): readonly JoinContact[] {
     return this.byAgent.get(agent) ?? [];
   }
 
+  usersOf(seed: string | undefined): readonly Agent[] {
+    return seed === undefined ? [] : this.index.marked(seedMarks, seed);
+  }
+
   /** The first agent that names the contact's seed and means the same machine by it, perhaps the agent itself. */
   firstUser({ seed, join }: JoinContact, agent: Agent): Agent | undefined {
-    const users = seed === undefined ? [] : (this.bySeed.get(seed) ?? []);
-    return users.find((user) => user === agent || this.meansOneMachine(join, user, agent));
+    return this.usersOf(seed).find((user) => user === agent || this.meansOneMachine(join, user, agent));
   }
 
   /** Whether the address leads both agents to the same machine. */

@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import { addTo, areSame } from "./collections.ts";
+import { addTo, areSame, flattened, remembered } from "./collections.ts";
 import { copiedFiles, mountedFiles, placesByName, placesOf, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import { hostFolderOf } from "./relation.ts";
@@ -31,8 +31,8 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
   const hidesFlags = launch.lines.some((each) => each.hidesFlags) || launch.hasUnknownConfig;
   const isTemplate = files.some((file) => file.isTemplate);
   return {
-    // Compose services may have one command line by an anchor, so the service's name is needed too.
-    id: `${product}:${launch.path}@${launch.lines.length > 0 ? launch.home.span.start : 0}:${files[0]?.id ?? ""}:${launch.names[0]?.host ?? ""}`,
+    // Compose services may have one command line by an anchor, and machines one first file, so all of it is needed.
+    id: `${product}:${launch.path}@${launch.lines.length > 0 ? launch.home.span.start : 0}:${files.map(({ id }) => id).join()}:${launch.names[0]?.host ?? ""}`,
     product,
     system: line?.system ?? product,
     files: unique([launch.path, ...files.map(({ path }) => path)]),
@@ -98,11 +98,11 @@ function unique<T>(items: readonly T[]): T[] {
 
 /** Which files form one agent: command lines first, then config directories, then single files. In the order of paths. */
 export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
-  const all = files.flatMap((file) => file.fragments);
+  const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
   let index: ConfigIndex | undefined;
   const used = new Set<string>();
-  const launches = apartVariants(files.flatMap((file) => file.launches));
+  const launches = apartVariants(flattened(files, (file) => file.launches));
   const started = launches
     .filter(isAgent)
     .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments)), fragments, used));
@@ -268,13 +268,26 @@ const CONFIG_FOLDER = /^(?:.*\.d|consul|config|conf|server.*|client.*)$/;
 function groupFolders(fragments: readonly Fragment[]): AgentDraft[] {
   const byFolder = new Map<string, Fragment[]>();
   for (const fragment of fragments) addTo(byFolder, folderIdOf(fragment), fragment);
-  return [...byFolder].flatMap(([folder, files]) => folderDrafts(folder, files));
+  return flattened([...byFolder], ([folder, files]) => {
+    const [first] = files;
+    const before = first && DRAFTS.get(first);
+    if (before !== undefined && areSame(before.files, files)) return before.drafts;
+    const drafts = folderDrafts(folder, files);
+    if (first !== undefined) DRAFTS.set(first, { files, drafts });
+    return drafts;
+  });
 }
 
-function folderIdOf({ id, path, writtenTo }: Fragment): string {
+/** The drafts that were last made of a folder's files, by the first of them. */
+const DRAFTS = new WeakMap<
+  Fragment,
+  { readonly files: readonly Fragment[]; readonly drafts: readonly AgentDraft[] }
+>();
+
+const folderIdOf = remembered(({ id, path, writtenTo }: Fragment): string => {
   if (writtenTo !== undefined) return `${path}#${folderOf(writtenTo)}`;
   return id === path ? folderOf(path) : id;
-}
+});
 
 function folderDrafts(folder: string, files: readonly Fragment[]): AgentDraft[] {
   const certain = new Set(
@@ -287,24 +300,8 @@ function folderDrafts(folder: string, files: readonly Fragment[]): AgentDraft[] 
     const sorted = [...own].sort((a, b) => compare(a.path, b.path));
     const isOne = sorted.length > 1 && CONFIG_FOLDER.test(name) && !contradict(sorted);
     const agents = isOne ? [sorted] : withBase(sorted);
-    return agents.map((group) => groupDraft(product, group)).filter((draft) => draft !== undefined);
+    return agents.flatMap((group) => fileDraft(product, group, hostFolderOf(group[0]?.path ?? "")) ?? []);
   });
-}
-
-/** The draft that was last made of files that begin with this one. */
-const DRAFTS = new WeakMap<
-  Fragment,
-  { readonly files: readonly Fragment[]; readonly draft: AgentDraft | undefined }
->();
-
-function groupDraft(product: GossipProduct, files: readonly Fragment[]): AgentDraft | undefined {
-  const [first] = files;
-  if (first === undefined) return undefined;
-  const before = DRAFTS.get(first);
-  if (before?.draft?.product === product && areSame(before.files, files)) return before.draft;
-  const draft = fileDraft(product, files, hostFolderOf(first.path));
-  DRAFTS.set(first, { files, draft });
-  return draft;
 }
 
 /** Each file is an agent; but `server.hcl` and `client.hcl` that can't run alone are read after the `base.hcl` beside them. */

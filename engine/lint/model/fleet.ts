@@ -1,12 +1,12 @@
 /** All that the files describe: agents, the lanes they form, and which agent has an address. */
 import { clusterOf, type Agent, type AgentAddress } from "./agent.ts";
 import { Clusters } from "./clusters.ts";
-import { addTo, remembered } from "./collections.ts";
 import { Contacts, Ownership } from "./contacts.ts";
 import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin } from "./facts.ts";
 import { isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
 import type { Join } from "./join.ts";
 import { Federation, lanesOf, type ConfigLane } from "./lane.ts";
+import { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
 import { environmentWord, exampleOfSite } from "./site.ts";
 import { known, type Source, type Where } from "./source.ts";
@@ -14,6 +14,8 @@ import { known, type Source, type Where } from "./source.ts";
 export interface Fleet {
   /** In the order of their first files' paths; includes `-dev` agents. */
   readonly agents: readonly Agent[];
+  /** A rule about the whole fleet picks its agents here, and so doesn't look at all of them after each edit. */
+  readonly index: ListIndex<Agent>;
   /** Agents whose cluster has a name, grouped by product, name and site, then by their joins. */
   readonly lanes: readonly ConfigLane[];
   /** Which agents are meant to be one cluster, and which joins lead from one to another. */
@@ -57,15 +59,16 @@ export interface FleetParts {
   readonly source: (path: string) => Source | undefined;
 }
 
-export function buildFleet(parts: FleetParts): Fleet {
+/** What has not changed is taken from `before`, which must have the same settings. */
+export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const { agents, records, settings, source, headlessServices, labelledPods } = parts;
-  const ownership = new Ownership(agents, records, settings.resolved);
-  const contacts = new Contacts(agents, ownership, settings);
-  const clusters = new Clusters(agents, contacts, ownership);
-  const lanes = lanesOf(agents, clusters);
-  const laneByAgent = new Map<Agent, ConfigLane>(
-    lanes.flatMap((lane) => lane.agents.map((agent) => [agent, lane])),
-  );
+  const index = new ListIndex(agents, before?.index);
+  const ownership = new Ownership(index, records, settings.resolved);
+  const contacts = new Contacts(index, ownership, settings, before?.contacts);
+  const clusters = new Clusters(index, contacts, ownership, before?.clusters);
+  const lanes = index.sorted(clusters.divisions.flatMap(lanesOf), (lane) => lane.agents[0]);
+  const laneByAgent = new Map<Agent, ConfigLane>();
+  for (const lane of lanes) for (const agent of lane.agents) laneByAgent.set(agent, lane);
   const laneOf = (agent: Agent): ConfigLane | undefined => laneByAgent.get(agent);
   const federation = new Federation(lanes, laneOf, ownership, settings);
   const counts = new Map<string, Set<string>>();
@@ -78,6 +81,7 @@ export function buildFleet(parts: FleetParts): Fleet {
   const positionOf = ({ path, span }: Where): number => source(path)?.position(span.start).line ?? 1;
   return {
     agents,
+    index,
     lanes,
     settings,
     headlessServices,
@@ -101,7 +105,7 @@ export function buildFleet(parts: FleetParts): Fleet {
 /** Agents of the same product, cluster name and environment, the agent itself included; empty where its name is unknown. */
 export function agentsOfDatacenter(agent: Agent, fleet: Fleet): readonly Agent[] {
   const key = datacenterKey(agent);
-  return key === undefined ? [] : (datacentersOf(fleet).get(key) ?? []);
+  return key === undefined ? [] : fleet.index.marked(datacenterMarks, key);
 }
 
 /** Equal for agents of one datacenter and environment; undefined where the agent's is unknown. */
@@ -117,40 +121,23 @@ export function areInDatacenterOf(agent: Agent, others: readonly Agent[]): boole
   return names.includes(own) ? undefined : false;
 }
 
-/** By `datacenterKey`. */
-export const datacentersOf = remembered((fleet: Fleet): ReadonlyMap<string, readonly Agent[]> => {
-  const found = new Map<string, Agent[]>();
-  for (const agent of fleet.agents) {
-    const key = agent.isDev ? undefined : datacenterKey(agent);
-    if (key !== undefined) addTo(found, key, agent);
-  }
-  return found;
-});
+function datacenterMarks(agent: Agent): string[] {
+  const key = agent.isDev ? undefined : datacenterKey(agent);
+  return key === undefined ? [] : [key];
+}
 
 /**
- * Finds the agents at an address in all environments, for rules about clusters that must not meet. Only literal
+ * The agents at an address in all environments, for rules about clusters that must not meet. Only literal
  * addresses and full names count; a short name means another machine in each place.
  */
-export class AddressBook {
-  private readonly agents = new Map<string, Agent[]>();
+export function agentsAnywhereAt(host: string, { index }: Fleet): readonly Agent[] {
+  return index.marked(globalHosts, host);
+}
 
-  constructor(fleet: Fleet) {
-    for (const agent of fleet.agents) {
-      for (const address of agent.addresses) {
-        if (address.scope === "" && meansOneMachine(address)) this.add(address.host, agent);
-      }
-    }
-  }
-
-  ownersOf(host: string): readonly Agent[] {
-    return this.agents.get(host) ?? [];
-  }
-
-  private add(host: string, agent: Agent): void {
-    const owners = this.agents.get(host);
-    if (owners === undefined) this.agents.set(host, [agent]);
-    else if (!owners.includes(agent)) owners.push(agent);
-  }
+function globalHosts({ addresses }: Agent): string[] {
+  return addresses
+    .filter((address) => address.scope === "" && meansOneMachine(address))
+    .map(({ host }) => host);
 }
 
 export function meansOneMachine({ host, isName }: Pick<AgentAddress, "host" | "isName">): boolean {

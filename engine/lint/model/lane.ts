@@ -1,8 +1,8 @@
 /** A lane: the agents and files that are meant to be one gossip pool. */
 import { folderOf } from "../fileNames.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
-import type { Clusters } from "./clusters.ts";
-import { addTo, UnionFind } from "./collections.ts";
+import type { Division } from "./clusters.ts";
+import { addTo, flattened, remembered, UnionFind } from "./collections.ts";
 import { seedOf, type Ownership } from "./contacts.ts";
 import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";
@@ -24,16 +24,15 @@ export interface ConfigLane {
   readonly seeds: readonly Join[];
 }
 
-/** All lanes, in the order of their first agents. */
-export function lanesOf(agents: readonly Agent[], clusters: Clusters): ConfigLane[] {
+/** The lanes of the agents of one name. */
+export const lanesOf = remembered(({ components }: Division): readonly ConfigLane[] => {
   const groups = new Map<string, Agent[]>();
-  for (const agent of agents)
-    if (!agent.isDev && agent.cluster.kind !== "unknown")
-      addTo(groups, `${clusters.componentOf(agent)}|${agent.site}`, agent);
-  return [...groups.values()].flatMap((group) => laneOf(group, clusters) ?? []);
-}
+  for (const [agent, component] of components)
+    if (!agent.isDev) addTo(groups, `${component}|${agent.site}`, agent);
+  return [...groups.values()].flatMap((group) => laneOf(group, components) ?? []);
+});
 
-function laneOf(agents: readonly Agent[], clusters: Clusters): ConfigLane | undefined {
+function laneOf(agents: readonly Agent[], components: Division["components"]): ConfigLane | undefined {
   const [first] = agents;
   if (first === undefined || first.cluster.kind === "unknown") return undefined;
   const { product, site, cluster } = first;
@@ -42,17 +41,11 @@ function laneOf(agents: readonly Agent[], clusters: Clusters): ConfigLane | unde
     product,
     name: cluster.name,
     site,
-    component: clusters.componentOf(first),
+    component: components.get(first) ?? first.id,
     agents,
     servers: agents.filter(({ isServer }) => isServer === true),
-    seeds: agents.flatMap(({ joins }) => joins.filter(({ list }) => list !== "wan")),
+    seeds: flattened(agents, ({ joins }) => joins).filter(({ list }) => list !== "wan"),
   };
-}
-
-/** A server that WAN-joins an agent of another lane. */
-export interface WanEdge {
-  readonly from: Agent;
-  readonly to: Agent;
 }
 
 /**
@@ -72,8 +65,8 @@ export class Federation {
     this.index = new Map(lanes.map((lane, index) => [lane, index]));
     this.links = new UnionFind(lanes.length);
     for (const lane of lanes) {
-      for (const { to } of wanEdgesOf(lane, ownership)) {
-        const other = laneOf(to);
+      for (const owner of wanJoinsOf(lane).flatMap(({ join, agent }) => ownership.ownersOf(join, agent))) {
+        const other = laneOf(owner);
         if (other !== undefined) this.join(lane, other);
       }
       for (const primary of primariesOf(lane, lanes)) this.join(lane, primary);
@@ -106,39 +99,30 @@ export class Federation {
 }
 
 /** Nomad has one pool for all regions, so each of its server joins counts as a WAN join. */
-export function wanEdgesOf(lane: ConfigLane, ownership: Ownership): WanEdge[] {
-  const list = lane.product === "nomad" ? "lan" : "wan";
-  return lane.agents.flatMap((from) =>
-    from.joins
-      .filter((join) => join.list === list)
-      .flatMap((join) => ownership.ownersOf(join, from).map((to) => ({ from, to }))),
+const wanJoinsOf = remembered(({ product, agents }: ConfigLane) => {
+  const list = product === "nomad" ? "lan" : "wan";
+  return flattened(agents, (agent) =>
+    agent.joins.filter((join) => join.list === list).map((join) => ({ join, agent })),
   );
-}
+});
 
 /** Lanes with an equal mark are federated: a WAN seed or selector, or mesh gateways with the same primary. */
 function marksOf(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
-  const { product, agents } = lane;
-  if (product === "nomad")
-    return agents.flatMap((agent) =>
-      agent.joins.flatMap((join) => (join.list === "lan" ? (seedOf(join, agent) ?? []) : [])),
-    );
-  if (product !== "consul") return [];
-  const wan = agents.flatMap((agent) =>
-    agent.joins.filter(({ list }) => list === "wan").map((join) => ({ join, agent })),
-  );
+  if (lane.product !== "consul" && lane.product !== "nomad") return [];
+  const seeds = wanJoinsOf(lane).flatMap(({ join, agent }) => seedOf(join, agent) ?? []);
   const centre = primaryNames(lane)[0] ?? (primaries.has(lane.name) ? lane.name : "");
-  const gateways = agents.some(
-    ({ settings }) => known(settings.scalar("connect.enable_mesh_gateway_wan_federation")) === true,
-  );
-  return [
-    ...wan.flatMap(({ join, agent }) => seedOf(join, agent) ?? []),
-    ...(gateways ? [`mesh gateways ${centre}`] : []),
-  ];
+  return lane.product === "consul" && hasMeshGateways(lane) ? [...seeds, `mesh gateways ${centre}`] : seeds;
 }
 
-function primaryNames({ servers }: ConfigLane): string[] {
-  return [...new Set(servers.flatMap(({ primary }) => known(primary)?.toLowerCase() ?? []))];
-}
+const hasMeshGateways = remembered(({ agents }: ConfigLane): boolean =>
+  agents.some(
+    ({ settings }) => known(settings.scalar("connect.enable_mesh_gateway_wan_federation")) === true,
+  ),
+);
+
+const primaryNames = remembered(({ servers }: ConfigLane): readonly string[] => [
+  ...new Set(servers.flatMap(({ primary }) => known(primary)?.toLowerCase() ?? [])),
+]);
 
 /** The lanes that its servers name as primary. Of several clusters with that name, those in the same folder. */
 function primariesOf(lane: ConfigLane, lanes: readonly ConfigLane[]): readonly ConfigLane[] {

@@ -7,8 +7,12 @@ import { exampleOfSite } from "./site.ts";
 import { known, type Known } from "./source.ts";
 
 /** Agents with a `memberlist` block, in path order. */
-export function memberlistAgents({ agents }: Fleet): readonly Agent[] {
-  return agents.filter(({ product, isDev }) => product === "memberlist" && !isDev);
+export function memberlistAgents({ index }: Fleet): readonly Agent[] {
+  return index.those(isOfMemberlist);
+}
+
+function isOfMemberlist({ product, isDev }: Agent): boolean {
+  return product === "memberlist" && !isDev;
 }
 
 /** The label that keeps a pool's packets apart; undefined where nobody wrote it, or a placeholder hides it. */

@@ -1,6 +1,6 @@
 /** Nomad servers that find each other in Consul: `server_auto_join` joins whoever registers the same service. */
 import { folderOf } from "../fileNames.ts";
-import type { Agent } from "./agent.ts";
+import { isNomad, type Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
 import { haveDifferentKeys } from "./gossip.ts";
 import { isLoopbackHost } from "./host.ts";
@@ -22,9 +22,9 @@ export interface Registration {
 }
 
 export function registrationsOf(fleet: Fleet): Registration[] {
-  return fleet.agents.flatMap((agent) => {
-    const { product, isServer, isDev, cluster, settings } = agent;
-    if (product !== "nomad" || isServer !== true || isDev || cluster.kind === "unknown") return [];
+  return fleet.index.those(isNomad).flatMap((agent) => {
+    const { isServer, isDev, cluster, settings } = agent;
+    if (isServer !== true || isDev || cluster.kind === "unknown") return [];
     const block = settings.history("consul").at(-1);
     const address = settings.scalar("consul.address");
     const autoJoin = settings.scalar("consul.server_auto_join");

@@ -45,7 +45,7 @@ export function siteOf(path: string, examples: ReadonlySet<string>): string {
 }
 
 /** The site of each of these places of agents, in a workspace with these files. */
-export function sitesOf(places: readonly string[], paths: readonly string[]): (place: string) => string {
+export function sitesOf(places: readonly string[], paths: readonly string[]): readonly string[] {
   const examples = exampleFolders(paths);
   const byName = environmentsByName(places);
   const folders = new Map<string, string>();
@@ -54,8 +54,7 @@ export function sitesOf(places: readonly string[], paths: readonly string[]): (p
     folders.set(folderOf(place), site);
     return site === exampleOfSite(site) ? site + (byName.get(place) ?? "") : site;
   };
-  const sites = new Map(places.map((place) => [place, siteAt(place)]));
-  return (place) => sites.get(place) ?? "";
+  return places.map(siteAt);
 }
 
 /** Whether the sites are two environments of one fleet, which must stay separate. */

@@ -1,7 +1,7 @@
 /** Serf's snapshot in an agent's data folder: whom the agent joins again when it starts. Source: serf snapshot.go. */
 import { parseHostPort } from "../../base/address.ts";
 import { folderOf } from "../fileNames.ts";
-import type { Agent } from "./agent.ts";
+import { isSerf, type Agent } from "./agent.ts";
 import { addTo, majorityOf } from "./collections.ts";
 import type { Rejoin } from "./facts.ts";
 import { datacenterKey, type Fleet } from "./fleet.ts";
@@ -89,9 +89,9 @@ interface SnapshotPath {
 }
 
 /** Where Serf agents keep their snapshots, each with the agents of other clusters that have theirs at that path. */
-export function snapshotPaths({ agents }: Fleet): (SnapshotPath & { readonly twins: SnapshotPath[] })[] {
-  const all = agents.flatMap((agent) => {
-    const setting = agent.product === "serf" ? agent.settings.scalar("snapshot_path") : undefined;
+export function snapshotPaths({ index }: Fleet): (SnapshotPath & { readonly twins: SnapshotPath[] })[] {
+  const all = index.those(isSerf).flatMap((agent) => {
+    const setting = agent.settings.scalar("snapshot_path");
     return setting?.known === true && setting.value !== "" ? [{ agent, setting }] : [];
   });
   return all.map((one) => {

@@ -2,7 +2,13 @@
 import { ipToBytes } from "../../base/address.ts";
 import { say, t } from "../../base/sentence.ts";
 import { clusterOf, type Agent, type AgentAddress } from "../model/agent.ts";
-import { allowListOf, covers, type AllowList, type AllowListEntry } from "../model/allowList.ts";
+import {
+  allowListOf,
+  hasAllowList,
+  covers,
+  type AllowList,
+  type AllowListEntry,
+} from "../model/allowList.ts";
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Where } from "../model/source.ts";
@@ -17,7 +23,7 @@ export const allowedCidrsAdmitForeign: Rule = {
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
-    const agents = fleet.agents.filter(({ product, isDev }) => product === "consul" && !isDev);
+    const agents = fleet.index.those(hasAllowList);
     const admitted = new Admissions(fleet);
     for (const agent of agents) {
       const list = allowListOf(agent, KEY);
@@ -104,6 +110,7 @@ function lanAddresses({ addresses }: Agent): readonly AgentAddress[] {
 /** Reports datacenters without the list, while another one of the site has it. */
 function* unguarded(agents: readonly Agent[], fleet: Fleet): Iterable<Report> {
   const withList = agents.filter(isGuarded);
+  if (withList.length === 0) return;
   for (const lane of fleet.lanes) {
     if (lane.product !== "consul" || lane.agents.some(({ settings }) => settings.has(KEY))) continue;
     const server = lane.servers.find(({ isClosed, isDev }) => isClosed && !isDev);

@@ -2,7 +2,14 @@
 import { say, t } from "../../base/sentence.ts";
 import type { TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import { allowListOf, allowListText, allows, type AllowList, type AllowListKey } from "../model/allowList.ts";
+import {
+  allowListOf,
+  hasAllowList,
+  allowListText,
+  allows,
+  type AllowList,
+  type AllowListKey,
+} from "../model/allowList.ts";
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { reachableIp } from "../model/gossip.ts";
 import type { Where } from "../model/source.ts";
@@ -16,8 +23,7 @@ export const allowedCidrsExcludeOwnPool: Rule = {
   scope: "fleet",
   *check(fleet) {
     const strangers = new Map<string, readonly Agent[]>();
-    for (const agent of fleet.agents) {
-      if (agent.product !== "consul" || agent.isDev) continue;
+    for (const agent of fleet.index.those(hasAllowList)) {
       yield* reportsOf(agent, "serf_lan_allowed_cidrs", fleet, (list) => [
         ...shutOutMates(agent, list, fleet, strangers),
         ...shutOutSeeds(agent, "lan", list),

@@ -1,6 +1,6 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
 import { say, t } from "../../base/sentence.ts";
-import { clusterNoun, type Agent } from "../model/agent.ts";
+import { hasAutoJoin, clusterNoun, type Agent } from "../model/agent.ts";
 import { dependsOnPlace, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
@@ -42,8 +42,8 @@ interface Use {
   readonly autoJoin: AutoJoin;
 }
 
-function usesOf({ agents }: Fleet): Use[] {
-  return agents.flatMap((agent) => {
+function usesOf({ index }: Fleet): Use[] {
+  return index.those(hasAutoJoin).flatMap((agent) => {
     const { product, cluster, isDev, joins } = agent;
     if ((product !== "consul" && product !== "nomad") || isDev || cluster.kind === "unknown") return [];
     return joins.flatMap((join) => {

@@ -1,5 +1,6 @@
 /** GM504: the selector that finds the servers of all datacenters, in a LAN list. */
 import { say, t } from "../../base/sentence.ts";
+import { hasAutoJoin } from "../model/agent.ts";
 import { isIncomparable } from "../model/autoJoin.ts";
 import { remembered } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -15,7 +16,7 @@ export const autoJoinWanSelectorInLan: Rule = {
   *check(fleet) {
     const federationWide = wanSelectors(fleet);
     if (federationWide.size === 0) return;
-    for (const { product, isDev, joins } of fleet.agents) {
+    for (const { product, isDev, joins } of fleet.index.those(hasAutoJoin)) {
       if (product !== "consul" || isDev) continue;
       for (const join of joins) {
         if (join.list !== "lan" || join.target.kind !== "autoJoin") continue;
@@ -33,12 +34,12 @@ export const autoJoinWanSelectorInLan: Rule = {
 };
 
 /** Selectors of WAN lists, each with its first use; empty while the workspace knows one datacenter only. */
-export const wanSelectors = remembered(({ agents }: Fleet): ReadonlyMap<string, Where> => {
+export const wanSelectors = remembered(({ index, lanes }: Fleet): ReadonlyMap<string, Where> => {
   const found = new Map<string, Where>();
-  const datacenters = new Set<string>();
-  for (const { product, isDev, cluster, joins } of agents) {
+  const datacenters = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
+  for (const { product, isDev, joins } of index.those(hasAutoJoin)) {
     if (product !== "consul" || isDev) continue;
-    if (cluster.kind !== "unknown") datacenters.add(cluster.name);
+
     for (const { list, target, at } of joins) {
       if (list !== "wan" || target.kind !== "autoJoin" || isIncomparable(target.autoJoin)) continue;
       if (!found.has(target.autoJoin.selector)) found.set(target.autoJoin.selector, at);

@@ -1,6 +1,6 @@
 /** GM502: a selector that would find the next datacenter's machines just as well. */
 import { say, t } from "../../base/sentence.ts";
-import type { Agent } from "../model/agent.ts";
+import { hasAutoJoin, type Agent } from "../model/agent.ts";
 import {
   isIncomparable,
   isKnownProvider,
@@ -21,11 +21,11 @@ export const autoJoinWithoutDatacenter: Rule = {
   severity: "information",
   scope: "fleet",
   *check(fleet) {
-    if (!fleet.agents.some(({ joins }) => joins.some(({ target }) => target.kind === "autoJoin"))) return;
-    const datacenters = datacentersByProvider(fleet);
+    const agents = fleet.index.those(hasAutoJoin);
+    const datacenters = datacentersBy(({ provider }) => provider, agents);
     const federationWide = wanSelectors(fleet);
-    const sharedSelectors = lanSelectorsOfSeveral(fleet);
-    for (const agent of fleet.agents) {
+    const sharedSelectors = lanSelectorsOfSeveral(agents);
+    for (const agent of agents) {
       yield* zoneReports(agent, fleet);
       if (agent.product !== "consul" || agent.isDev || agent.cluster.kind !== "named") continue;
       const { name } = agent.cluster;
@@ -66,23 +66,19 @@ function* zoneReports(agent: Agent, fleet: Fleet): Iterable<Report> {
   };
 }
 
-function datacentersByProvider(fleet: Fleet): ReadonlyMap<string, ReadonlySet<string>> {
-  return datacentersBy(({ provider }) => provider, fleet);
-}
-
 /** Selectors that two datacenters of one site use. */
-function lanSelectorsOfSeveral(fleet: Fleet): ReadonlySet<string> {
-  const sites = new Set(fleet.agents.map(({ site }) => site));
+function lanSelectorsOfSeveral(all: readonly Agent[]): ReadonlySet<string> {
+  const sites = new Set(all.map(({ site }) => site));
   const shared = [...sites].flatMap((site) => {
-    const agents = fleet.agents.filter((agent) => agent.site === site);
-    return [...datacentersBy(({ selector }) => selector, { agents })].filter(([, names]) => names.size > 1);
+    const agents = all.filter((agent) => agent.site === site);
+    return [...datacentersBy(({ selector }) => selector, agents)].filter(([, names]) => names.size > 1);
   });
   return new Set(shared.map(([selector]) => selector));
 }
 
 function datacentersBy(
   keyOf: (autoJoin: AutoJoin) => string,
-  { agents }: Pick<Fleet, "agents">,
+  agents: readonly Agent[],
 ): ReadonlyMap<string, ReadonlySet<string>> {
   const found = new Map<string, Set<string>>();
   for (const agent of agents) {

@@ -14,7 +14,7 @@ export const dataDirShared: Rule = {
   scope: "fleet",
   *check(fleet) {
     const earlier = new Map<string, StatePlace[]>();
-    for (const place of fleet.agents.flatMap(statePlaces)) {
+    for (const place of fleet.index.sharing(machineMarks).flatMap(statePlaces)) {
       let first: StatePlace | undefined;
       for (const mark of machineMarks(place.agent)) {
         first ??= earlier.get(mark)?.find((other) => isShared(other, place));

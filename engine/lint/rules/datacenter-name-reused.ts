@@ -1,7 +1,7 @@
 /** GM104: two clusters that nothing connects, under one name. */
 import { say, t } from "../../base/sentence.ts";
 import { clusterNoun, clusterPlace, PRODUCT_NAME, type Agent } from "../model/agent.ts";
-import { addTo } from "../model/collections.ts";
+import { addTo, flattened } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
@@ -55,7 +55,7 @@ function clustersOf({ lanes }: Fleet): NamedCluster[] {
   }
   return [...byComponent.values()].flatMap((parts) => {
     const [first] = parts;
-    const servers = parts.flatMap((lane) => lane.servers);
+    const servers = flattened(parts, (lane) => lane.servers);
     const [server] = parts.some((lane) => lane.agents.some(mayMeetOthers)) ? servers : [];
     const sites = new Set(parts.map(({ site }) => site));
     if (first === undefined || server === undefined) return [];

@@ -2,6 +2,7 @@
 import { say, t } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { remembered } from "../model/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Known } from "../model/source.ts";
@@ -53,25 +54,21 @@ interface Spelling {
 }
 
 /** Literal names as written, in path order. */
-function namesOf({ agents }: Fleet): Spelling[] {
-  const found = new Map<string, { name: string; agents: Agent[]; uses: Known<string>[] }>();
-  for (const agent of agents) {
-    const { product, site, cluster, isDev } = agent;
-    if (isDev || cluster.kind !== "named" || (product !== "consul" && product !== "nomad")) continue;
-    const name = cluster.setting.value;
-    const key = `${product}|${site}|${name}`;
-    const spelling = found.get(key) ?? { name, agents: [], uses: [] };
-    spelling.agents.push(agent);
-    spelling.uses.push(cluster.setting);
-    found.set(key, spelling);
-  }
-  return [...found.values()].flatMap(({ name, agents: own, uses }) => {
-    const [agent] = own;
-    const [first] = uses;
-    if (agent === undefined || first === undefined) return [];
-    return [{ name, product: agent.product, site: agent.site, agents: own, uses, first }];
-  });
+function namesOf({ index }: Fleet): Spelling[] {
+  return index.groups(spellingMarks).flatMap(spellingOf);
 }
+
+function spellingMarks({ product, site, cluster, isDev }: Agent): string[] {
+  if (isDev || cluster.kind !== "named" || (product !== "consul" && product !== "nomad")) return [];
+  return [`${product}|${site}|${cluster.setting.value}`];
+}
+
+const spellingOf = remembered((agents: readonly Agent[]): Spelling[] => {
+  const uses = agents.flatMap(({ cluster }) => (cluster.kind === "named" ? [cluster.setting] : []));
+  const [[agent], [first]] = [agents, uses];
+  if (agent === undefined || first === undefined) return [];
+  return [{ name: first.value, product: agent.product, site: agent.site, agents, uses, first }];
+});
 
 /** The more frequent spelling is the right one; of two equally frequent ones, the lower-cased one, then the first. */
 function outweighs(one: Spelling, other: Spelling): boolean {

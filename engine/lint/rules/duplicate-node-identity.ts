@@ -15,10 +15,9 @@ export const duplicateNodeIdentity: Rule = {
   scope: "fleet",
   *check(fleet) {
     const seen = new Map<string, { readonly agent: Agent; readonly setting: Known<string> }[]>();
-    for (const agent of fleet.agents.filter(({ isDev }) => !isDev)) {
+    for (const agent of fleet.index.sharing(identityMarks)) {
       for (const [what, setting] of identitiesOf(agent)) {
-        const { product, site, nameScope } = agent;
-        const key = [product, site, nameScope, what, setting.value.toLowerCase()].join("|");
+        const key = markOf(agent, what, setting);
         const first = (seen.get(key) ?? []).find((one) => areMates(one.agent, agent, fleet));
         // Several agents may read one file; its setting is no duplicate of itself.
         if (first === undefined) addTo(seen, key, { agent, setting });
@@ -54,4 +53,12 @@ function identitiesOf({
     setting?.known === true ? [[what, setting] as const] : [];
   if (product === "memberlist" || (product === "nomad" && isServer !== true)) return [];
   return [...known("name", nodeName), ...known("id", nodeId)];
+}
+
+function markOf({ product, site, nameScope }: Agent, what: string, { value }: Known<string>): string {
+  return `${product}|${site}|${nameScope}|${what}|${value.toLowerCase()}`;
+}
+
+function identityMarks(agent: Agent): string[] {
+  return agent.isDev ? [] : identitiesOf(agent).map(([what, setting]) => markOf(agent, what, setting));
 }

@@ -13,9 +13,7 @@ export const encryptionKeyDiffersInFederation: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const servers = fleet.agents.filter(
-      ({ product, isServer, isDev }) => product === "consul" && isServer === true && !isDev,
-    );
+    const servers = fleet.index.those(joinsWan);
     for (const server of servers) {
       const other = wanPeers(server, servers, fleet).find((peer) => keysDiffer(server, peer));
       if (other === undefined) continue;
@@ -44,7 +42,7 @@ export const encryptionKeyDiffersInFederation: Rule = {
 function wanPeers(server: Agent, servers: readonly Agent[], fleet: Fleet): Agent[] {
   if (whyNoWanPool(server) !== undefined) return [];
   const wan = server.joins.filter(({ list }) => list === "wan");
-  if (wan.length === 0) return [];
+
   const owners = wan.flatMap((join) => fleet.ownersOf(join, server));
   const selectors = new Set(
     wan.flatMap((join) => (join.target.kind === "autoJoin" ? (seedOf(join, server) ?? []) : [])),
@@ -68,4 +66,8 @@ function keysDiffer({ key: one, ...server }: Agent, { key: other, ...peer }: Age
     agent.isClosed && !agent.hasKeyElsewhere;
   if (one?.kind === "literal") return other === undefined && lacksKey(peer);
   return other?.kind === "literal" && one === undefined && lacksKey(server);
+}
+
+function joinsWan({ product, isServer, isDev, joins }: Agent): boolean {
+  return product === "consul" && isServer === true && !isDev && joins.some(({ list }) => list === "wan");
 }

@@ -1,6 +1,7 @@
 /** GM403: one key for clusters that have nothing to do with each other. */
 import { say, t } from "../../base/sentence.ts";
-import { clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
+import { isSerf, clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
+import { remembered } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";
@@ -47,12 +48,12 @@ interface KeyUse {
 function usesOf(fleet: Fleet): KeyUse[] {
   const named = fleet.lanes.flatMap((lane): KeyUse[] => {
     const { product } = lane;
-    const key = lane.servers.map(usableKey).find((found) => found !== undefined);
+    const key = keyOf(lane);
     const name = `${product} ${clusterNoun(product)} "${lane.name}"`;
     return key === undefined ? [] : [{ product, name, lane, site: lane.site, key }];
   });
-  const nameless = fleet.agents.flatMap((agent): KeyUse[] => {
-    const key = agent.product === "serf" && fleet.laneOf(agent) === undefined ? usableKey(agent) : undefined;
+  const nameless = fleet.index.those(isSerf).flatMap((agent): KeyUse[] => {
+    const key = fleet.laneOf(agent) === undefined ? usableKey(agent) : undefined;
     return key === undefined
       ? []
       : [{ product: "serf", name: "serf cluster", lane: undefined, site: agent.site, key }];
@@ -92,3 +93,7 @@ function mayBeFederated({ product, servers }: ConfigLane, fleet: Fleet): boolean
     )
   );
 }
+
+const keyOf = remembered(({ servers }: ConfigLane) =>
+  servers.map(usableKey).find((key) => key !== undefined),
+);

@@ -17,8 +17,8 @@ export const gossipAddressReused: Rule = {
   *check(fleet) {
     yield* addressesOfOthers(fleet);
     const earlier = new Map<string, Claim[]>();
-    for (const claim of claimsOf(fleet)) {
-      const place = `${claim.ip.value} ${claim.port}`;
+    for (const claim of fleet.index.sharing(placesOf).flatMap(claimsOf)) {
+      const place = placeOf(claim);
       const others = earlier.get(place) ?? [];
       const first = others.find((other) => isSamePlace(other, claim) && areApart(other, claim, fleet));
       addTo(earlier, place, claim);
@@ -34,12 +34,12 @@ export const gossipAddressReused: Rule = {
 
 /** What an agent in a container says of itself, against the addresses that its platform gives. */
 function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
-  const { agents } = fleet;
+  const agents = fleet.index.those(hasContainerAddress);
   const given = new Map<string, Agent>();
   for (const agent of agents)
     for (const { host, isName, scope } of agent.addresses)
       if (!isName && scope !== "") given.set(`${scope}|${host}`, agent);
-  if (given.size === 0) return;
+
   for (const agent of agents) {
     const own = agent.addresses.find(({ isName, scope }) => !isName && scope !== "");
     if (own === undefined || agent.isDev) continue;
@@ -56,6 +56,10 @@ function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
   }
 }
 
+function hasContainerAddress({ addresses }: Agent): boolean {
+  return addresses.some(({ isName, scope }) => !isName && scope !== "");
+}
+
 interface Claim {
   readonly agent: Agent;
   readonly cluster: string;
@@ -63,14 +67,20 @@ interface Claim {
   readonly port: number;
 }
 
-function claimsOf({ agents }: Fleet): Claim[] {
-  return agents.flatMap((agent) => {
-    const { product, cluster, isDev, ports } = agent;
-    if ((product !== "consul" && product !== "serf") || isDev || cluster.kind === "unknown") return [];
-    const ip = reachableIp(agent);
-    if (ip === undefined || ports.lan === undefined || isLinkLocal(ip.value)) return [];
-    return [{ agent, cluster: cluster.name, ip, port: ports.lan }];
-  });
+function claimsOf(agent: Agent): Claim[] {
+  const { product, cluster, isDev, ports } = agent;
+  if ((product !== "consul" && product !== "serf") || isDev || cluster.kind === "unknown") return [];
+  const ip = reachableIp(agent);
+  if (ip === undefined || ports.lan === undefined || isLinkLocal(ip.value)) return [];
+  return [{ agent, cluster: cluster.name, ip, port: ports.lan }];
+}
+
+function placeOf({ ip, port }: Claim): string {
+  return `${ip.value} ${port}`;
+}
+
+function placesOf(agent: Agent): string[] {
+  return claimsOf(agent).map(placeOf);
 }
 
 /** The networks of two Compose projects or namespaces are apart, so their addresses may be equal. */

@@ -16,10 +16,9 @@ export const gossipEncryptionMissing: Rule = {
   scope: "fleet",
   *check(fleet) {
     const seen = new Set<string>();
-    for (const agent of fleet.agents) {
-      if (agent.isDev || !agent.isClosed || !needsKey(agent) || hasKey(agent)) continue;
+    for (const agent of fleet.index.those(lacksKey)) {
       // If another agent of the cluster has a key, `encryption-inconsistent-in-datacenter` reports this one.
-      if (fleet.laneOf(agent)?.agents.some(hasKey) === true || seen.has(clusterKey(agent))) continue;
+      if (seen.has(clusterKey(agent)) || fleet.laneOf(agent)?.agents.some(hasKey) === true) continue;
       seen.add(clusterKey(agent));
       const isExposed = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
       const name = clusterOf(agent);
@@ -47,6 +46,10 @@ export const gossipEncryptionMissing: Rule = {
 function needsKey({ product, isServer, joins, settings }: Agent): boolean {
   if (product === "serf") return joins.length > 0 || settings.has("discover");
   return product !== "memberlist" && isServer === true;
+}
+
+function lacksKey(agent: Agent): boolean {
+  return !agent.isDev && agent.isClosed && needsKey(agent) && !hasKey(agent);
 }
 
 function hasKey({ key, hasKeyElsewhere }: Agent): boolean {

@@ -1,7 +1,7 @@
 /** GM102: one LAN seed for two datacenters. */
 import { say, t } from "../../base/sentence.ts";
 import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { addTo } from "../model/collections.ts";
+import { remembered, addTo } from "../model/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { NameRecord } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -19,7 +19,6 @@ export const lanJoinSharedSeed: Rule = {
   *check(fleet) {
     yield* acrossInventories(fleet);
     for (const uses of seedUses(fleet).values()) {
-      // Thousands of agents may name the seed of their own cluster.
       if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
       for (const { join, agent, cluster } of uses) {
         // One file may start agents of both, such as a unit for all hosts: name a use in another file if there is one.
@@ -43,6 +42,7 @@ export const lanJoinSharedSeed: Rule = {
 
 /** Environments may reuse addresses. But one that a single inventory lists is that environment's machine for all. */
 function* acrossInventories(fleet: Fleet): Iterable<Report> {
+  if (fleet.records.length === 0) return;
   const records = new Map<string, NameRecord[]>();
   for (const record of fleet.records) for (const key of [record.name, record.ip]) addTo(records, key, record);
   const siteOfRecord = ({ at }: NameRecord): string => siteOf(at.path, new Set());
@@ -89,18 +89,27 @@ interface SeedUse {
 /** The uses of each seed, for seeds at which no file describes an agent. */
 function seedUses(fleet: Fleet): Map<string, SeedUse[]> {
   const uses = new Map<string, SeedUse[]>();
-  for (const agent of fleet.agents) {
-    const cluster = clusterOf(agent);
-    if (agent.isDev || cluster === undefined || agent.product === "memberlist") continue;
-    for (const join of agent.joins) {
-      const seed = seedOf(join, agent);
-      if (seed === undefined || !isComparable(join, agent, fleet)) continue;
-      const key = `${agent.product}|${agent.site}|${seed}`;
-      addTo(uses, key, { join, agent, cluster });
-    }
-  }
+  for (const agent of fleet.index.sharing(seedMarks, areOfSeveralClusters))
+    for (const [mark, use] of usesOf(agent)) if (isComparable(use.join, agent, fleet)) addTo(uses, mark, use);
   return uses;
 }
+
+function usesOf(agent: Agent): (readonly [mark: string, SeedUse])[] {
+  const cluster = clusterOf(agent);
+  if (agent.isDev || cluster === undefined || agent.product === "memberlist") return [];
+  return agent.joins.flatMap((join) => {
+    const seed = join.list === "wan" ? undefined : seedOf(join, agent);
+    return seed === undefined ? [] : [[`${agent.product}|${agent.site}|${seed}`, { join, agent, cluster }]];
+  });
+}
+
+function seedMarks(agent: Agent): string[] {
+  return usesOf(agent).map(([mark]) => mark);
+}
+
+const areOfSeveralClusters = remembered(
+  (agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1,
+);
 
 /** Servers of Nomad's regions share one pool on purpose; their clients' lists are what must differ. */
 function isComparable(join: Join, agent: Agent, fleet: Fleet): boolean {

@@ -1,6 +1,7 @@
 /** GM304: node names that look like members of the WAN pool. */
 import { say, t } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
+import type { Agent } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
 export const nodeNameWithDot: Rule = {
@@ -13,9 +14,8 @@ export const nodeNameWithDot: Rule = {
     const datacenters = new Set(
       fleet.lanes.filter(({ product }) => product === "consul").map(({ name }) => name),
     );
-    for (const { product, isDev, nodeName } of fleet.agents) {
-      if (product !== "consul" || isDev || nodeName?.known !== true || !nodeName.value.includes("."))
-        continue;
+    for (const { nodeName } of fleet.index.those(hasDot)) {
+      if (nodeName?.known !== true) continue;
       const name = nodeName.value;
       const last = name.slice(name.lastIndexOf(".") + 1).toLowerCase();
       const isDatacenter = datacenters.has(last);
@@ -34,3 +34,7 @@ export const nodeNameWithDot: Rule = {
     }
   },
 };
+
+function hasDot({ product, isDev, nodeName }: Agent): boolean {
+  return product === "consul" && !isDev && nodeName?.known === true && nodeName.value.includes(".");
+}

@@ -1,6 +1,6 @@
 /** GM905: servers that wait for each other, each in a region of its own. */
 import { say, t } from "../../base/sentence.ts";
-import { clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
+import { isNomad, clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
@@ -12,13 +12,14 @@ export const nomadRegionLacksServers: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    for (const agent of fleet.agents) {
+    const agents = fleet.index.those(isNomad);
+    for (const agent of agents) {
       const expected = expectedServers(agent);
       const region = clusterOf(agent);
-      if (agent.product !== "nomad" || agent.isDev || expected < 2 || region === undefined) continue;
+      if (agent.isDev || expected < 2 || region === undefined) continue;
       const joined = joinedServers(agent, fleet);
       const strangers = joined.filter((other) => clusterOf(other) !== region);
-      const own = fleet.agents.filter((one) => isServerOf(one, agent));
+      const own = agents.filter((one) => isServerOf(one, agent));
       // Somebody who is described nowhere may be of this region.
       if (strangers.length === 0 || strangers.length < joined.length || own.length >= expected) continue;
       const names = [...new Set(strangers.flatMap((other) => clusterOf(other) ?? []))];

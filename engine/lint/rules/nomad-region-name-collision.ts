@@ -1,7 +1,7 @@
 /** GM902: two Nomad clusters of one region name that are about to meet. */
 import { say, t } from "../../base/sentence.ts";
 import type { Agent } from "../model/agent.ts";
-import { AddressBook, meansOneMachine } from "../model/fleet.ts";
+import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/source.ts";
@@ -17,12 +17,12 @@ export const nomadRegionNameCollision: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const servers = fleet.agents.filter(isServer);
+    const servers = fleet.index.those(isServer);
     if (servers.length < 2) return;
-    const book = new AddressBook(fleet);
+
     for (const agent of servers) {
       for (const join of agent.joins) {
-        const other = strangerBehind(agent, join, servers, book);
+        const other = strangerBehind(agent, join, servers, fleet);
         if (other === undefined) continue;
         const at = other.cluster.kind === "named" ? other.cluster.setting.at : other.home;
         yield {
@@ -44,10 +44,10 @@ function strangerBehind(
   agent: Agent,
   { list, target }: Join,
   servers: readonly Agent[],
-  book: AddressBook,
+  fleet: Fleet,
 ): Agent | undefined {
   if (list !== "lan" || target.kind !== "host" || !meansOneMachine(target)) return undefined;
-  const owners = book.ownersOf(target.host).filter(isServer);
+  const owners = agentsAnywhereAt(target.host, fleet).filter(isServer);
   const reached = owners.length > 0 ? owners : servers.filter((server) => namesSeed(server, target.host));
   // If a server of the own cluster is there too, the address is the own cluster's.
   if (reached.some((other) => other !== agent && isSameCluster(agent, other))) return undefined;

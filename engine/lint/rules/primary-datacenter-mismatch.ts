@@ -2,7 +2,7 @@
 import { say, t, type Words } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
 import { clusterPlace, type Agent } from "../model/agent.ts";
-import { majorityOf } from "../model/collections.ts";
+import { remembered, majorityOf } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Where } from "../model/source.ts";
@@ -16,11 +16,10 @@ export const primaryDatacenterMismatch: Rule = {
   scope: "fleet",
   *check(fleet) {
     for (const federation of federationsOf(fleet)) {
-      const opinions = federation.flatMap((lane) =>
-        lane.servers.flatMap((server) => opinionOf(server, lane) ?? []),
-      );
-      const explicit = opinions.filter(({ isExplicit }) => isExplicit);
-      const heard = explicit.length === 0 ? [] : opinions;
+      if (!federation.some(namesPrimary)) continue;
+      const heard = federation.flatMap(opinionsOf);
+      const explicit = heard.filter(({ isExplicit }) => isExplicit);
+
       if (new Set(heard.map(({ primary }) => primary)).size < 2) continue;
       const majority = majorityOf(explicit.map(({ primary }) => primary));
       for (const opinion of heard) {
@@ -97,14 +96,25 @@ function joinsDissenter({ server, primary }: Opinion, heard: readonly Opinion[],
 
 function* unknownPrimaries({
   lanes,
-  agents,
+  index,
 }: Fleet): Generator<{ at: Where; message: string; severity: "information" }> {
   const names = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   if (names.size < 2) return;
-  for (const { product, isDev, primary } of agents) {
-    if (product !== "consul" || isDev || primary?.known !== true || names.has(primary.value.toLowerCase()))
-      continue;
+  for (const { primary } of index.those(hasPrimary)) {
+    if (primary?.known !== true || names.has(primary.value.toLowerCase())) continue;
     const message = t`No file has an agent of the primary datacenter "${primary.value}". Check the name.`;
     yield { at: primary.at, message, severity: "information" };
   }
 }
+
+function hasPrimary({ product, isDev, primary }: Agent): boolean {
+  return product === "consul" && !isDev && primary !== undefined;
+}
+
+const opinionsOf = remembered((lane: ConfigLane) =>
+  lane.servers.flatMap((server) => opinionOf(server, lane) ?? []),
+);
+
+const namesPrimary = remembered(({ servers }: ConfigLane) =>
+  servers.some(({ primary }) => primary?.known === true),
+);

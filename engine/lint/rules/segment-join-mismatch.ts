@@ -16,8 +16,7 @@ export const segmentJoinMismatch: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    for (const agent of fleet.agents) {
-      if (agent.product !== "consul" || agent.isDev) continue;
+    for (const agent of fleet.index.those(namesSegment)) {
       const segment = known(agent.segment) ?? "";
       if (agent.isServer === true && agent.settings.has("segments")) yield* portReports(agent);
       else if (agent.isServer !== true && segment !== "") yield* joinReports(agent, segment, fleet);
@@ -83,4 +82,8 @@ function* portReports(agent: Agent): Iterable<Report> {
     }
     taken.set(place, t`segment "${name}"`);
   }
+}
+
+function namesSegment({ product, isDev, segment, settings }: Agent): boolean {
+  return product === "consul" && !isDev && (segment !== undefined || settings.has("segments"));
 }

@@ -1,6 +1,6 @@
 /** GM801: one mDNS name in two Serf clusters. */
 import { say, t } from "../../base/sentence.ts";
-import type { Agent } from "../model/agent.ts";
+import { isSerf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
 import { areTwoEnvironments } from "../model/site.ts";
@@ -51,9 +51,9 @@ interface Other {
   readonly at: Known<string>["at"];
 }
 
-function usesOf({ agents }: Fleet): (Use & Other)[] {
-  return agents.flatMap((agent) => {
-    const discover = agent.product === "serf" ? agent.settings.scalar("discover") : undefined;
+function usesOf({ index }: Fleet): (Use & Other)[] {
+  return index.those(isSerf).flatMap((agent) => {
+    const discover = agent.settings.scalar("discover");
     if (discover?.known !== true || discover.value === "" || agent.isDev) return [];
     if (isPlaceholderName(String(discover.value))) return [];
     return [{ agent, discover: { ...discover, value: String(discover.value) }, at: discover.at }];

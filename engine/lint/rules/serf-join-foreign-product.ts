@@ -1,7 +1,6 @@
 /** GM803: Serf, Consul and Nomad speak one protocol, so an agent of one can join another's pool. */
 import { say, t } from "../../base/sentence.ts";
 import { LAN_PORT, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
-import { addTo } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import type { Report, Rule } from "../rule.ts";
@@ -21,30 +20,32 @@ export const serfJoinForeignProduct: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const isMixed = new Set(fleet.agents.map(({ product }) => product)).size > 1;
-    const byHost = agentsByHost(isMixed ? fleet.agents : []);
-    for (const agent of fleet.agents) {
+    const { index } = fleet;
+    const isMixed = index.count(productsOf) > 1;
+    for (const agent of isMixed ? fleet.agents : index.those(namesForeignPort)) {
       if (agent.isDev || agent.product === "memberlist") continue;
       for (const join of agent.joins) {
-        if (join.list !== "rpc" && join.target.kind === "host") yield* reportsOf(agent, join, fleet, byHost);
+        if (join.list !== "rpc" && join.target.kind === "host") yield* reportsOf(agent, join, fleet);
       }
     }
   },
 };
 
-type AgentsByHost = ReadonlyMap<string, readonly Agent[]>;
-
-/** Agents by host, without those of memberlist, which this rule does not compare. */
-function agentsByHost(agents: readonly Agent[]): AgentsByHost {
-  const byHost = new Map<string, Agent[]>();
-  for (const agent of agents) {
-    if (agent.product === "memberlist") continue;
-    for (const { host } of agent.addresses) addTo(byHost, host, agent);
-  }
-  return byHost;
+function productsOf({ product }: Agent): GossipProduct[] {
+  return [product];
 }
 
-function* reportsOf(agent: Agent, join: Join, fleet: Fleet, byHost: AgentsByHost): Iterable<Report> {
+function hostsOf({ product, addresses }: Agent): string[] {
+  return product === "memberlist" ? [] : addresses.map(({ host }) => host);
+}
+
+function namesForeignPort({ product, joins }: Agent): boolean {
+  return joins.some(
+    ({ target }) => target.kind === "host" && (GOSSIP_PORTS.get(target.port ?? 0) ?? product) !== product,
+  );
+}
+
+function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
   if (join.target.kind !== "host") return;
   const { host, port } = join.target;
   const called = port ?? (join.list === "wan" ? 8302 : LAN_PORT[agent.product]);
@@ -54,7 +55,7 @@ function* reportsOf(agent: Agent, join: Join, fleet: Fleet, byHost: AgentsByHost
     owners.some(({ product, ports }) => product === agent.product && [ports.lan, ports.wan].includes(called))
   )
     return;
-  const foreign = ownerAt(byHost.get(host) ?? [], agent, host, called);
+  const foreign = ownerAt(fleet.index.marked(hostsOf, host), agent, host, called);
   const product = foreign?.product ?? (port === undefined ? undefined : GOSSIP_PORTS.get(port));
   if (product === undefined || product === agent.product) return;
   yield {

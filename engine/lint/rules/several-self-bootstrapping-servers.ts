@@ -4,6 +4,7 @@ import { setValue } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
+import { remembered } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
@@ -17,7 +18,7 @@ export const severalSelfBootstrappingServers: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    for (const lane of fleet.lanes)
+    for (const lane of fleet.lanes.filter(hasSeveralAlone))
       for (const cluster of new Set(lane.servers.map((server) => fleet.clusters.of(server))))
         yield* reportsOf(
           lane,
@@ -92,3 +93,5 @@ function fixOf(setting: Known<boolean | number>, servers: number | undefined, te
     fix: { title: t`Expect ${servers} servers`, edits: [setValue(setting, servers, texts)], isSafe: false },
   };
 }
+
+const hasSeveralAlone = remembered(({ servers }: ConfigLane) => servers.filter(bootstrapsAlone).length > 1);

@@ -164,3 +164,39 @@ describe("after any sequence of edits", () => {
     );
   });
 });
+
+it("keeps the lanes that an edit doesn't touch", () => {
+  const open = sessionOf(Object.entries({ "a.hcl": dc1, "b.hcl": dc2 }), { rules: RULES });
+  const [one, other] = open.fleet.lanes;
+  open.open("b.hcl", `${dc2}node_name = "b"\n`);
+  open.update();
+  expect(open.fleet.lanes[0]).toBe(one);
+  expect(open.fleet.lanes[1]).not.toBe(other);
+});
+
+it("checks a join again when the agent behind its name moves", () => {
+  const files = {
+    hosts: "10.1.0.10 seed.example.net\n",
+    "a.hcl": dc1.replace("0.10", "0.11"),
+    "b.hcl": dc2.replace("10.1.0.10", "seed.example.net"),
+  };
+  const open = sessionOf(Object.entries(files), { rules: RULES });
+  const codes = (): string[] => open.findings().map(({ code }) => code);
+  expect(codes()).not.toContain("GM101");
+  open.open("a.hcl", dc1);
+  open.update();
+  expect(codes()).toContain("GM101");
+});
+
+it("checks each machine whose file stands behind a shared one", () => {
+  const machine = (name: string, seed: string): string => `node_name = "${name}"\nretry_join = ["${seed}"]\n`;
+  const files = {
+    "consul.service": "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n",
+    "consul.d/base.hcl": 'datacenter = "dc1"\ndata_dir = "/opt/consul"\n',
+    "consul.d/n1.hcl": machine("n1", "10.0.0.9:8302"),
+    "consul.d/n2.hcl": machine("n2", "10.0.0.9"),
+  };
+  expect(lintFleet(Object.entries(files), { rules: RULES })).toMatchObject([
+    { path: "consul.d/n1.hcl", rule: "lan-join-wan-port" },
+  ]);
+});

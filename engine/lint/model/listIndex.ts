@@ -1,0 +1,101 @@
+/**
+ * Picks items of a list, such as the agents of a fleet, by what each says of itself. An index takes over the answers of the
+ * one before it and looks only at the items that changed, so that an edit among a thousand files costs little more than
+ * among a few.
+ *
+ * An answer is kept by the function that was asked with: that must be a constant, and read nothing but its item.
+ */
+import { addTo, changeBetween } from "./collections.ts";
+
+type MarksOf<T> = (item: T) => readonly string[];
+
+interface Answer<T> {
+  /** The list that it is true of; indexes of several lists share it. */
+  items: readonly T[];
+  /** By mark, in no order. A group stays the same array until one of its items changes. */
+  readonly groups: Map<string, readonly T[]>;
+}
+
+const NONE: readonly never[] = [];
+const PICKED = [""];
+
+/** Items never change, and none is there twice. All lists that it returns are in their order. */
+export class ListIndex<T> {
+  private readonly answers: WeakMap<object, Answer<T>>;
+  private positions: Map<T | undefined, number> | undefined;
+
+  constructor(
+    readonly items: readonly T[],
+    before?: ListIndex<T>,
+  ) {
+    this.answers = before?.answers ?? new WeakMap();
+  }
+
+  those(test: (item: T) => boolean): readonly T[] {
+    return this.answer(test, (item) => (test(item) ? PICKED : NONE)).get("") ?? NONE;
+  }
+
+  marked(marksOf: MarksOf<T>, mark: string): readonly T[] {
+    return this.answer(marksOf, marksOf).get(mark) ?? NONE;
+  }
+
+  /** How many different marks there are. */
+  count(marksOf: MarksOf<T>): number {
+    return this.answer(marksOf, marksOf).size;
+  }
+
+  /** The items of each mark, where an item has one mark at most. */
+  groups(marksOf: MarksOf<T>): (readonly T[])[] {
+    return this.sorted([...this.answer(marksOf, marksOf).values()], (group) => group[0]);
+  }
+
+  /** The items that have a mark in common with another one, in a group that `matters`. */
+  sharing(marksOf: MarksOf<T>, matters: (group: readonly T[]) => boolean = () => true): T[] {
+    const found = new Set<T>();
+    for (const group of this.answer(marksOf, marksOf).values())
+      if (group.length > 1 && matters(group)) for (const item of group) found.add(item);
+    return this.sorted([...found], (item) => item);
+  }
+
+  /** Sorts in place, by the order of their items. */
+  sorted<Thing>(things: Thing[], itemOf: (thing: Thing) => T | undefined): Thing[] {
+    return things.sort((one, other) => this.positionOf(itemOf(one)) - this.positionOf(itemOf(other)));
+  }
+
+  private positionOf(item: T | undefined): number {
+    if (this.positions === undefined) {
+      this.positions = new Map();
+      for (const each of this.items) this.positions.set(each, this.positions.size);
+    }
+    return this.positions.get(item) ?? -1;
+  }
+
+  private answer(asked: object, marksOf: MarksOf<T>): Answer<T>["groups"] {
+    let answer = this.answers.get(asked);
+    if (answer === undefined)
+      this.answers.set(asked, (answer = { items: this.items, groups: grouped(this.items, marksOf) }));
+    else if (answer.items !== this.items) this.renew(answer, marksOf);
+    return answer.groups;
+  }
+
+  private renew(answer: Answer<T>, marksOf: MarksOf<T>): void {
+    const { start, removed, added } = changeBetween(answer.items, this.items);
+    const [gone, fresh] = [grouped(removed, marksOf), grouped(added, marksOf)];
+    for (const mark of new Set([...gone.keys(), ...fresh.keys()])) {
+      const leaving = new Set(gone.get(mark));
+      const kept = (answer.groups.get(mark) ?? NONE).filter((item) => !leaving.has(item));
+      const ahead = kept.filter((item) => this.positionOf(item) < start);
+      const group = ahead.concat(fresh.get(mark) ?? NONE, kept.slice(ahead.length));
+      if (group.length === 0) answer.groups.delete(mark);
+      else answer.groups.set(mark, group);
+    }
+    answer.items = this.items;
+  }
+}
+
+function grouped<T>(items: readonly T[], marksOf: MarksOf<T>): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items)
+    for (const mark of marksOf(item)) if (groups.get(mark)?.at(-1) !== item) addTo(groups, mark, item);
+  return groups;
+}
