@@ -204,17 +204,22 @@ function quotedLike(value: string): string {
  * `hideSecrets` hides. For messages that quote a file.
  */
 export function hideSecretsOf(sources: readonly string[]): (text: string) => string {
-  const secrets = [...new Set(sources.flatMap(secretsIn))];
-  if (secrets.length === 0) return hideSecrets;
+  return hiding(sources.flatMap(secretsIn));
+}
+
+/** The same for what `secretsIn` found. `hide` is `hideSecrets`, or remembers its answers. */
+export function hiding(found: readonly string[], hide = hideSecrets): (text: string) => string {
+  const secrets = [...new Set(found)];
+  if (secrets.length === 0) return hide;
   const starts = secrets.map((secret) => `${escaped(secret.slice(0, START_CHARS))}[^\\s"'\`,;&)}\\]]*`);
   const repeated = new RegExp([...secrets.map(escaped), ...starts].join("|"), "g");
-  return (text) => hideSecrets(text.replace(repeated, HIDDEN));
+  return (text) => hide(text.replace(repeated, HIDDEN));
 }
 
 /** A secret shorter than this is hidden only behind its name: its letters may be an ordinary word elsewhere. */
 const START_CHARS = 8;
 
-function secretsIn(source: string): string[] {
+export function secretsIn(source: string): string[] {
   const named = [...source.matchAll(APART), ...source.matchAll(NAMED)].flatMap(({ groups }) => {
     const { name = "", value = "" } = groups ?? {};
     return isOpen(name, value)

@@ -2,14 +2,14 @@
  * A workspace of agent configs that is being edited: files go in, findings come out. Only what a
  * change touches is read and checked again. Knows no disk, no network and no editor.
  */
-import { filledFor, inventoriesOf, isOfRole, type Inventory } from "./agents/ansible.ts";
-import { influenceOf, Neighbourhood, type Influence } from "./agents/around.ts";
+import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./agents/ansible.ts";
+import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./agents/around.ts";
 import { readAgent } from "./agents/readAgent.ts";
 import { fileKind, readFacts, type ReadFile } from "./agents/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { byPlace, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { areSame, changeBetween, rememberedLast } from "./model/collections.ts";
+import { areSame, differingPart, rememberedLast } from "./model/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
@@ -85,6 +85,8 @@ export class FleetSession {
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = rememberedLast(sitesOf);
+  private readonly neighbourhoodOf = rememberedLast((files: readonly OpenFile[]) => new Neighbourhood(files));
+  private readonly inventoriesOf = rememberedLast((sources: readonly Source[]) => inventoriesOf(sources));
   private facts = new ListIndex<FileFacts>([]);
   private last: Understood;
   private isDue = false;
@@ -108,6 +110,7 @@ export class FleetSession {
       source,
       influence: influenceOf(source),
       read: undefined,
+      readIn: undefined,
       forInventories: new Map(),
     });
     this.isDue = true;
@@ -199,12 +202,14 @@ export class FleetSession {
 
   /** All agents, those of a role once for each inventory, with the place whose environment they are in. */
   private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; places: string[] } {
-    const facts = index.items;
     const ofRoles = index.those(isAgentOfRole);
-    const inventories = ofRoles.length === 0 ? [] : inventoriesOf(this.inOrder().map(({ source }) => source));
-    const drafts = groupFiles(
-      inventories.length === 0 ? facts : facts.filter((each) => !ofRoles.includes(each)),
-    );
+    const inventories =
+      ofRoles.length === 0
+        ? []
+        : this.inventoriesOf(
+            index.those(isOfInventory).flatMap(({ source }) => this.sourceOf(source.path) ?? []),
+          );
+    const drafts = groupFiles(inventories.length === 0 ? index.items : index.those(isNotOfRole));
     const places = drafts.map(({ home }) => home.path);
     for (const inventory of inventories)
       for (const draft of groupFiles(ofRoles.map((file) => this.factsFor(inventory, file)))) {
@@ -216,21 +221,19 @@ export class FleetSession {
 
   private factsFor(inventory: Inventory, { source }: FileFacts): FileFacts {
     const file = this.openFiles.get(source.path);
-    const filled = filledFor(inventory, source);
     const before = file?.forInventories.get(inventory.folder);
-    if (before?.source.text === filled.text) return before;
-    const { facts } = readFacts(filled);
-    // What no tag can add is really absent.
-    const isWhole = !hasStatements(filled.text) && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(filled.text);
-    const fragments = facts.fragments.map((one) => (isWhole ? { ...one, isTemplate: false } : one));
-    const read = { ...facts, source: filled, fragments };
-    file?.forInventories.set(inventory.folder, read);
-    return read;
+    if (before?.inventory === inventory && before.template === source) return before.facts;
+    const filled = filledFor(inventory, source);
+    const facts = before?.facts.source.text === filled.text ? before.facts : filledFacts(filled);
+    file?.forInventories.set(inventory.folder, { inventory, template: source, facts });
+    return facts;
   }
 
   private factsOf(files: readonly OpenFile[]): FileFacts[] {
-    const neighbourhood = new Neighbourhood(files);
+    const neighbourhood = this.neighbourhoodOf(files.filter(hasInfluence));
     return files.map((file) => {
+      if (file.read !== undefined && file.readIn === neighbourhood) return file.read.facts;
+      file.readIn = neighbourhood;
       const around = neighbourhood.of(file.source);
       if (file.read?.around !== around.key)
         file.read = {
@@ -245,7 +248,7 @@ export class FleetSession {
   private agentsOf(drafts: readonly AgentDraft[], places: readonly string[]): Agent[] {
     const sites = this.sitesOf(places, this.paths());
     const { last } = this;
-    const { start, removed, added } = changeBetween(last.drafts, drafts);
+    const { start, removed, added } = differingPart(last.drafts, drafts);
     const replaced = new Map(removed.map(({ id }, at) => [id, start + at]));
     return drafts.map((draft, at) => {
       const isNew = at >= start && at < start + added.length;
@@ -274,6 +277,14 @@ function isAgentOfRole({ source, fragments, launches }: FileFacts): boolean {
   return fragments.length + launches.length > 0 && isOfRole(source.path);
 }
 
+function isNotOfRole(facts: FileFacts): boolean {
+  return !isAgentOfRole(facts);
+}
+
+function isOfInventory({ source }: FileFacts): boolean {
+  return mayGiveValues(source.path);
+}
+
 function hasProblems({ problems }: FileFacts): boolean {
   return problems.length > 0;
 }
@@ -297,9 +308,19 @@ interface OpenFile {
   /** What it does to others. */
   readonly influence: Influence;
   /** What it says for each inventory, by the inventory's folder. */
-  readonly forInventories: Map<string, FileFacts>;
+  readonly forInventories: Map<string, { inventory: Inventory; template: Source; facts: FileFacts }>;
   /** With the key of what was around it then. */
   read: (ReadFile & { readonly around: string }) | undefined;
+  /** The last one for which `read` was found to hold. */
+  readIn: Neighbourhood | undefined;
+}
+
+function filledFacts(filled: Source): FileFacts {
+  const { facts } = readFacts(filled);
+  // What no tag can add is really absent.
+  const isWhole = !hasStatements(filled.text) && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(filled.text);
+  const fragments = facts.fragments.map((one) => (isWhole ? { ...one, isTemplate: false } : one));
+  return { ...facts, source: filled, fragments };
 }
 
 function syntaxFindings({ source, read }: OpenFile): LintFinding[] {

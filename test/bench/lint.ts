@@ -12,11 +12,15 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseTree } from "jsonc-parser";
 import { SeededRandom } from "../../engine/base/random.ts";
+import { discover } from "../../engine/entry/lint/discover.ts";
+import { RULE_NAMES } from "../../engine/entry/lint/ruleCatalogue.ts";
+import { DEFAULT_CONFIG } from "../../engine/lint/config/config.ts";
+import { judge, refiner } from "../../engine/lint/config/judge.ts";
 import { fleetSummary } from "../../engine/lint/editor/fleetSummary.ts";
 import { parseHcl1 } from "../../engine/lint/parse/hcl1.ts";
 import { parseJsonConfig } from "../../engine/lint/parse/json.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
-import { FleetSession } from "../../engine/lint/session.ts";
+import { FleetSession, sessionOf } from "../../engine/lint/session.ts";
 import { findAgent } from "../support/agents/agents.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
@@ -246,7 +250,7 @@ function tenfold(): void {
 }
 
 function keystrokeRows(): void {
-  const [few, long, many] = [keystrokes(100, 40), keystrokes(5_000, 40), keystrokes(100, 1_000)];
+  const [few, long, many] = [amongAlike(100, 40), amongAlike(5_000, 40), amongAlike(100, 1_000)];
   const row = (what: string, { high }: typeof few, beside: string, goal: string, met: boolean): void =>
     report({
       id: "G2",
@@ -266,21 +270,42 @@ function keystrokeRows(): void {
     "2 times",
     times <= 2,
   );
+  // With scripts, roles, charts and a thousand findings.
+  const mixed = keystrokes(discover(["test/fixtures"], () => false).texts, hclOf(100), WARM_UP);
+  row(
+    "100 lines among all of test/fixtures",
+    mixed,
+    `median ${mixed.middle.toFixed(0)} ms`,
+    "250 ms",
+    mixed.high <= 250,
+  );
+}
+
+interface Latency {
+  readonly middle: number;
+  readonly high: number;
+}
+
+function amongAlike(lines: number, count: number): Latency {
+  const files = Array.from(
+    { length: count - 1 },
+    (_, i) => [`dc${(i + 1) % 5}/server-${i + 1}.hcl`, hclOf(40, i + 1)] as const,
+  );
+  return keystrokes(files, hclOf(lines), 30 * WARM_UP);
 }
 
 /** Types one character at random places of an agent's file, and measures until there is plain data for an editor; in ms. */
-function keystrokes(lines: number, files: number): { readonly middle: number; readonly high: number } {
+function keystrokes(files: Iterable<readonly [string, string]>, text: string, warmUp: number): Latency {
   const random = new SeededRandom(7);
-  const session = new FleetSession(options);
-  for (let i = 1; i < files; i++) session.open(`dc${i % 5}/server-${i}.hcl`, hclOf(40, i));
-  const text = hclOf(lines);
-  const warmUp = 30 * WARM_UP;
+  const session = sessionOf(files, options);
+  const refine = refiner(DEFAULT_CONFIG, RULE_NAMES);
   const times = Array.from({ length: 200 + warmUp }, () => {
     const at = random.below(text.length);
     return cpuMs(1, () => {
       session.open("edited.hcl", text.slice(0, at) + "x" + text.slice(at));
       session.update();
-      return fleetSummary(session.fleet, session.findings(), session.sourceOf);
+      const { fresh } = judge(session, [], { refine, baseline: [] });
+      return fleetSummary(session.fleet, fresh, session.sourceOf);
     });
   }).slice(warmUp);
   return { middle: percentile(times, 0.5), high: percentile(times, 0.95) };

@@ -33,6 +33,11 @@ export function isOfRole(path: string): boolean {
   return OF_ROLES.test(path) && !INVENTORY.test(path);
 }
 
+/** Whether `inventoriesOf` may read the file. */
+export function mayGiveValues(path: string): boolean {
+  return DEFAULTS.test(path) || BESIDE_PLAYS.test(path) || INVENTORY.test(path);
+}
+
 /** All inventories, if there are several. */
 export function inventoriesOf(sources: Iterable<Source>): readonly Inventory[] {
   const defaults = new Map<string, Value>();

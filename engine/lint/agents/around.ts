@@ -1,5 +1,6 @@
 /** What the files around a file do to its text: `.env` beside a Compose file, a script that replaces words in a config. */
 import { folderOf } from "../fileNames.ts";
+import { remembered } from "../model/collections.ts";
 import type { Source } from "../model/source.ts";
 
 /** What a file does to others. */
@@ -61,9 +62,21 @@ function settingIn(pattern: string): string[] {
   return /^\W*([a-z]\w*)\W*?[=:]/.exec(pattern)?.slice(1) ?? [];
 }
 
+export function hasInfluence({ influence }: { readonly influence: Influence }): boolean {
+  const { values, words, settings, isWithoutRing } = influence;
+  return isWithoutRing || values.size + words.length + settings.length > 0;
+}
+
 /** A release of a chart that brings a ring, and names files of values. */
 const RING = /\b(?:loki|mimir|tempo)\b/;
 const VALUES = /\bvalue(?:s|Files|sFile)\b/;
+
+const WORD = /[\w.-]+/g;
+
+/** Where most names of files can stand in a text. Each file is looked for in each script, and this is a small part of it. */
+const dottedWords = remembered(({ text }: Source): string =>
+  [...new Set(text.match(WORD))].filter((word) => word.includes(".")).join(" "),
+);
 
 /** The influences of a workspace, by the folder of their files. */
 export class Neighbourhood {
@@ -71,23 +84,21 @@ export class Neighbourhood {
   private readonly withoutRing: string[] = [];
   private readonly scripts: {
     readonly folder: string;
-    readonly text: string;
+    readonly source: Source;
     readonly influence: Influence;
   }[] = [];
 
   constructor(files: Iterable<{ readonly source: Source; readonly influence: Influence }>) {
     for (const { source, influence } of files) {
-      if (influence === NOTHING) continue;
       const folder = folderOf(source.path);
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
       if (influence.values.size > 0) this.values.set(folder, influence.values);
       if (influence.words.length + influence.settings.length > 0)
-        this.scripts.push({ folder, text: source.text, influence });
+        this.scripts.push({ folder, source, influence });
     }
   }
 
   of({ path, text }: Source): Around {
-    if (this.withoutRing.length + this.values.size + this.scripts.length === 0) return ALONE;
     const folder = folderOf(path);
     if (this.withoutRing.length > 0 && /\.(?:ya?ml|tf)$/.test(path) && RING.test(text) && VALUES.test(text)) {
       const start = folder === "" ? "" : `${folder}/`;
@@ -97,7 +108,12 @@ export class Neighbourhood {
     }
     if (this.values.size === 0 && this.scripts.length === 0) return ALONE;
     const name = path.slice(folder.length).replace(/^\//, "");
-    const near = this.scripts.filter((script) => script.folder === folder || script.text.includes(name));
+    const isDotted = name.includes(".") && name.replace(WORD, "") === "";
+    const near = this.scripts.filter(
+      (script) =>
+        script.folder === folder ||
+        (isDotted ? dottedWords(script.source) : script.source.text).includes(name),
+    );
     const given = (of: (influence: Influence) => readonly string[]): string[] =>
       [...new Set(near.flatMap(({ influence }) => of(influence)))].filter((word) => text.includes(word));
     const words = given((influence) => influence.words);

@@ -1,11 +1,12 @@
 /** What becomes of all findings, in an editor and on the command line alike. */
 import picomatch from "picomatch";
-import { hideSecretsOf } from "../../base/hideSecrets.ts";
+import { hideSecrets, hiding, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/sentence.ts";
 import { byPlace, type LintFinding, type PlacedFix, type Severity } from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
-import { addTo } from "../model/collections.ts";
+import { addTo, remembered, rememberedByText } from "../model/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
+import type { Source, SourceOf } from "../model/source.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
 import type { LintConfig, RuleSetting } from "./config.ts";
@@ -27,7 +28,7 @@ export function judge(
   { refine, baseline }: { readonly refine: Refine; readonly baseline: readonly BaselineEntry[] },
 ): Judgement {
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
-  const all = refined(session, live, refine).map((finding) => withoutSecrets(finding, textOf));
+  const all = refined(session, live, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
   const left = new Set(all.map(identityOf));
   const excused = session.findings().filter((finding) => !left.has(identityOf(finding))).length;
@@ -50,10 +51,15 @@ export function refined(
   return files.flatMap((file) => refine(file, found.get(file.path) ?? []));
 }
 
+/** After an edit, most files and most sentences are the same as before. */
+const secretsOf = remembered(({ saved }: Source) => secretsIn(saved));
+const hiddenOnce = rememberedByText(20_000, hideSecrets);
+
 /** The sentences quote the files, and go to terminals, build logs and services that keep them. Edits stay as they are. */
-function withoutSecrets(finding: LintFinding, textOf: (path: string) => string): LintFinding {
+function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   const places = [finding, ...finding.related];
-  const hide = hideSecretsOf([...new Set(places.map(({ path }) => path))].map(textOf));
+  const sources = new Set(places.flatMap(({ path }) => sourceOf(path) ?? []));
+  const hide = hiding([...sources].flatMap(secretsOf), hiddenOnce);
   const titled = (fix: PlacedFix): PlacedFix => ({ ...fix, title: hide(fix.title) });
   return {
     ...finding,

@@ -59,15 +59,35 @@ export function areSame<T>(
   );
 }
 
+export interface Change<T> {
+  readonly removed: readonly T[];
+  readonly added: readonly T[];
+}
+
 /** From the first item in which two lists differ to the last: those of the old list, and those of the new one. */
-export function changeBetween<T>(
+export function differingPart<T>(
   old: readonly T[],
   now: readonly T[],
-): { readonly start: number; readonly removed: readonly T[]; readonly added: readonly T[] } {
+): Change<T> & { readonly start: number } {
   let [start, oldEnd, end] = [0, old.length, now.length];
   while (start < oldEnd && start < end && old[start] === now[start]) start++;
   for (; start < oldEnd && start < end && old[oldEnd - 1] === now[end - 1]; end--) oldEnd--;
   return { start, removed: old.slice(start, oldEnd), added: now.slice(start, end) };
+}
+
+/** The items that came and went. Where others changed their order, they count as gone and come again. */
+export function changeBetween<T>(old: readonly T[], now: readonly T[]): Change<T> {
+  const part = differingPart(old, now);
+  const [were, are] = [new Set(part.removed), new Set(part.added)];
+  const isInOrder = areSame(
+    part.removed.filter((item) => are.has(item)),
+    part.added.filter((item) => were.has(item)),
+  );
+  if (!isInOrder) return part;
+  return {
+    removed: part.removed.filter((item) => !are.has(item)),
+    added: part.added.filter((item) => !were.has(item)),
+  };
 }
 
 /** `undefined` if two values are equally frequent, or there is none. */

@@ -1,7 +1,7 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
-import { addTo, areSame, changeBetween, remembered } from "./collections.ts";
+import { addTo, areSame, remembered } from "./collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
@@ -44,7 +44,7 @@ export class Ownership {
   /** The agents whose joins may reach others than they did in the fleet before, the new ones included. */
   movedSince(before: Ownership): readonly Agent[] {
     const agents = this.index.items;
-    const { removed, added } = changeBetween(before.index.items, agents);
+    const { removed, added } = this.index.changeSince(before.index.items);
     const isolated = [this, before].map((each) => [...each.isolated].sort().join("\n"));
     if (isolated[0] !== isolated[1] || !areSame(this.records, before.records)) return agents;
     const hosts = new Set([...removed, ...added].flatMap(hostsOf));
@@ -238,7 +238,7 @@ export class Contacts {
   ) {
     this.splitNames = new Set(splitHorizonNames.map((name) => name.toLowerCase()));
     this.byAgent = new Map(before?.byAgent);
-    for (const agent of changeBetween(before?.index.items ?? [], index.items).removed)
+    for (const agent of before === undefined ? [] : index.changeSince(before.index.items).removed)
       this.byAgent.delete(agent);
     for (const agent of before === undefined ? index.items : ownership.movedSince(before.ownership))
       this.byAgent.set(agent, this.contactsOf(agent));

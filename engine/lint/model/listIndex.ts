@@ -5,7 +5,7 @@
  *
  * An answer is kept by the function that was asked with: that must be a constant, and read nothing but its item.
  */
-import { addTo, changeBetween } from "./collections.ts";
+import { addTo, changeBetween, remembered } from "./collections.ts";
 
 type MarksOf<T> = (item: T) => readonly string[];
 
@@ -22,6 +22,7 @@ const PICKED = [""];
 /** Items never change, and none is there twice. All lists that it returns are in their order. */
 export class ListIndex<T> {
   private readonly answers: WeakMap<object, Answer<T>>;
+  readonly changeSince = remembered((old: readonly T[]) => changeBetween(old, this.items));
   private positions: Map<T | undefined, number> | undefined;
 
   constructor(
@@ -79,13 +80,12 @@ export class ListIndex<T> {
   }
 
   private renew(answer: Answer<T>, marksOf: MarksOf<T>): void {
-    const { start, removed, added } = changeBetween(answer.items, this.items);
+    const { removed, added } = this.changeSince(answer.items);
     const [gone, fresh] = [grouped(removed, marksOf), grouped(added, marksOf)];
     for (const mark of new Set([...gone.keys(), ...fresh.keys()])) {
       const leaving = new Set(gone.get(mark));
       const kept = (answer.groups.get(mark) ?? NONE).filter((item) => !leaving.has(item));
-      const ahead = kept.filter((item) => this.positionOf(item) < start);
-      const group = ahead.concat(fresh.get(mark) ?? NONE, kept.slice(ahead.length));
+      const group = this.sorted(kept.concat(fresh.get(mark) ?? NONE), (item) => item);
       if (group.length === 0) answer.groups.delete(mark);
       else answer.groups.set(mark, group);
     }

@@ -48,12 +48,16 @@ function hostIn(address: string): string {
 }
 
 /** Consul's agent on the same machine, or, where no machine has a name, the only one beside the server's own file. */
-function localConsul(agent: Agent, address: string, { agents }: Fleet): Agent | undefined {
+function localConsul(agent: Agent, address: string, { index }: Fleet): Agent | undefined {
   if (!isLoopbackHost(hostIn(address))) return undefined;
-  const consuls = agents.filter(({ product, isDev }) => product === "consul" && !isDev);
-  if (agent.host !== undefined) return consuls.find(({ host }) => host === agent.host);
-  const beside = consuls.filter(({ home }) => folderOf(home.path) === folderOf(agent.home.path));
+  if (agent.host !== undefined) return index.marked(placesOfConsul, `host ${agent.host}`)[0];
+  const beside = index.marked(placesOfConsul, `folder ${folderOf(agent.home.path)}`);
   return beside.length === 1 ? beside[0] : undefined;
+}
+
+function placesOfConsul({ product, isDev, host, home }: Agent): string[] {
+  if (product !== "consul" || isDev) return [];
+  return [`folder ${folderOf(home.path)}`, ...(host === undefined ? [] : [`host ${host}`])];
 }
 
 /** The Consul behind the address. For the local agent, it is known only if files show the agent's datacenter. */
@@ -96,21 +100,23 @@ function areJoined(one: Agent, other: Agent, fleet: Fleet): boolean {
   const regions = new Set(
     [one, other].map(({ cluster }) => (cluster.kind === "unknown" ? "" : cluster.name)),
   );
-  return fleet.agents.some(
-    (agent) =>
-      isServerOf(agent, regions) &&
-      agent.joins.some((join) =>
-        fleet
-          .ownersOf(join, agent)
-          .some(
-            (owner) =>
-              isServerOf(owner, regions) &&
-              owner.cluster.kind !== "unknown" &&
-              agent.cluster.kind !== "unknown" &&
-              owner.cluster.name !== agent.cluster.name,
-          ),
-      ),
-  );
+  return fleet.index
+    .those(isNomad)
+    .some(
+      (agent) =>
+        isServerOf(agent, regions) &&
+        agent.joins.some((join) =>
+          fleet
+            .ownersOf(join, agent)
+            .some(
+              (owner) =>
+                isServerOf(owner, regions) &&
+                owner.cluster.kind !== "unknown" &&
+                agent.cluster.kind !== "unknown" &&
+                owner.cluster.name !== agent.cluster.name,
+            ),
+        ),
+    );
 }
 
 function isServerOf({ product, isServer, cluster }: Agent, regions: ReadonlySet<string>): boolean {

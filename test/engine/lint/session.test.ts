@@ -200,3 +200,25 @@ it("checks each machine whose file stands behind a shared one", () => {
     { path: "consul.d/n1.hcl", rule: "lan-join-wan-port" },
   ]);
 });
+
+it("reads a file again when a script starts or stops to replace its words", () => {
+  const open = sessionOf([["conf/agent.hcl", `${dc1}retry_join = ["SEED:8302x"]\n`]], { rules: RULES });
+  const alone = updated(open);
+  open.open("bin/fill.sh", "sed -i s/SEED:8302x/$1/ /etc/agent.hcl\n");
+  expect(updated(open)).toEqual([]);
+  open.open("bin/fill.sh", "sed -i s/SEED:8302x/$1/ /etc/other.hcl\n");
+  expect(updated(open)).toEqual(alone);
+  expect(alone).not.toEqual([]);
+});
+
+it("fills a role's template again when an inventory changes", () => {
+  const files = {
+    "roles/consul/templates/consul.hcl.j2": 'datacenter = "{{ dc }}"\ndata_dir = "/d"\nserver = true\n',
+    "inventories/east/group_vars/all.yml": "dc: east\n",
+    "inventories/west/group_vars/all.yml": "dc: west\n",
+  };
+  const open = sessionOf(Object.entries(files), { rules: RULES });
+  open.open("inventories/west/group_vars/all.yml", "dc: north\n");
+  open.update();
+  expect(open.fleet.lanes.map(({ name }) => name)).toEqual(["east", "north"]);
+});
