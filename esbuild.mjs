@@ -9,7 +9,8 @@
  *   node esbuild.mjs --notices   compares ThirdPartyNotices.txt with what is bundled (--write renews it)
  */
 import { build, transform } from "esbuild";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
@@ -120,7 +121,7 @@ const asCommonJs = {
           .replaceAll(/import\(("\.\/extension-\w+\.cjs")\)/g, "Promise.resolve(require($1))");
         const options = { format: "cjs", target: "node20", minify: !dev, sourcemap: dev && "inline" };
         await writeFile(file, (await transform(module, options)).code);
-        await escapeToAscii(file);
+        await seal(file);
       }
     });
   },
@@ -141,26 +142,26 @@ const onlyCommand = (own) => ({
 const engine = {
   ...node,
   supported: { "dynamic-import": false },
-  define: { "import.meta.url": "bundleUrl" },
-  banner: { js: '"use strict";const bundleUrl=require("node:url").pathToFileURL(__filename).href;' },
+  define: { "import.meta.url": "bundle.url" },
+  banner: {
+    js: '"use strict";const bundle={get url(){return require("node:url").pathToFileURL(__filename).href}};',
+  },
 };
 
-/** Commands that people wait for get a bundle of their own: the files that add and run them, and samples to compile them on. */
+/** Commands that people wait for get a bundle of their own: the files that add and run them, and samples to compile it on. */
 const QUICK = {
-  lint: {
-    files: /\blint\b/,
-    samples: ["test/support/vscode/demo", "test/support/vscode/demo/accident/west.hcl"],
-  },
+  lint: { files: /\blint\b/, samples: ["test/support/vscode/demo"] },
   diagnose: {
     files: /textCommands|diagnose/,
     samples: ["test/fixtures/outputs/P-serf.txt", "test/fixtures/outputs/M.txt"],
   },
+  explain: { files: /textCommands|explain/, samples: ["serf: EventMemberJoin: web-1 10.1.0.4"] },
 };
 
 const BUNDLES = [
   {
     ...node,
-    entryPoints: { extension: "extension/main.ts" },
+    entryPoints: { "extension-main": "extension/main.ts" },
     outdir: "dist",
     outExtension: { ".js": ".cjs" },
     format: "esm",
@@ -172,6 +173,7 @@ const BUNDLES = [
   },
   { ...node, entryPoints: ["ipaddr.js"], outfile: "dist/extension-ipaddr.cjs" },
   { ...engine, entryPoints: ["engine/entry/programs.ts"], outfile: "dist/engine.cjs" },
+  { ...node, entryPoints: ["engine/entry/loadBundle.ts"], outfile: "dist/loadBundle.cjs" },
   // An old Node can't read the engine, but it has to read the file that says so.
   { ...node, entryPoints: ["engine/entry/lanekeeper.ts"], outfile: "dist/lanekeeper.cjs", target: "node12" },
   {
@@ -187,7 +189,7 @@ const BUNDLES = [
   },
 ];
 
-if (process.argv.includes("--if-stale") && newest(["dist"]) > newest(SOURCES)) process.exit(0);
+if (process.argv.includes("--if-stale") && newest(["dist/lanekeeper.1"]) > newest(SOURCES)) process.exit(0);
 if (process.argv.includes("--compile")) {
   await speedUpCommands();
   process.exit(0);
@@ -195,16 +197,22 @@ if (process.argv.includes("--compile")) {
 await rm("dist", { recursive: true, force: true });
 await mkdir("dist/webview", { recursive: true });
 const results = await Promise.all(BUNDLES.map((bundle) => build(bundle)));
-await escapeToAscii("dist/engine.cjs");
+await seal("dist/engine.cjs");
+await seal("dist/extension-ipaddr.cjs");
 await writeEntries();
 await writeFile("dist/lanekeeper.1", execFileSync(process.execPath, ["dist/lanekeeper.cjs", "manual"]));
+await rm("dist/compiled", { recursive: true });
 if (!dev && !process.argv.includes("--portable")) await speedUpCommands();
 if (process.argv.includes("--notices")) await checkNotices(results, process.argv.includes("--write"));
 
-/** esbuild escapes strings, but leaves regular expressions and the raw templates that they are made of. */
-async function escapeToAscii(file) {
+/**
+ * Makes a bundle as `loadBundle.ts` wants it: ASCII, with its hash at the end. esbuild escapes strings, but leaves regular
+ * expressions and the raw templates that they are made of.
+ */
+async function seal(file) {
   const escaped = (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  await writeFile(file, (await readFile(file, "utf8")).replace(/[\u0080-\uffff]/g, escaped));
+  const code = (await readFile(file, "utf8")).replace(/[\u0080-\uffff]/g, escaped);
+  await writeFile(file, `${code}// ${createHash("sha256").update(code).digest("hex").slice(0, 12)}`);
 }
 
 /** The files that are started as a thread or as a module. Each runs one program of `engine/entry/programs.ts`. */
@@ -212,19 +220,21 @@ async function writeEntries() {
   const head =
     'import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);\n';
   const write = (name, code) => writeFile(`dist/${name}.mjs`, `${head}${code}\n`);
+  const run = (program) =>
+    `await require("./loadBundle.cjs").loadBundle("engine", "${program}").${program}();`;
   for (const name of ["pool", "cluster", "lint", "recording", "experiment"])
-    await write(`${name}Worker`, `await require("./engine.cjs").${name}Worker();`);
+    await write(`${name}Worker`, run(`${name}Worker`));
   const tools = await createRequire(import.meta.url)("./dist/engine.cjs").tools();
-  await write(
-    "tools",
-    `export const { ${Object.keys(tools).join(", ")} } = await require("./engine.cjs").tools();`,
-  );
+  await write("tools", `export const { ${Object.keys(tools).join(", ")} } = ${run("tools")}`);
+  // A debugger finds source maps only in what Node loads itself.
+  const main = dev
+    ? 'require("./extension-main.cjs")'
+    : 'require("./loadBundle.cjs").loadBundle("extension-main")';
+  await writeFile("dist/extension.cjs", `module.exports = ${main};\n`);
   await write("lanekeeper", 'require("./lanekeeper.cjs").start();');
 }
 
 async function speedUpCommands() {
-  // Most other commands read pasted text too.
-  keepCompiledCode("engine", [["--help"], ["diagnose", ...QUICK.diagnose.samples]]);
   for (const [command, { files, samples }] of Object.entries(QUICK)) {
     const outfile = `dist/engine.${command}.cjs`;
     await build({
@@ -233,26 +243,9 @@ async function speedUpCommands() {
       outfile,
       plugins: [onlyCommand(files), pureEngine],
     });
-    await escapeToAscii(outfile);
-    keepCompiledCode(
-      `engine.${command}`,
-      samples.map((sample) => [command, sample]),
-    );
+    await seal(outfile);
+    spawnSync(process.execPath, ["dist/lanekeeper.cjs", command, ...samples]);
   }
-}
-
-/** Runs commands of a bundle, and saves what V8 compiled for them. */
-function keepCompiledCode(bundle, runs) {
-  const program = `(async () => {
-    const { script, lanekeeper } = require("./dist/lanekeeper.cjs").loadBundle("${bundle}");
-    for (const words of ${JSON.stringify(runs)}) {
-      process.argv = ["node", "lanekeeper", ...words];
-      await lanekeeper();
-    }
-    require("node:fs").writeFileSync("dist/${bundle}.v8", script.createCachedData());
-    process.exitCode = 0;
-  })()`;
-  execFileSync(process.execPath, ["-"], { input: program });
 }
 
 /** Time of the newest file below the given paths, in ms; 0 when there is none. */

@@ -6,6 +6,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -58,7 +59,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "engine/unmix/rings.md",
         "dist/lanekeeper.cjs",
         "dist/lanekeeper.mjs",
-        "dist/engine.lint.v8",
+        expect.stringMatching(/^dist.compiled.engine\.lint-/) as string,
         "dist/lanekeeper.1",
         ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(
           (name) => `dist/webview/${name}`,
@@ -87,6 +88,45 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     expect(lanekeeper("rehearse", folder)).toMatchObject({
       status: 1,
       out: expect.stringContaining("dc2/s.hcl:5") as string,
+    });
+  });
+
+  describe("keeps compiled code", () => {
+    const compiled = path.join(home, "dist/compiled");
+    const keptFor = (use: string): string[] =>
+      readdirSync(compiled)
+        .filter((name) => name.includes(`-${use}-`))
+        .map((name) => path.join(compiled, name));
+
+    it("at a command's first run, and uses it from then on", () => {
+      const first = lanekeeper("schema");
+      const [file = ""] = keptFor("schema");
+      const { ino } = statSync(file);
+      expect(lanekeeper("schema")).toEqual(first);
+      expect(keptFor("schema").map((each) => statSync(each).ino)).toEqual([ino]);
+    });
+
+    it("anew if it is damaged, and without anything that the command read", () => {
+      const secret = "correct-horse-battery";
+      for (const file of keptFor("explain")) writeFileSync(file, "damaged");
+      expect(lanekeeper("explain", `serf: EventMemberJoin: ${secret} 10.1.0.4`)).toMatchObject({
+        status: 0,
+        err: "",
+      });
+      const [bytes] = keptFor("explain").map((file) => readFileSync(file));
+      expect(bytes?.length).toBeGreaterThan(1_000);
+      expect(bytes?.includes(secret)).toBe(false);
+    });
+
+    it("not for a mistyped command", () => {
+      expect(lanekeeper("lnit").status).toBe(2);
+      expect(keptFor("lnit")).toEqual([]);
+    });
+
+    it("only if it can", () => {
+      rmSync(compiled, { recursive: true });
+      writeFileSync(compiled, "no folder");
+      expect(lanekeeper("rules")).toMatchObject({ status: 0, err: "" });
     });
   });
 

@@ -14,6 +14,8 @@ it.skipIf(process.env["LK_FULL"] !== "1")(
     for (const file of [
       "extension/package.json",
       "extension/dist/extension.cjs",
+      "extension/dist/extension-main.cjs",
+      "extension/dist/loadBundle.cjs",
       "extension/dist/engine.cjs",
       "extension/dist/poolWorker.mjs",
       "extension/dist/lintWorker.mjs",
@@ -21,6 +23,6 @@ it.skipIf(process.env["LK_FULL"] !== "1")(
       "extension/dist/tools.mjs",
     ])
       expect(listed).toContain(file);
-    expect(listed).not.toContain("node_modules");
+    expect(listed).not.toMatch(/node_modules|dist.compiled/);
   },
 );
