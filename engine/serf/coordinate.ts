@@ -135,8 +135,11 @@ export class VivaldiClient {
   private own = copyOf(ORIGIN);
   private sampleIndex = 0;
   private readonly samples = new Float64Array(VIVALDI.adjustmentWindowSize);
-  /** The last two round trips to each member, seconds; the older one is NaN after a single ping. */
-  private readonly lastTwo = new Map<string, [older: number, newer: number]>();
+  /** The last two round trips to each member, seconds, the older one first; it is NaN after a single ping. */
+  private readonly lastTwo: number[] = [];
+  /** Where a member's two stand there. A pair of its own would take four times the room. */
+  private readonly places = new Map<string, number>();
+  private readonly freePlaces: number[] = [];
 
   constructor(private readonly random: Random) {}
 
@@ -161,19 +164,24 @@ export class VivaldiClient {
 
   /** Forgets the samples of a member that is gone. */
   forget(node: string): void {
-    this.lastTwo.delete(node);
+    const at = this.places.get(node);
+    if (at !== undefined) this.freePlaces.push(at);
+    this.places.delete(node);
   }
 
   /** The median of the member's last three samples, the upper one of two. Source: client.go, latencyFilter. */
   private filtered(node: string, rtt: number): number {
-    const before = this.lastTwo.get(node);
-    if (before === undefined) {
-      if (this.lastTwo.size < FILTERED_MEMBERS_MAX) this.lastTwo.set(node, [NaN, rtt]);
+    const { lastTwo, places } = this;
+    const known = places.get(node);
+    if (known === undefined && places.size >= FILTERED_MEMBERS_MAX) return rtt;
+    const at = known ?? this.freePlaces.pop() ?? lastTwo.length;
+    const [a = NaN, b = NaN] = known === undefined ? [] : [lastTwo[at], lastTwo[at + 1]];
+    lastTwo[at] = b;
+    lastTwo[at + 1] = rtt;
+    if (known === undefined) {
+      places.set(node, at);
       return rtt;
     }
-    const [a, b] = before;
-    before[0] = b;
-    before[1] = rtt;
     return Number.isNaN(a) ? Math.max(b, rtt) : Math.max(Math.min(a, b), Math.min(Math.max(a, b), rtt));
   }
 

@@ -5,6 +5,7 @@
 import { execFileSync, fork } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import { getHeapSpaceStatistics } from "node:v8";
 import { startLocalCluster, type LocalCluster } from "../../engine/cluster/socketRuntime.ts";
 import { simulateCluster } from "../../engine/cluster/simulatedCluster.ts";
 import type { ClusterSpec } from "../../engine/view/cluster.ts";
@@ -111,13 +112,15 @@ interface Weight {
   /** Resident memory, `bytesBefore` included. */
   readonly bytes: number;
   readonly bytesBefore: number;
+  /** Resident memory without the nursery. */
+  readonly keptBytes: number;
   /** What is alive: resident memory also has half-empty pages, which come and go. */
   readonly liveBytes: number;
   /** Of one core. */
   readonly cpuShare: number;
 }
 
-/** V8's nursery grows with garbage, not with members. With a fixed size, it does not change the slope. */
+/** V8's nursery grows with garbage, not with members. Even at this size, 1 to 4 MB of it are resident. */
 const SMALL_NURSERY = ["--max-semi-space-size=2"];
 
 function weigh(members: number, flags: readonly string[] = []): Promise<Weight> {
@@ -144,7 +147,9 @@ async function reportWeight(members: number): Promise<void> {
   const { isComplete } = cluster;
   const { rss: bytes, heapUsed, external } = process.memoryUsage();
   const liveBytes = heapUsed + external;
-  const weight: Weight = { startMs, isComplete, bytes, bytesBefore, liveBytes, cpuShare };
+  const nursery = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+  const keptBytes = bytes - (nursery?.physical_space_size ?? 0);
+  const weight: Weight = { startMs, isComplete, bytes, bytesBefore, keptBytes, liveBytes, cpuShare };
   process.send?.(weight, () => {
     cluster.end();
     process.disconnect();
@@ -174,13 +179,14 @@ async function large(members: number): Promise<void> {
 
 async function slope(less: number, more: number): Promise<void> {
   const [small, big] = [await weigh(less, SMALL_NURSERY), await weigh(more, SMALL_NURSERY)];
-  const perMember = (of: "bytes" | "liveBytes"): number => (big[of] - small[of]) / (more - less) / 1_024;
-  const kilobytes = perMember("bytes");
+  const perMember = (of: "bytes" | "keptBytes" | "liveBytes"): number =>
+    (big[of] - small[of]) / (more - less) / 1_024;
+  const kilobytes = perMember("keptBytes");
   report({
     id: "E3",
     what: `memory a member, slope from ${less} to ${more}`,
     measured: `${kilobytes.toFixed(0)} KiB`,
-    beside: `${perMember("liveBytes").toFixed(0)} KiB of it alive`,
+    beside: `${perMember("liveBytes").toFixed(0)} alive; ${perMember("bytes").toFixed(0)} with V8's nursery`,
     goal: "50 KiB",
     met: kilobytes <= 50,
   });
