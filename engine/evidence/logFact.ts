@@ -30,8 +30,8 @@ export type LogFact = At &
         readonly kind: "memberJoined" | "memberFailed" | "memberLeft" | "memberForced" | "memberReaped";
         readonly name: string;
         readonly ip: string;
-        /** Docker Swarm's nodes are often added several at once, and their names are random. */
-        readonly isSwarm?: true;
+        /** A program that has memberlist inside, and no command that lists the members. */
+        readonly program?: "swarm" | "metallb";
       }
     | { readonly kind: "joinStarted"; readonly addresses: readonly string[] }
     | { readonly kind: "joinSucceeded" }

@@ -120,10 +120,21 @@ export function askMembers({ lists, raft, logs, stores }: Evidence): Ask {
   ];
   if (products.includes("consul")) return ASK.consulMembers;
   if (raft.some(isOfNomad) || products.includes("nomad")) return ASK.nomadMembers;
+  const ofProgram = askProgram(logs);
+  if (ofProgram !== undefined) return ofProgram;
   if (isAlertmanager([...stores, ...lists.flatMap(({ members }) => members)])) return ASK.alertmanagerPeers;
   if (products.includes("ring") || stores.length > 0 || lists.some(({ ring }) => ring !== undefined))
     return ASK.ringMembers;
   return products.includes("serf") ? ASK.serfMembers : ASK.consulMembers;
+}
+
+/** Where no command lists the members, the log does from its start. */
+function askProgram(logs: readonly AgentLog[]): Ask | undefined {
+  const programs = logs.flatMap(({ facts }) =>
+    facts.flatMap((fact) => ("program" in fact ? fact.program : [])),
+  );
+  if (programs.includes("swarm")) return ASK.swarmLog;
+  return programs.includes("metallb") ? ASK.metallbLog : undefined;
 }
 
 /** Rows and log lines that may name members but were not read, or not to their end. */
@@ -284,9 +295,11 @@ function* unclear(pools: Pools): Generator<Gap> {
       what: wave.isHidden
         ? say`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once. They may be replacements, or another cluster.`
         : say`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once, from other networks. They may be replacements, or another cluster.`,
-      ask: { consul: ASK.consulRaft, nomad: ASK.nomadRaft, serf: ASK.serfMembers, ring: ASK.ringMembers }[
-        log.product
-      ],
+      ask:
+        askProgram([log]) ??
+        { consul: ASK.consulRaft, nomad: ASK.nomadRaft, serf: ASK.serfMembers, ring: ASK.ringMembers }[
+          log.product
+        ],
     };
   }
 }

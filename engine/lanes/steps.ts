@@ -35,9 +35,11 @@ export const ASK = {
   },
   consulLog: { command: "journalctl -u consul --no-pager", where: say`on that host` },
   nomadLog: { command: "journalctl -u nomad --no-pager", where: say`on that host` },
+  swarmLog: { command: "journalctl -u docker --no-pager", where: say`on a node of each side` },
+  metallbLog: { command: "kubectl -n metallb-system logs SPEAKER", where: say`for one speaker of each side` },
   consulRaft: { command: listPeers("consul"), where: EACH_SERVER },
   nomadRaft: { command: listPeers("nomad"), where: EACH_SERVER },
-  /** All of the above but a ring's page, and what a token hides. */
+  /** What the above show of Consul, Nomad and Serf, and what a token hides. */
   collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: say`for a server of each side` },
 } as const satisfies Readonly<Record<string, Ask>>;
 

@@ -85,7 +85,7 @@ const CODE =
   /px\b|^color-mix|-src |\brole=|textarea|^\(prefers|^\{ |^(memberlist|serf)\.|^(\w+file|Canvas|Esc|Escape|Enter|Home|End|Page\w+|Arrow\w+)$/;
 /** A line of shell. */
 const COMMAND =
-  /^(consul|nomad|serf|lanekeeper|sh|curl|systemctl|journalctl|awk|rm|cp|cat|chown|until|sleep) |^\{\} (operator|inspect|restore|min$|[kM]B$)|^ ?-|^Basic |&&|\|\|/;
+  /^(consul|nomad|serf|lanekeeper|sh|curl|kubectl|systemctl|journalctl|awk|rm|cp|cat|chown|until|sleep) |^\{\} (operator|inspect|restore|min$|[kM]B$)|^ ?-|^Basic |&&|\|\|/;
 /** Names, which are the same in every language. */
 const NAMES = /Lanekeeper|VS Code|GitHub Actions|^(Serf|memberlist|pre-commit)$|\$\([\w-]+\)/g;
 /** Attributes and fields in which even a single word is for users. */

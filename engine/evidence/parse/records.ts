@@ -177,7 +177,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
   );
   if (!isPeer || !/:\d{1,5}$/.test(address) || address.endsWith(":8201")) return undefined;
   const role = textOf(fields, "suffrage", "nodetype", "status", "state").toLowerCase();
-  const isTrue = (name: string): boolean => /^true$/i.test(String(fields.get(name)));
+  const isTrue = (name: string): boolean => fields.get(name) === true || /^true$/i.test(textOf(fields, name));
   return {
     id: textOf(fields, "id"),
     node: textOf(fields, "node", "name"),
@@ -273,9 +273,9 @@ function systemOf(name: string, fields: Fields): Pick<SeenMember, "system"> {
 }
 
 function stateOf(fields: Fields): MemberState | undefined {
-  const [status, state] = [fields.get("status"), fields.get("state")];
-  if (/^\d$/.test(String(status))) return listedState(SERF_STATUSES[Number(status)] ?? "none");
-  if (/^\d$/.test(String(state))) return MEMBERLIST_STATES[Number(state)];
+  const [status, state] = [textOf(fields, "status"), textOf(fields, "state")];
+  if (/^\d$/.test(status)) return listedState(SERF_STATUSES[Number(status)] ?? "none");
+  if (/^\d$/.test(state)) return MEMBERLIST_STATES[Number(state)];
   const word = textOf(fields, "status", "state", "serfstatus").toLowerCase();
   if (word === "none") return "unknown";
   const known = STATES[word] ?? listedState(word);
@@ -292,7 +292,7 @@ function factsOf(fields: Fields): Pick<SeenMember, "agent" | "known"> {
   if (datacenter !== "") return { agent: typedFacts(fields, datacenter, role), known: "type" };
   // Members of a ring have no tags at all, and no datacenter in a column for it.
   const isOfRing =
-    /^\d$/.test(String(fields.get("state"))) ||
+    /^\d$/.test(textOf(fields, "state")) ||
     isInstance(fields) ||
     fields.get("dc") === "-" ||
     fields.has("inc") ||

@@ -101,7 +101,7 @@ export function sightings({ facts, product }: AgentLog): Joined[] {
 }
 
 export function isOfSwarm({ facts }: AgentLog): boolean {
-  return facts.some((fact) => "isSwarm" in fact);
+  return facts.some((fact) => "program" in fact && fact.program === "swarm");
 }
 
 function regionOf(name: string): string {

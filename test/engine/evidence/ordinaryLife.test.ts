@@ -114,6 +114,26 @@ describe("other users of memberlist", () => {
     expect(verdictOf(joins, added)).toBe("unknown");
   });
 
+  it.each([
+    [
+      "journalctl -u docker",
+      `time="${at(0)}" level=info msg="Node 0a1b2c3d4e51/10.4.1.1, joined gossip cluster"`,
+    ],
+    [
+      "kubectl -n metallb-system logs",
+      [1, 2].map((n) => FORMS["MetalLB"]?.(`w${n}`, `10.${n}.1.1`)).join("\n"),
+    ],
+  ])("`%s` is asked for where no command lists the members", (command, text) => {
+    const { gaps } = diagnose([{ name: "paste", text }]);
+    expect(gaps.map(({ ask }) => ask.command)).toEqual([expect.stringContaining(command)]);
+  });
+
+  it("a record whose status is a record is no member, and no reason to stop reading", () => {
+    expect(
+      verdictOf("[{'name': 'a', 'addr': '10.4.1.1', 'status': {'code': 1}, 'state': {'code': 1}}]"),
+    ).not.toBe("mix");
+  });
+
   it("a log right below a ring's table is read", () => {
     const table = ["Instance ID State Address", "loki-ingester-0 ACTIVE 10.4.1.1:9095"];
     const forgot = `ts=${at(0)} caller=ingester.go:438 msg="autoforget removed ingester tempo-ingester-2 from the ring"`;
