@@ -144,12 +144,14 @@ async function report(
     unread: unread.map(({ place }) => place),
     computed: computedJoins(session.fleet).map(visible),
   };
-  // The other formats say nothing of fixes.
-  const hasFixes =
-    /^(?:stylish|sarif)$/.test(args.format) && shown.some(({ fix, choices }) => fix ?? choices);
-  const fixes = hasFixes
-    ? (await import("../lint/fixes.ts")).provenFixes(run, session, shown)
-    : new Set<never>();
+  // A proof reads the whole repository, so only the fixes get one of which the format says something.
+  const offered = shown.filter(({ fix }) =>
+    args.format === "sarif" ? fix !== undefined : args.format === "stylish" && fix?.isSafe === true,
+  );
+  const fixes =
+    offered.length > 0
+      ? (await import("../lint/fixes.ts")).provenFixes(run, session, offered)
+      : new Set<never>();
   const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
   stdout.write(render(found, args.format, stdout));
   return exitCode(shown, workspace, args);

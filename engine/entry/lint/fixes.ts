@@ -7,7 +7,7 @@ import { replaceFile } from "../../host/files.ts";
 import { applyFixes } from "../../lint/edits.ts";
 import { judge, refined } from "../../lint/config/judge.ts";
 import type { LintFinding, PlacedFix } from "../../lint/finding.ts";
-import { alternativesOf, FixProof } from "../../lint/proof.ts";
+import { FixProof } from "../../lint/proof.ts";
 import { sessionOf, type FleetSession } from "../../lint/session.ts";
 import { bytesOf, discover, decodedText, repositoryOf } from "./discover.ts";
 import type { LintRun } from "./prepareRun.ts";
@@ -35,12 +35,11 @@ export function provenFixes(
   session: FleetSession,
   findings: readonly LintFinding[],
 ): ReadonlySet<PlacedFix> {
-  const offered = findings.flatMap(alternativesOf).filter(({ fix }) => fix !== undefined);
   const whole = surrounded(run);
   const judging = whole === run ? session : sessionOf(whole.workspace.texts, whole.options);
-  const there = new Set(refined(judging, [], run.refine).flatMap(alternativesOf).map(identityOf));
+  const there = new Set(refined(judging, [], run.refine).map(identityOf));
   const proven = new FixProof(judging, run.refine).each(
-    offered.filter((each) => there.has(identityOf(each))),
+    findings.filter((each) => there.has(identityOf(each))),
   );
   return new Set([...proven].map(({ fix }) => fix));
 }
