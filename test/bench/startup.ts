@@ -7,10 +7,13 @@ import { median } from "./statistics.ts";
 const RUNS = 15;
 const CONFIG = "test/support/vscode/demo/accident/west.hcl";
 const LIST = "test/fixtures/outputs/P-serf.txt";
+const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
 const NODE = [process.execPath, "-e", "0"];
 
 compare("lint one file", ["lint", CONFIG], "node -e 0", NODE, 1.5);
 compare("diagnose one list", ["diagnose", LIST], "node -e 0", NODE, 1.3);
+compare("explain one line", ["explain", LINE], "node -e 0", NODE, 1.3);
+compare("--help", ["--help"], "node -e 0", NODE, 1.3);
 compare("--version", ["--version"], "node -e 0", NODE, 1.3);
 const consul = findAgent("consul");
 if (consul !== undefined)

@@ -1,7 +1,7 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
-import { addTo, areSame, remembered } from "./collections.ts";
+import { addTo, areSame, flattened, remembered } from "./collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
@@ -18,6 +18,7 @@ const NOBODY = [[]] as const;
 
 /** Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services, hosts files. */
 export class Ownership {
+  private readonly claims = new Map<string, readonly Claim[]>();
   private readonly ips = new Map<string, string[]>();
   /** Names for which DNS, or one hosts file, has several addresses: an agent joins all of them. */
   private readonly rounds = new Map<string, readonly string[]>();
@@ -38,7 +39,8 @@ export class Ownership {
       if (nameScope === "") addTo(inFiles, `${at.path}\n${name}`, ip);
     for (const [key, ips] of [...inFiles, ...resolved])
       if (ips.length > 1) this.rounds.set(key.slice(key.indexOf("\n") + 1), ips);
-    for (const agent of index.sharing(hostsOf, areOfSeveralSites)) this.noteIsolation(agent);
+    const shared = new Set(index.sharing(hostsOf, areOfSeveralSites).flatMap(hostsOf));
+    for (const host of shared) this.noteIsolation(this.claimsAt(host));
   }
 
   /** The agents whose joins may reach others than they did in the fleet before, the new ones included. */
@@ -103,8 +105,11 @@ export class Ownership {
   }
 
   private claimsAt(host: string): readonly Claim[] {
-    const all = this.index.marked(hostsOf, host).flatMap(claimsOf);
-    return all.filter(({ address }) => address.host === host);
+    const claims =
+      this.claims.get(host) ??
+      flattened(this.index.marked(hostsOf, host), claimsOf).filter(({ address }) => address.host === host);
+    this.claims.set(host, claims);
+    return claims;
   }
 
   private claimsOn(host: string, isName: boolean, joiner: Agent): readonly Claim[] {
@@ -131,12 +136,11 @@ export class Ownership {
   }
 
   /** If agents of two sites have the same address, the networks of these sites are separate. */
-  private noteIsolation(agent: Agent): void {
-    for (const { address } of claimsOf(agent)) {
-      if (address.isName || isLoopbackHost(address.host)) continue;
-      for (const { site } of this.index.marked(hostsOf, address.host))
-        if (site !== agent.site) this.isolated.add(pair(site, agent.site));
-    }
+  private noteIsolation(claims: readonly Claim[]): void {
+    const literal = claims.filter(({ address }) => !address.isName && !isLoopbackHost(address.host));
+    const sites = [...new Set(literal.map(({ agent }) => agent.site))];
+    for (const one of sites)
+      for (const other of sites) if (one !== other) this.isolated.add(pair(one, other));
   }
 }
 
