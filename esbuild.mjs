@@ -13,7 +13,6 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import path from "node:path";
 import { compile, compileModule } from "svelte/compiler";
 import { checkNotices } from "./test/packaging/notices.mjs";
@@ -79,7 +78,7 @@ const node = {
 const toolsApart = {
   name: "tools-apart",
   setup(bundle) {
-    bundle.onResolve({ filter: /engine\/tools\.ts$/ }, () => ({ path: "./tools.mjs", external: true }));
+    bundle.onResolve({ filter: /engine\/tools\.ts$/ }, () => ({ path: "./engine.cjs", external: true }));
   },
 };
 
@@ -118,7 +117,9 @@ const asCommonJs = {
         const module = `const vscodeApi = require("vscode");${await readFile(file, "utf8")}`
           // Converted, each of these would copy the whole API.
           .replaceAll(/import ?\* ?as ([\w$]+) from ?"vscode";/g, "const $1 = vscodeApi;")
-          .replaceAll(/import\(("\.\/extension-\w+\.cjs")\)/g, "Promise.resolve(require($1))");
+          // What `loadBundle.ts` loads has no `import()`.
+          .replaceAll('import("./engine.cjs")', 'require("./engine.cjs").tools()')
+          .replaceAll(/\bimport\(("[^"]+")\)/g, "Promise.resolve(require($1))");
         const options = { format: "cjs", target: "node20", minify: !dev, sourcemap: dev && "inline" };
         await writeFile(file, (await transform(module, options)).code);
         await seal(file);
@@ -224,8 +225,7 @@ async function writeEntries() {
     `await require("./loadBundle.cjs").loadBundle("engine", "${program}").${program}();`;
   for (const name of ["pool", "cluster", "lint", "recording", "experiment"])
     await write(`${name}Worker`, run(`${name}Worker`));
-  const tools = await createRequire(import.meta.url)("./dist/engine.cjs").tools();
-  await write("tools", `export const { ${Object.keys(tools).join(", ")} } = ${run("tools")}`);
+
   // A debugger finds source maps only in what Node loads itself.
   const main = dev
     ? 'require("./extension-main.cjs")'

@@ -23,13 +23,13 @@ export function loadBundle(name: string, use = "start"): unknown {
   const source = readFileSync(filename, "latin1");
   const version = `${source.slice(-HASH_LENGTH)}-${process.arch}-${process.versions.v8}`;
   const compiled = `${__dirname}/compiled/${name}-${use}-${version}`;
-  const script = new Script(`(function (module, require, __filename) {${source}\n})`, {
+  const script = new Script(`(function (module, exports, require, __filename) {${source}\n})`, {
     filename,
     cachedData: bytesOf(compiled),
   });
   if (script.cachedDataRejected !== false) keepLater(script, compiled);
   const bundle = { exports: {} };
-  (script.runInThisContext() as (...scope: unknown[]) => void)(bundle, required, filename);
+  (script.runInThisContext() as (...scope: unknown[]) => void)(bundle, bundle.exports, required, filename);
   loaded.set(name, bundle.exports);
   return bundle.exports;
 }

@@ -20,7 +20,6 @@ it.skipIf(process.env["LK_FULL"] !== "1")(
       "extension/dist/poolWorker.mjs",
       "extension/dist/lintWorker.mjs",
       "extension/dist/recordingWorker.mjs",
-      "extension/dist/tools.mjs",
     ])
       expect(listed).toContain(file);
     expect(listed).not.toMatch(/node_modules|dist.compiled/);
