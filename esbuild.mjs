@@ -221,11 +221,8 @@ async function writeEntries() {
   const head =
     'import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);\n';
   const write = (name, code) => writeFile(`dist/${name}.mjs`, `${head}${code}\n`);
-  const run = (program) =>
-    `await require("./loadBundle.cjs").loadBundle("engine", "${program}").${program}();`;
-  for (const name of ["pool", "cluster", "lint", "recording", "experiment"])
-    await write(`${name}Worker`, run(`${name}Worker`));
-
+  for (const name of ["poolWorker", "clusterWorker", "lintWorker", "recordingWorker", "experimentWorker"])
+    await write(name, `await require("./loadBundle.cjs").loadBundle("engine", "${name}").${name}();`);
   // A debugger finds source maps only in what Node loads itself.
   const main = dev
     ? 'require("./extension-main.cjs")'

@@ -25,7 +25,6 @@ export class RuleRunner {
   /** An `Agent` never changes: after an edit there is a new one, and the rules run again. */
   private readonly ofAgents = new WeakMap<Agent, AgentReports>();
   private ofLanes = new Map<string, LaneReports>();
-
   private readonly rules: { readonly [Scope in Rule["scope"]]: readonly (Rule & { scope: Scope })[] };
 
   constructor(rules: readonly Rule[]) {

@@ -9,7 +9,7 @@ import { fileKind, readFacts, type ReadFile } from "./agents/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { byPlace, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { areSame, differingPart, rememberedLast } from "./model/collections.ts";
+import { areSame, rememberedLast } from "./model/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
@@ -70,8 +70,8 @@ export function lintFleet(
 
 /** What the files meant at the last `update`. */
 interface Understood {
-  /** One for each agent of the fleet. */
-  readonly drafts: readonly AgentDraft[];
+  /** By their draft's id. An agent is reused while its assignments are the same objects. */
+  readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
   readonly fleet: Fleet;
   /** What the rules found in the fleet, by path. */
   readonly reported: ReadonlyMap<string, readonly LintFinding[]>;
@@ -94,7 +94,7 @@ export class FleetSession {
   constructor(private readonly options: SessionOptions) {
     this.runner = new RuleRunner(options.rules);
     this.last = {
-      drafts: [],
+      agents: new Map(),
       fleet: this.fleetOf(partsOf([], [])),
       reported: new Map(),
       findings: [],
@@ -128,8 +128,11 @@ export class FleetSession {
     this.isDue = false;
     const files = this.inOrder();
     const facts = (this.facts = new ListIndex(this.factsOf(files), this.facts));
-    const { drafts, places } = this.draftsOf(facts);
-    const parts = partsOf(this.agentsOf(drafts, places), facts.those(addsToFleet));
+    const agents = this.agentsOf(facts);
+    const parts = partsOf(
+      [...agents.values()].map(({ agent }) => agent),
+      facts.those(addsToFleet),
+    );
     // Most files of a repository concern no agent, and an edit of one leaves the fleet as it is.
     const isSame = PARTS.every((part) => areSame<unknown>(parts[part], this.last.fleet[part]));
     const fleet = isSame ? this.last.fleet : this.fleetOf(parts, this.last.fleet);
@@ -139,7 +142,7 @@ export class FleetSession {
       .sort()
       .flatMap((path) => this.openFiles.get(path) ?? [])
       .flatMap((file) => [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPlace));
-    this.last = { drafts, fleet, reported, findings };
+    this.last = { agents, fleet, reported, findings };
   }
 
   /** What `look` sees if these files had these texts; afterwards the session is as before. Needs an `update` first. */
@@ -203,12 +206,10 @@ export class FleetSession {
   /** All agents, those of a role once for each inventory, with the place whose environment they are in. */
   private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; places: string[] } {
     const ofRoles = index.those(isAgentOfRole);
-    const inventories =
-      ofRoles.length === 0
-        ? []
-        : this.inventoriesOf(
-            index.those(isOfInventory).flatMap(({ source }) => this.sourceOf(source.path) ?? []),
-          );
+    const ofInventories = ofRoles.length === 0 ? [] : index.those(isOfInventory);
+    const inventories = this.inventoriesOf(
+      ofInventories.flatMap(({ source }) => this.sourceOf(source.path) ?? []),
+    );
     const drafts = groupFiles(inventories.length === 0 ? index.items : index.those(isNotOfRole));
     const places = drafts.map(({ home }) => home.path);
     for (const inventory of inventories)
@@ -244,24 +245,17 @@ export class FleetSession {
     });
   }
 
-  /** An agent is reused while its assignments are the same objects. */
-  private agentsOf(drafts: readonly AgentDraft[], places: readonly string[]): Agent[] {
+  private agentsOf(facts: ListIndex<FileFacts>): Understood["agents"] {
+    const { drafts, places } = this.draftsOf(facts);
     const sites = this.sitesOf(places, this.paths());
-    const { last } = this;
-    const { start, removed, added } = differingPart(last.drafts, drafts);
-    const replaced = new Map(removed.map(({ id }, at) => [id, start + at]));
-    return drafts.map((draft, at) => {
-      const isNew = at >= start && at < start + added.length;
-      const was = isNew
-        ? (replaced.get(draft.id) ?? -1)
-        : at < start
-          ? at
-          : at + removed.length - added.length;
-      const [before, agent, site] = [last.drafts[was], last.fleet.agents[was], sites[at] ?? ""];
-      return before !== undefined && agent?.site === site && sameDraft(before, draft)
-        ? agent
-        : readAgent(draft, site);
+    const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
+    drafts.forEach((draft, at) => {
+      const site = sites[at] ?? "";
+      const before = this.last.agents.get(draft.id);
+      const isSame = before?.agent.site === site && sameDraft(before.draft, draft);
+      agents.set(draft.id, isSame ? before : { draft, agent: readAgent(draft, site) });
     });
+    return agents;
   }
 
   private fleetOf(parts: Parts, before?: Fleet): Fleet {

@@ -105,9 +105,8 @@ export class Clusters {
     if (this.found !== undefined) return this.found;
     const open = this.divisions.filter((division) => !this.isByItself(division));
     const agents = [...open.flatMap(({ sets }) => sets.flat()), ...this.index.those(isFollower)];
-    return (this.found = this.index
-      .sorted(agents, (agent) => agent)
-      .flatMap((agent) => this.crossingsOf(agent)));
+    this.index.sorted(agents, (agent) => agent);
+    return (this.found = agents.flatMap((agent) => this.crossingsOf(agent)));
   }
 
   /** Thousands of agents may name one seed, and mostly all who name it are of one cluster. */

@@ -7,7 +7,7 @@ export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
-/** As `flatMap`, which in V8 takes ten times as long; for what is done to all files or agents after each edit. */
+/** As `flatMap`, which is slow in V8; for what is done to all files or agents after each edit. */
 export function flattened<T, Part>(items: readonly T[], partsOf: (item: T) => readonly Part[]): Part[] {
   const all: Part[] = [];
   for (const item of items) for (const part of partsOf(item)) all.push(part);
@@ -59,35 +59,23 @@ export function areSame<T>(
   );
 }
 
-export interface Change<T> {
-  readonly removed: readonly T[];
-  readonly added: readonly T[];
-}
-
-/** From the first item in which two lists differ to the last: those of the old list, and those of the new one. */
-export function differingPart<T>(
+/** The items that went and came. Where others changed their order, they count as gone and come again. */
+export function changeBetween<T>(
   old: readonly T[],
   now: readonly T[],
-): Change<T> & { readonly start: number } {
+): { readonly removed: readonly T[]; readonly added: readonly T[] } {
   let [start, oldEnd, end] = [0, old.length, now.length];
   while (start < oldEnd && start < end && old[start] === now[start]) start++;
   for (; start < oldEnd && start < end && old[oldEnd - 1] === now[end - 1]; end--) oldEnd--;
-  return { start, removed: old.slice(start, oldEnd), added: now.slice(start, end) };
-}
-
-/** The items that came and went. Where others changed their order, they count as gone and come again. */
-export function changeBetween<T>(old: readonly T[], now: readonly T[]): Change<T> {
-  const part = differingPart(old, now);
-  const [were, are] = [new Set(part.removed), new Set(part.added)];
+  const [removed, added] = [old.slice(start, oldEnd), now.slice(start, end)];
+  const [were, are] = [new Set(removed), new Set(added)];
   const isInOrder = areSame(
-    part.removed.filter((item) => are.has(item)),
-    part.added.filter((item) => were.has(item)),
+    removed.filter((item) => are.has(item)),
+    added.filter((item) => were.has(item)),
   );
-  if (!isInOrder) return part;
-  return {
-    removed: part.removed.filter((item) => !are.has(item)),
-    added: part.added.filter((item) => !were.has(item)),
-  };
+  return isInOrder
+    ? { removed: removed.filter((item) => !are.has(item)), added: added.filter((item) => !were.has(item)) }
+    : { removed, added };
 }
 
 /** `undefined` if two values are equally frequent, or there is none. */

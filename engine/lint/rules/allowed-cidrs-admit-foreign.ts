@@ -4,8 +4,8 @@ import { say, t } from "../../base/sentence.ts";
 import { clusterOf, type Agent, type AgentAddress } from "../model/agent.ts";
 import {
   allowListOf,
-  hasAllowList,
   covers,
+  hasAllowList,
   type AllowList,
   type AllowListEntry,
 } from "../model/allowList.ts";

@@ -4,9 +4,9 @@ import type { TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import {
   allowListOf,
-  hasAllowList,
   allowListText,
   allows,
+  hasAllowList,
   type AllowList,
   type AllowListKey,
 } from "../model/allowList.ts";

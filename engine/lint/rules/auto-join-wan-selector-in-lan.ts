@@ -39,7 +39,6 @@ export const wanSelectors = remembered(({ index, lanes }: Fleet): ReadonlyMap<st
   const datacenters = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   for (const { product, isDev, joins } of index.those(hasAutoJoin)) {
     if (product !== "consul" || isDev) continue;
-
     for (const { list, target, at } of joins) {
       if (list !== "wan" || target.kind !== "autoJoin" || isIncomparable(target.autoJoin)) continue;
       if (!found.has(target.autoJoin.selector)) found.set(target.autoJoin.selector, at);

@@ -39,7 +39,6 @@ function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
   for (const agent of agents)
     for (const { host, isName, scope } of agent.addresses)
       if (!isName && scope !== "") given.set(`${scope}|${host}`, agent);
-
   for (const agent of agents) {
     const own = agent.addresses.find(({ isName, scope }) => !isName && scope !== "");
     if (own === undefined || agent.isDev) continue;

@@ -19,7 +19,6 @@ export const nomadRegionNameCollision: Rule = {
   *check(fleet) {
     const servers = fleet.index.those(isServer);
     if (servers.length < 2) return;
-
     for (const agent of servers) {
       for (const join of agent.joins) {
         const other = strangerBehind(agent, join, servers, fleet);

@@ -19,7 +19,6 @@ export const primaryDatacenterMismatch: Rule = {
       if (!federation.some(namesPrimary)) continue;
       const heard = federation.flatMap(opinionsOf);
       const explicit = heard.filter(({ isExplicit }) => isExplicit);
-
       if (new Set(heard.map(({ primary }) => primary)).size < 2) continue;
       const majority = majorityOf(explicit.map(({ primary }) => primary));
       for (const opinion of heard) {
