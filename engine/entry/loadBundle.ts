@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { Script } from "node:vm";
 
 /** Node's modules that take milliseconds to load, and that most commands import without using them. */
-const SLOW = /^node:(?:child_process|crypto|dgram|(?:dns|fs)\/promises|net|worker_threads|zlib)$/;
+const SLOW = /^node:(?:child_process|crypto|dgram|(?:dns|fs)\/promises|https?|net|worker_threads|zlib)$/;
 /** By then, a process that goes on has compiled what it starts with. */
 const SETTLED_MS = 5_000;
 /** The build ends each bundle with so many digits of its hash. */

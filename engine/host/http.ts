@@ -3,8 +3,15 @@
  * Certificates are always verified. A failure is returned as a `HostError`, never thrown.
  */
 import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
-import http from "node:http";
-import https from "node:https";
+import {
+  Agent,
+  request as plainRequest,
+  type ClientRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+} from "node:http";
+import { Agent as TlsAgent, request as tlsRequest, type AgentOptions } from "node:https";
 import { fail, ok, type Result } from "../base/result.ts";
 import { say, type Words } from "../base/sentence.ts";
 import type { HostFailure } from "../observer/apiProblems.ts";
@@ -19,7 +26,7 @@ export interface HostError {
 
 export interface HttpAnswer {
   readonly status: number;
-  readonly headers: http.IncomingHttpHeaders;
+  readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
@@ -38,7 +45,7 @@ const SOCKETS_MAX = 2;
 export class HttpClient {
   /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
   readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
-  private readonly agent: http.Agent;
+  private readonly agent: Agent;
   private readonly isTls: boolean;
   private hasEnded = false;
 
@@ -50,13 +57,13 @@ export class HttpClient {
   ) {
     this.isTls = base.protocol === "https:";
     const kept = { keepAlive: true, maxSockets: SOCKETS_MAX };
-    this.agent = this.isTls ? new https.Agent({ ...kept, ...tlsOptions(tls) }) : new http.Agent(kept);
+    this.agent = this.isTls ? new TlsAgent({ ...kept, ...tlsOptions(tls) }) : new Agent(kept);
   }
 
   /** Requests `path`, which is appended to the path of the base URL. */
   get(
     path: string,
-    headers: http.OutgoingHttpHeaders,
+    headers: OutgoingHttpHeaders,
     timeoutMs = this.limits.timeoutMs,
   ): Promise<Result<HttpAnswer, HostError>> {
     return new Promise((resolve) => {
@@ -95,9 +102,9 @@ export class HttpClient {
 
   private request(
     path: string,
-    headers: http.OutgoingHttpHeaders,
-    onResponse: (response: http.IncomingMessage) => void,
-  ): http.ClientRequest {
+    headers: OutgoingHttpHeaders,
+    onResponse: (response: IncomingMessage) => void,
+  ): ClientRequest {
     this.traffic.requests += 1;
     this.traffic.bytesOut += path.length;
     const isSocket = this.base.protocol === "unix:";
@@ -110,13 +117,10 @@ export class HttpClient {
       headers: { accept: "application/json", ...headers },
       ...(isSocket ? { socketPath: decodeURIComponent(this.base.pathname) } : {}),
     };
-    return this.isTls ? https.request(url, options, onResponse) : http.request(url, options, onResponse);
+    return this.isTls ? tlsRequest(url, options, onResponse) : plainRequest(url, options, onResponse);
   }
 
-  private collect(
-    response: http.IncomingMessage,
-    end: (result: Result<HttpAnswer, HostError>) => void,
-  ): void {
+  private collect(response: IncomingMessage, end: (result: Result<HttpAnswer, HostError>) => void): void {
     const chunks: Buffer[] = [];
     let size = 0;
     response.on("data", (chunk: Buffer) => {
@@ -139,7 +143,7 @@ export class HttpClient {
   }
 }
 
-function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): https.AgentOptions {
+function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): AgentOptions {
   return {
     ...(ca === undefined ? {} : { ca }),
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),

@@ -1,5 +1,5 @@
 /** Serves one text at `/metrics` for Prometheus and similar tools. Any other request is refused. */
-import http from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { fail, ok, type Result } from "../base/result.ts";
 
 /** A scrape is one short request. */
@@ -24,7 +24,7 @@ export function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
   page: MetricsPage,
 ): Promise<Result<MetricsServer, string>> {
-  const server = http.createServer(
+  const server = createServer(
     { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, maxHeaderSize: HEADER_BYTES_MAX },
     (request, response) => answer(request, response, page),
   );
@@ -37,7 +37,7 @@ export function serveMetrics(
   });
 }
 
-function answer(request: http.IncomingMessage, response: http.ServerResponse, page: MetricsPage): void {
+function answer(request: IncomingMessage, response: ServerResponse, page: MetricsPage): void {
   const path = (request.url ?? "").split("?")[0];
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
@@ -54,14 +54,14 @@ function answer(request: http.IncomingMessage, response: http.ServerResponse, pa
   }
 }
 
-function urlOf(server: http.Server): string {
+function urlOf(server: Server): string {
   const address = server.address();
   if (address === null || typeof address === "string") return "";
   const host = address.family === "IPv6" ? `[${address.address}]` : address.address;
   return `http://${host}:${address.port}/metrics`;
 }
 
-function ended(server: http.Server): Promise<void> {
+function ended(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(() => resolve());
     server.closeAllConnections();

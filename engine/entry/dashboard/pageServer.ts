@@ -3,7 +3,7 @@
  * sites and other users of the machine cannot guess the token, and a site that points its own host name here is
  * refused.
  */
-import http from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -37,11 +37,11 @@ export function servePages(
   answer: (message: unknown) => Promise<string>,
 ): Promise<Result<PageServer, string>> {
   const token = randomBytes(16).toString("hex");
-  const pages = new Set<http.ServerResponse>();
-  const server = http.createServer((request, response) => {
+  const pages = new Set<ServerResponse>();
+  const server = createServer((request, response) => {
     void respond(request, response).catch(() => response.destroy());
   });
-  const respond = async (request: http.IncomingMessage, response: http.ServerResponse): Promise<void> => {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const name = nameAfter(token, request);
     if (name === undefined) return refuse(response, 404, "This address has no token, or an old one.");
     if (name === "events") return openStream(pages, response);
@@ -68,7 +68,7 @@ export function servePages(
 }
 
 /** The part of the URL after the token; undefined without the right token, or if the request used another host name. */
-function nameAfter(token: string, { url = "", headers }: http.IncomingMessage): string | undefined {
+function nameAfter(token: string, { url = "", headers }: IncomingMessage): string | undefined {
   if (!/^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?$/.test(headers.host ?? "")) return undefined;
   const [, given = "", name] = /^\/([^/?]*)\/([^/?]*)/.exec(url) ?? [];
   const isTheirs = given.length === token.length && timingSafeEqual(Buffer.from(given), Buffer.from(token));
@@ -76,7 +76,7 @@ function nameAfter(token: string, { url = "", headers }: http.IncomingMessage): 
 }
 
 /** Server-sent events, one message on each line. */
-function openStream(pages: Set<http.ServerResponse>, response: http.ServerResponse): void {
+function openStream(pages: Set<ServerResponse>, response: ServerResponse): void {
   if (pages.size >= PAGES_MAX) return refuse(response, 503, "Too many pages are open.");
   response.writeHead(200, { ...PAGE_HEADERS, "content-type": "text/event-stream" });
   response.write(": open\n\n");
@@ -84,14 +84,14 @@ function openStream(pages: Set<http.ServerResponse>, response: http.ServerRespon
   response.on("close", () => pages.delete(response));
 }
 
-function push(page: http.ServerResponse, message: string): void {
+function push(page: ServerResponse, message: string): void {
   if (page.writableLength > UNREAD_BYTES_MAX) page.destroy();
   else page.write(`data: ${message}\n\n`);
 }
 
 async function reply(
-  request: http.IncomingMessage,
-  response: http.ServerResponse,
+  request: IncomingMessage,
+  response: ServerResponse,
   answer: (message: unknown) => Promise<string>,
 ): Promise<void> {
   let text = "";
@@ -110,17 +110,17 @@ function parsed(text: string): unknown {
   }
 }
 
-function send(response: http.ServerResponse, type: string, body: string | Buffer): void {
+function send(response: ServerResponse, type: string, body: string | Buffer): void {
   response.writeHead(200, { ...PAGE_HEADERS, "content-type": type });
   response.end(body);
 }
 
-function refuse(response: http.ServerResponse, status: number, why: string): void {
+function refuse(response: ServerResponse, status: number, why: string): void {
   response.writeHead(status, { ...PAGE_HEADERS, "content-type": "text/plain; charset=utf-8" });
   response.end(`${why}\n`);
 }
 
-function ended(server: http.Server): Promise<void> {
+function ended(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(() => resolve());
     server.closeAllConnections();
