@@ -83,6 +83,13 @@ function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
   return joined === "elsewhere" || one.isLate === true || wasUnheard || isJumpedOver(one, gapMin);
 }
 
+interface Announcement {
+  readonly atMs: number;
+  readonly told: number;
+  /** It may be the member's first, of which the answer with which watching began had not heard yet. */
+  readonly mayBeFirst: boolean;
+}
+
 interface Sender {
   readonly id: MemberId | undefined;
   readonly knowsUs: boolean;
@@ -122,7 +129,7 @@ export class Origins {
   private readonly newcomers = new Map<MemberId, Newcomer>();
   /** When each of the others last announced itself, and all that have done so again since. */
   private readonly announced = new Map<MemberId, number>();
-  private readonly again = new Map<MemberId, { readonly atMs: number; readonly told: number }>();
+  private readonly again = new Map<MemberId, Announcement>();
   private returnedAtMs = -Infinity;
   /** When a member last announced itself twice within `BURST_MS`. */
   private loopedAtMs = -Infinity;
@@ -250,15 +257,17 @@ export class Origins {
       const told = known.get(this.ledger.table.name(id)) ?? 0;
       if (told <= before) continue;
       this.announced.set(id, told);
-      if (told >= last) this.announcedAgain(nowMs, id, told);
+      const mayBeFirst = before === 0 && this.clockAt(nowMs - MEETING_MS) === undefined;
+      if (told >= last) this.announcedAgain(nowMs, id, told, mayBeFirst);
     }
   }
 
-  private announcedAgain(nowMs: number, id: MemberId, told: number): void {
+  private announcedAgain(nowMs: number, id: MemberId, told: number, mayBeFirst = false): void {
     // Who leaves announces that too.
     if (!isPresent({ state: this.ledger.state(id) })) return;
-    if (nowMs - (this.again.get(id)?.atMs ?? -Infinity) < BURST_MS) this.loopedAtMs = nowMs;
-    this.again.set(id, { atMs: nowMs, told });
+    const before = this.again.get(id);
+    if (before?.mayBeFirst === false && nowMs - before.atMs < BURST_MS) this.loopedAtMs = nowMs;
+    this.again.set(id, { atMs: nowMs, told, mayBeFirst });
   }
 
   /** Writes what is known of each newcomer, also by those who came with it. */
