@@ -106,7 +106,7 @@ function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[
   return hiding.length === 0
     ? []
     : [
-        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool: ${RUN.allNames}.`,
+        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool: ${RUN.allNames}. If you paste lists, paste \`consul info\` of the same agent with each.`,
       ];
 }
 

@@ -169,6 +169,7 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
     const pools = (ofPlane.length > 0 ? ofPlane : all.filter(isMingled)).map((pool) => ({
       ...pool,
       agent: agentOf(pool.teller === "" ? teller : pool.teller),
+      isCounted: all.length === 1 && hasAllCounted(pool, evidence),
     }));
     // Two lists of one agent are a table that was torn apart: each half would show the members of the other as gone.
     const isWhole = (agent: number | undefined): boolean =>
@@ -204,13 +205,24 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
   };
 }
 
+/** Whether `consul info` in the same text counts as many members as the list has: then ACLs hide none. */
+function hasAllCounted({ plane, members }: Pool, { counts }: Evidence): boolean {
+  const own = counts.filter((count) => count.plane === plane && count.isDeployed !== true);
+  return own.length > 0 && own.every((count) => count.members === members.length);
+}
+
 /**
  * The list of one agent. If a row was not understood, or somebody stands there under a name that the case does not know,
  * nothing follows from who is missing: such a list counts only if it shows that somebody is heard across the cut.
  */
 function readingOf(
   agent: number,
-  { members, coverage, product }: Pick<Pool, "members" | "coverage" | "product">,
+  {
+    members,
+    coverage,
+    product,
+    isCounted,
+  }: Pick<Pool, "members" | "coverage" | "product"> & { readonly isCounted: boolean },
   runbookCase: RunbookCase,
   caseIds: CaseIds,
   atMs: number,
@@ -227,7 +239,8 @@ function readingOf(
   const isHidden = (member: CaseMember): boolean =>
     !states.has(member.id) && (strangers.has("") || addressesOf(member).some(({ ip }) => strangers.has(ip)));
   if (coverage.unread.length === 0 && !runbookCase.members.some(isHidden)) {
-    if (!mayHide({ members, product })) return [{ agent, atMs, stateOf: (id) => states.get(id) }];
+    if (isCounted || !mayHide({ members, product }))
+      return [{ agent, atMs, stateOf: (id) => states.get(id) }];
     // Who may read a server's name may read its second one too.
     const second = secondNames(runbookCase);
     const read = (id: number): MemberState | undefined =>

@@ -53,7 +53,12 @@ describe.skipIf(isSkipped)("two sites of one datacenter name, one of which takes
     expect(findings.map(({ kind }) => kind)).toEqual(["H"]);
     const found = rosterOfEvidence(a, "a1");
     if (found === undefined) throw new Error("no list");
-    drive = new Drive(await consul.driven(HOSTS), found.roster, SITES, { dialect: "nftables", findings });
+    const driven = await consul.driven(HOSTS);
+    // A list alone doesn't show that ACLs hide nobody.
+    const print = async (host: string): Promise<string[]> => [
+      [...(await driven.print(host)), (await consul.consul(host, "info")).stdout].join("\n"),
+    ];
+    drive = new Drive({ ...driven, print }, found.roster, SITES, { dialect: "nftables", findings });
     expect(drive.journal.case.kind).toBe("H");
   });
 

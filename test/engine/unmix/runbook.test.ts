@@ -113,6 +113,14 @@ describe("what was read", () => {
     expect([stateIn("1"), stateIn("0")]).toEqual(["unknown", undefined]);
   });
 
+  it("shows somebody gone in spite of ACLs if the agent counts no more members than it lists", () => {
+    const list =
+      "Node Address Status Tags\nsrv-1 10.1.0.10:8301 alive acls=1,dc=dc1,port=8300,role=consul,build=1.8.7,vsn=2";
+    const stateIn = (count: number): unknown =>
+      listsOf(`${list}\n$ consul info\nserf_lan:\n\tfailed = 0\n\tmembers = ${count}\n`)[0]?.stateOf(4);
+    expect([stateIn(2), stateIn(1)]).toEqual(["unknown", undefined]);
+  });
+
   const listsOf = (text: string) =>
     observeEvidence([{ evidence: readPaste(text, "a.txt").evidence, teller: "web-1" }], opened, NOW).lists;
 
