@@ -26,6 +26,7 @@ const RESULTS = "out/results";
  */
 const toTryAgain = [];
 const TRIED_AGAIN_MAX = 2;
+const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";
 
 const PARTS = {
   install: () => npmInstall(),
@@ -51,8 +52,10 @@ const PARTS = {
         "test/platforms",
         "test/promises",
       ],
-      { isTriedAgain: true },
+      { isTriedAgain: true, flags: ["--exclude", PACKAGE_TEST] },
     ),
+  // It builds `dist/` anew, which all others run.
+  package: () => vitest("package", [PACKAGE_TEST]),
   // A third file computes while two wait for a member to fail.
   e2e: () => vitest("e2e", ["test/e2e"], { isTriedAgain: true, flags: ["--maxWorkers=3"] }),
   // Agents mostly wait for each other, so more test files than cores can run at a time.
@@ -64,7 +67,7 @@ const FIRST = [["install", "build"], ["agents"], process.platform === "linux" ? 
 /** Two at a time, in this order, so that one that computes runs beside one that waits for agents. */
 const THEN = ["unit", "netns", "interop"];
 /** Editor and browser take both cores: beside anything else, each file takes ten times as long. */
-const LAST = ["e2e"];
+const LAST = full ? ["e2e", "package"] : ["e2e"];
 
 mkdirSync(RESULTS, { recursive: true });
 const minutes = [];

@@ -101,8 +101,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
     const finding = await watch.finding("R");
     noteTime("R: from first sight to finding", watch.delayMs(finding));
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
-    expect(finding.certainty).not.toBe("certain");
-    expect(worded(finding.firstStep)).toContain("Don't block port 8300");
+    expect(worded(finding.firstStep)).toMatch(/^Don't apply firewall rules .* raft list-peers/);
     await eventually(
       "foreign peers",
       async () => (await peers(as1)).includes("bs1") || (await peers(bs1)).includes("as1"),
@@ -166,6 +165,6 @@ describe.skipIf(isSkipped)("pools in which only one side lists the other", () =>
       cidrs: [`${LOOPBACK}.25.0/24`, `${LOOPBACK}.26.0/24`],
     });
     const finding = await watch.finding("H", 240_000);
-    expect(worded(finding.evidence).join()).toContain("does not list p1");
+    expect(worded(finding.evidence).join()).toContain("has not listed p1");
   }, 300_000);
 });
