@@ -2,7 +2,7 @@
  * `npm test`: installs what is missing, builds, checks, and runs every kind of test; prints how long each part took.
  * Starts with nothing but Node. REQUIRE=interop,netns,vscode turns a skip of those parts into a failure.
  *
- *   node test/run.mjs [--full] [part …]     parts: install agents vscode build check unit interop netns e2e
+ *   node test/run.mjs [--full] [part …]     parts: install agents vscode build check unit interop netns e2e package
  */
 import { spawn } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";

@@ -8,7 +8,7 @@ import { buildSync } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { observeSerf } from "../support/vscode/observing.ts";
+import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -50,7 +50,9 @@ afterAll(async () => {
 describe.skipIf(isSkipped)("a pool under a hostile member", () => {
   it("shows its forged names as text", async () => {
     await workbench.showViews();
-    await observeSerf(workbench, `${IP}:7946`, MEMBERS);
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `${IP}:7946`);
+    await workbench.row("Needs attention").first().waitFor();
     await workbench.run("Lanekeeper: Open Dashboard");
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByRole("tab", { name: "Members" }).click();
