@@ -1,7 +1,7 @@
 /**
  * Loads a bundle of `dist/`. Most of a short command's time, and of the extension's activation, is compiling, so what V8 has
- * compiled is kept in `dist/compiled/` for the next start: beside the code, where only those can write who can change the
- * code too. If the folder can't be written, each start compiles.
+ * compiled is kept in `dist/compiled/` for the next start. Whoever can write there can change the code too, so it opens
+ * no new way in. If the folder can't be written, each start compiles.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { Script } from "node:vm";

@@ -86,7 +86,7 @@ function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
 interface Announcement {
   readonly atMs: number;
   readonly told: number;
-  /** It may be the member's first, of which the answer with which watching began had not heard yet. */
+  /** It may be the member's first: when watching began, the rumor of it was still under way. */
   readonly mayBeFirst: boolean;
 }
 

@@ -1,6 +1,5 @@
 /** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
 import { listed, say, type Words } from "../base/sentence.ts";
-import { RUN } from "../lanes/steps.ts";
 
 import { lineText } from "../firewall/plainText.ts";
 import { mayRun, type SideKey } from "../firewall/sides.ts";
@@ -106,7 +105,7 @@ function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[
   return hiding.length === 0
     ? []
     : [
-        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool: ${RUN.allNames}. If you paste lists, paste \`consul info\` of the same agent with each.`,
+        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool. Read the members with a token that has node_prefix "" { policy = "read" }, or paste \`consul info\` of the same agent with each list.`,
       ];
 }
 

@@ -144,7 +144,7 @@ async function report(
     unread: unread.map(({ place }) => place),
     computed: computedJoins(session.fleet).map(visible),
   };
-  // A proof reads the whole repository, so only the fixes get one of which the format says something.
+  // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>
     args.format === "sarif" ? fix !== undefined : args.format === "stylish" && fix?.isSafe === true,
   );

@@ -31,7 +31,7 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
   const hidesFlags = launch.lines.some((each) => each.hidesFlags) || launch.hasUnknownConfig;
   const isTemplate = files.some((file) => file.isTemplate);
   return {
-    // Compose services may have one command line by an anchor, and machines one first file, so all of it is needed.
+    // Compose services may share a command line by an anchor, and machines may share their first file.
     id: `${product}:${launch.path}@${launch.lines.length > 0 ? launch.home.span.start : 0}:${files.map(({ id }) => id).join()}:${launch.names[0]?.host ?? ""}`,
     product,
     system: line?.system ?? product,
