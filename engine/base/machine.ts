@@ -9,16 +9,29 @@ import type { Instant } from "./time.ts";
 /** A byte stream (TCP connection) of one machine. The host assigns the number and never reuses it. */
 export type StreamId = number;
 
+/** Bytes that are written when somebody first reads them. Members of a simulated world hardly ever do. */
+export interface LazyBytes {
+  readonly length: number;
+  readonly bytes: Uint8Array;
+}
+
+/** What a datagram or a piece of a stream carries. */
+export type Payload = Uint8Array | LazyBytes;
+
+export function bytesIn(payload: Payload): Uint8Array {
+  return payload instanceof Uint8Array ? payload : payload.bytes;
+}
+
 /** All that can happen. `from` and `to` are the socket addresses of the other end. */
 export type Input<Command> =
-  | { readonly kind: "datagram"; readonly from: Address; readonly bytes: Uint8Array }
+  | { readonly kind: "datagram"; readonly from: Address; readonly bytes: Payload }
   | {
       readonly kind: "streamOpened";
       readonly stream: StreamId;
       readonly peer: Address;
       readonly dialed: boolean;
     }
-  | { readonly kind: "streamData"; readonly stream: StreamId; readonly bytes: Uint8Array }
+  | { readonly kind: "streamData"; readonly stream: StreamId; readonly bytes: Payload }
   | { readonly kind: "streamClosed"; readonly stream: StreamId; readonly reason: StreamEnd }
   | { readonly kind: "deadline" }
   | { readonly kind: "command"; readonly command: Command };
@@ -29,11 +42,11 @@ export type StreamEnd = "ended" | "refused" | "reset" | "unreachable" | "timeout
 /** All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. */
 export interface Outbox<Event> {
   /** Sends one datagram. `bytes` must not be changed afterwards. */
-  send(to: Address, bytes: Uint8Array): void;
+  readonly send: (to: Address, bytes: Payload) => void;
   /** Opens a stream; answered by `streamOpened` or `streamClosed` with the returned id. */
   dial(to: Address): StreamId;
   /** Appends bytes to an open stream. */
-  write(stream: StreamId, bytes: Uint8Array): void;
+  readonly write: (stream: StreamId, bytes: Payload) => void;
   /** Closes our end once all that was written has left. */
   close(stream: StreamId): void;
   /** Tells the layer above. */

@@ -8,11 +8,11 @@ export type GossipQueue = "intents" | "queries" | "events";
 const ORDER: readonly GossipQueue[] = ["intents", "queries", "events"];
 
 export class GossipQueues {
-  private readonly queues: Readonly<Record<GossipQueue, TransmitLimitedQueue>>;
+  private readonly queues: Readonly<Record<GossipQueue, TransmitLimitedQueue<Uint8Array>>>;
 
   /** `members` are Serf's, of any status. */
   constructor(retransmitMult: number, members: { readonly size: number }) {
-    const queue = (): TransmitLimitedQueue => new TransmitLimitedQueue(retransmitMult, members);
+    const queue = (): TransmitLimitedQueue<Uint8Array> => new TransmitLimitedQueue(retransmitMult, members);
     this.queues = { intents: queue(), queries: queue(), events: queue() };
   }
 

@@ -205,6 +205,7 @@ export class SerfMembers {
 
   /**
    * Replaces the content by a copy of another table that shares our identities; for simulations that start converged.
+   * Swim's table, which lists the same, is copied first and keeps them for good.
    */
   copyFrom(other: SerfMembers): void {
     for (const id of [...this.ids()]) this.erase(id, false);
@@ -214,8 +215,6 @@ export class SerfMembers {
     this.failed = new Map(other.failed);
     this.left = new Map(other.left);
     this.count = other.count;
-    for (let id = 0, end = this.status.end; id < end; id += 1)
-      if (this.status.get(id) > 0) this.identities.share(id, this.identity.get(id));
   }
 
   /** The number of a name that this table knows, -1 if it doesn't. */

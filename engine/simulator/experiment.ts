@@ -26,7 +26,7 @@ export interface GridCell {
   readonly buddy: boolean;
   /** Seconds to observe; by default as long as the recorded samples did. */
   readonly virt_s?: number;
-  /** Whether to compress packets, as the real memberlist does. It takes a sixth of the time and changes only `bytes`. */
+  /** Whether to compress packets, as the real memberlist does. It takes a third of the time and changes only `bytes`. */
   readonly compress?: boolean;
 }
 

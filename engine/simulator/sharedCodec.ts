@@ -1,78 +1,97 @@
 /**
  * The codec of a world. A rumour passes through thousands of members, and each would decode it from one packet and
- * encode it into the next. Here bytes carry the messages that they were made from, each rumour is encoded once, and a
- * packet is sealed once for a whole round of gossip. The bytes are exactly those that `wire` makes.
+ * encode it into the next. Here each rumour is encoded once, and a packet carries the messages that it is made of. Its bytes,
+ * exactly those that `wire` makes, are written only if somebody reads them.
  */
+import type { LazyBytes, Payload } from "../base/machine.ts";
 import { ok, type Result } from "../base/result.ts";
 import {
-  heardAs,
+  partOf,
   WIRE_CODEC,
-  type HeardMessage,
   type HeardPacket,
+  type Part,
   type SentMessage,
   type SwimCodec,
 } from "../swim/codec.ts";
 import type { WireError } from "../wire/error.ts";
-import { encodeMessage } from "../wire/messageCodec.ts";
 import type { PacketMessage, StreamMessage } from "../wire/messages.ts";
-import { sealPacket, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
+import { sealedLength, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
 import { sealStream, type StreamReader, type StreamSealing } from "../wire/stream.ts";
-
-// What is known of bytes is kept on them: a `WeakMap` costs more than all else here.
-type MessageBytes = Uint8Array & { heard?: HeardMessage };
-type PacketBytes = MessageBytes & { opened?: Result<HeardPacket, WireError> };
-type StreamBytes = Uint8Array & { said?: Result<StreamMessage, WireError> };
-
-interface Sealed {
-  readonly parts: readonly Uint8Array[];
-  readonly sealing: PacketSealing;
-  readonly bytes: Uint8Array;
-}
 
 const NONE: never[] = [];
 
+class LazyPacket implements LazyBytes, HeardPacket {
+  readonly length: number;
+  readonly problems = NONE;
+  readonly missingParts = 0;
+
+  constructor(
+    readonly heard: readonly Part[],
+    readonly sealing: PacketSealing,
+  ) {
+    this.length = sealedLength(heard, sealing);
+  }
+
+  get bytes(): Uint8Array {
+    return WIRE_CODEC.seal(this.heard, this.sealing);
+  }
+}
+
+class LazyPiece implements LazyBytes {
+  private written: Uint8Array | undefined;
+
+  constructor(
+    readonly message: StreamMessage,
+    private readonly sealing: StreamSealing,
+  ) {}
+
+  get length(): number {
+    return this.bytes.length;
+  }
+
+  get bytes(): Uint8Array {
+    return (this.written ??= sealStream(this.message, this.sealing));
+  }
+}
+
 export class SharedCodec implements SwimCodec {
-  private readonly rumours = new WeakMap<PacketMessage, Uint8Array>();
-  private last: Sealed | undefined;
+  private readonly rumours = new WeakMap<PacketMessage, Part>();
+  private last: LazyPacket | undefined;
   private numbers = 0;
   /** The numbers of declared deaths, by incarnation and name. */
   private readonly deaths = new Map<string, number>();
 
-  encode(message: SentMessage): Uint8Array {
+  encode(message: SentMessage): Part {
     const isRumour = message.kind === "alive" || message.kind === "suspect" || message.kind === "dead";
-    const known = isRumour ? this.rumours.get(message) : undefined;
-    if (known !== undefined) return known;
-    const bytes: MessageBytes = encodeMessage(message);
-    bytes.heard = heardAs(message, isRumour ? this.numberOf(message) : 0);
-    if (isRumour) this.rumours.set(message, bytes);
-    return bytes;
+    if (!isRumour) return partOf(message);
+    let part = this.rumours.get(message);
+    if (part === undefined) this.rumours.set(message, (part = partOf(message, this.numberOf(message))));
+    return part;
   }
 
-  seal(parts: readonly MessageBytes[], sealing: PacketSealing): Uint8Array {
-    if (!isPlain(sealing)) return sealPacket(parts, sealing);
-    if (this.last?.sealing === sealing && sameParts(this.last.parts, parts)) return this.last.bytes;
-    const bytes: PacketBytes = sealPacket(parts, sealing);
-    bytes.opened = ok({ heard: parts.map(heardIn), problems: NONE, missingParts: 0 });
-    this.last = { parts, sealing, bytes };
-    return bytes;
+  seal(parts: readonly Part[], sealing: PacketSealing): Payload {
+    if (!isPlain(sealing)) return WIRE_CODEC.seal(parts, sealing);
+    // A round of gossip mostly tells everybody the same.
+    if (this.last?.sealing === sealing && sameParts(this.last.heard, parts)) return this.last;
+    return (this.last = new LazyPacket(parts, sealing));
   }
 
-  open(bytes: PacketBytes, security: PacketSecurity): Result<HeardPacket, WireError> {
-    return (isPlain(security) ? bytes.opened : undefined) ?? WIRE_CODEC.open(bytes, security);
+  open(packet: Payload, security: PacketSecurity): Result<HeardPacket, WireError> {
+    return packet instanceof LazyPacket && isPlain(security) ? ok(packet) : WIRE_CODEC.open(packet, security);
   }
 
-  sealStream(message: StreamMessage, sealing: StreamSealing): Uint8Array {
-    const bytes: StreamBytes = sealStream(message, sealing);
-    if (isPlain(sealing)) bytes.said = ok(message);
-    return bytes;
+  sealStream(message: StreamMessage, sealing: StreamSealing): Payload {
+    return isPlain(sealing) ? new LazyPiece(message, sealing) : sealStream(message, sealing);
   }
 
   readStream(
-    bytes: StreamBytes,
+    piece: Payload,
     reader: StreamReader,
     security: PacketSecurity,
   ): Result<StreamMessage, WireError> | undefined {
-    return (isPlain(security) ? bytes.said : undefined) ?? reader.push(bytes);
+    return piece instanceof LazyPiece && isPlain(security)
+      ? ok(piece.message)
+      : WIRE_CODEC.readStream(piece, reader);
   }
 
   /**
@@ -89,16 +108,11 @@ export class SharedCodec implements SwimCodec {
   }
 }
 
-/** Only user messages come without `encode`. */
-function heardIn(part: MessageBytes): HeardMessage {
-  return part.heard ?? heardAs({ kind: "user", payload: part.subarray(1) });
-}
-
 function isPlain({ keyring, label }: PacketSecurity): boolean {
   return keyring === undefined && label === "";
 }
 
-function sameParts(a: readonly Uint8Array[], b: readonly Uint8Array[]): boolean {
+function sameParts(a: readonly Part[], b: readonly Part[]): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false;
   return true;

@@ -4,7 +4,7 @@
  */
 import { formatAddress, type Address } from "../base/address.ts";
 import { assert } from "../base/assert.ts";
-import type { Machine, StreamEnd, StreamId } from "../base/machine.ts";
+import { bytesIn, type Machine, type Payload, type StreamEnd, type StreamId } from "../base/machine.ts";
 import type { Instant } from "../base/time.ts";
 import type { Fate, Network } from "./network.ts";
 import { HappeningQueue, type Happening } from "./queue.ts";
@@ -21,6 +21,7 @@ export interface Witness<C, E> {
     bytes: Uint8Array,
     fate: Fate,
   ): void;
+  onStreamData?(bytes: Uint8Array): void;
 }
 
 /** All traffic so far. */
@@ -28,7 +29,6 @@ export interface WorldTraffic {
   packets: number;
   packetBytes: number;
   streams: number;
-  streamBytes: number;
 }
 
 const NOWHERE: Fate = { kind: "lost", why: "cut" };
@@ -37,7 +37,7 @@ export class World<C, E> implements NodeWorld<C, E> {
   /** Nodes by index, without those that were removed. */
   readonly nodes = new Map<number, WorldNode<C, E>>();
   private added = 0;
-  readonly traffic: WorldTraffic = { packets: 0, packetBytes: 0, streams: 0, streamBytes: 0 };
+  readonly traffic: WorldTraffic = { packets: 0, packetBytes: 0, streams: 0 };
   private readonly queue = new HappeningQueue();
   private readonly witnesses: Witness<C, E>[] = [];
   private readonly byPort = new Map<number, Map<string, WorldNode<C, E>>>();
@@ -109,7 +109,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     return this.byPort.get(port)?.get(ip);
   }
 
-  sent(from: WorldNode<C, E>, address: Address, bytes: Uint8Array): void {
+  sent(from: WorldNode<C, E>, address: Address, bytes: Payload): void {
     const to = this.nodeAt(address);
     const isLost = to === undefined || from.isMuted || to.isMuted;
     const fate = isLost ? NOWHERE : this.network.packet(from, to);
@@ -117,7 +117,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     this.traffic.packetBytes += bytes.length;
     from.traffic.packetsOut += 1;
     from.traffic.bytesOut += bytes.length;
-    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytes, fate);
+    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytesIn(bytes), fate);
     if (to === undefined || fate.kind === "lost") return;
     const packet = new Packet(to, from, bytes);
     this.plan(this.now + fate.afterMs, packet);
@@ -146,8 +146,8 @@ export class World<C, E> implements NodeWorld<C, E> {
     connection.open();
   }
 
-  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Uint8Array): void {
-    this.traffic.streamBytes += bytes.length;
+  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Payload): void {
+    for (const witness of this.witnesses) witness.onStreamData?.(bytesIn(bytes));
     this.streamsOf(from).get(stream)?.write(from, bytes);
   }
 
@@ -173,7 +173,7 @@ class Packet<C, E> implements Happening {
   constructor(
     private readonly to: WorldNode<C, E>,
     private readonly from: WorldNode<C, E>,
-    private readonly bytes: Uint8Array,
+    private readonly bytes: Payload,
   ) {}
 
   happen(): void {
@@ -221,7 +221,7 @@ class Connection<C, E> {
     this.queue.plan(this.queue.now + there, { happen: () => this.answer(back) });
   }
 
-  write(from: WorldNode<C, E>, bytes: Uint8Array): void {
+  write(from: WorldNode<C, E>, bytes: Payload): void {
     const to = this.otherEnd(from);
     const delayMs = this.network.streamDelayMs(from, to.node, this.isAccepting(from));
     if (delayMs === undefined || this.state !== "open") return;

@@ -22,10 +22,10 @@ const EMPTY_SLOTS_MIN = 64;
 /** Ranks of the messages of one packet, while it is filled. */
 const sentRanks: number[] = [];
 
-export class TransmitLimitedQueue {
+export class TransmitLimitedQueue<Message extends { readonly length: number }> {
   private readonly ranks: number[] = [];
   /** By slot, which is the order of arrival; undefined for those that are gone. */
-  private messages: (Uint8Array | undefined)[] = [];
+  private messages: (Message | undefined)[] = [];
   /** Slots. Both maps are made on demand: most queues are empty most of the time. */
   private bySubject: Map<string, number> | undefined;
   private onFinished: Map<number, () => void> | undefined;
@@ -41,10 +41,10 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Queues a message (type byte first); it replaces an older one about the same subject, unless that is "". Calls
+   * Queues a message; it replaces an older one about the same subject, unless that is "". Calls
    * `onFinished` when the message has been sent its full number of times, or was replaced or dropped.
    */
-  queue(subject: string, message: Uint8Array, onFinished?: () => void): void {
+  queue(subject: string, message: Message, onFinished?: () => void): void {
     const { ranks } = this;
     const old = this.bySubject?.get(subject);
     if (old !== undefined && this.messages[old] !== undefined) this.remove(old);
@@ -62,9 +62,9 @@ export class TransmitLimitedQueue {
    * Takes the messages for one packet. Each costs its length plus `overheadBytes`, all together at most `limitBytes`.
    * Goes through the queue in its order and takes every message that still fits.
    */
-  getBroadcasts(overheadBytes: number, limitBytes: number): Uint8Array[] {
+  getBroadcasts(overheadBytes: number, limitBytes: number): Message[] {
     const { ranks } = this;
-    const taken: Uint8Array[] = [];
+    const taken: Message[] = [];
     let freeBytes = limitBytes;
     let kept = 0;
     for (let at = 0; at < ranks.length; at += 1) {

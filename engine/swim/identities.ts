@@ -81,10 +81,10 @@ export class Identities {
     return id;
   }
 
-  /** Counts one more table that has this name with this identity. */
-  share(nameId: number, identity: number): void {
-    this.nameUses[nameId] = (this.nameUses[nameId] ?? 0) + 1;
-    this.identityUses[identity] = (this.identityUses[identity] ?? 0) + 1;
+  /** Never removes this name and this identity, so that copies of a table need not be counted. */
+  keep(nameId: number, identity: number): void {
+    this.nameUses[nameId] = Infinity;
+    this.identityUses[identity] = Infinity;
   }
 
   releaseIdentity(nameId: number, id: number): void {

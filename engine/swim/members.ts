@@ -32,10 +32,15 @@ const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 /** The most members that a table takes: a push/pull cannot carry more. Source: net.go, maxPushStateNodes. */
 const MEMBERS_MAX = 1_048_576;
 
+/** From this size on, copies of a table share its order: ten thousand orders of ten thousand members would take 200 MB. */
+const SHARED_ORDER_MIN = 2_048;
+
 type Order = Uint16Array<ArrayBuffer> | Uint32Array<ArrayBuffer>;
 
 export class MemberTable {
   private order: Order = new Uint16Array(0);
+  /** While other tables read `order` too: where in it our order begins, and its step. To each member that looks like chance. */
+  private walk: { readonly start: number; readonly step: number } | undefined;
   private row = new SharedColumn();
   private incarnations = new SharedColumn();
   private goneSince = new Map<number, Instant>();
@@ -56,7 +61,8 @@ export class MemberTable {
 
   /** The member at a position of the probe order, 0 ≤ position < size. */
   at(position: number): number {
-    return this.order[position] ?? -1;
+    const { walk } = this;
+    return this.order[walk === undefined ? position : (walk.start + position * walk.step) % this.count] ?? -1;
   }
 
   state(id: number): NodeState {
@@ -96,7 +102,8 @@ export class MemberTable {
 
   /** All members as a push/pull lists them. */
   rows(): PushPullNode[] {
-    return Array.from(this.order.subarray(0, this.count), (id) => {
+    return Array.from({ length: this.count }, (_, position) => {
+      const id = this.at(position);
       const { name, address, meta, versions } = this.identity(id);
       const { ip, port } = address;
       return { name, ip, port, meta, incarnation: this.incarnation(id), state: this.state(id), versions };
@@ -114,6 +121,7 @@ export class MemberTable {
   /** Adds a new member as dead with incarnation 0; the alive message that follows raises it. */
   insert(identity: Identity, random: Random, now: Instant): number {
     const id = this.identities.useName(identity.name);
+    this.ownOrder();
     this.reserve();
     this.row.set(id, 4 * this.identities.useIdentity(id, identity) + STATE_NUMBER.dead);
     this.incarnations.set(id, 0);
@@ -144,6 +152,7 @@ export class MemberTable {
 
   /** Removes members that died or left more than `keepMs` ago and shuffles the rest; returns the removed names. */
   reap(keepMs: number, random: Random, now: Instant): string[] {
+    this.ownOrder();
     const forgotten: string[] = [];
     let kept = 0;
     for (let position = 0; position < this.count; position += 1) {
@@ -169,13 +178,20 @@ export class MemberTable {
     this.row = other.row.copy();
     this.incarnations = other.incarnations.copy();
     this.goneSince = new Map(other.goneSince);
-    this.order = other.order.slice(0, other.count);
     this.count = other.count;
-    for (let position = 0; position < this.count; position += 1) {
-      const id = this.at(position);
-      this.identities.share(id, this.row.get(id) >>> 2);
+    // A table that already shares its order has been here before.
+    if (other.walk === undefined)
+      for (const id of other.ids()) this.identities.keep(id, other.row.get(id) >>> 2);
+    if (this.count < SHARED_ORDER_MIN) {
+      this.order = other.order.slice(0, this.count);
+      this.walk = undefined;
+      return this.shuffle(random);
     }
-    this.shuffle(random);
+    other.walk ??= { start: 0, step: 1 };
+    this.order = other.order;
+    let step = 0;
+    while (!areCoprime(step, this.count)) step = random.below(this.count);
+    this.walk = { start: random.below(this.count), step };
   }
 
   /** Whether another table that shares our identities has the same members in the same states. */
@@ -196,7 +212,7 @@ export class MemberTable {
       return picked;
     }
     for (let draw = 0; draw < 3 * this.count && picked.length < k; draw += 1) {
-      const id = this.at(random.below(this.count));
+      const id = this.order[random.below(this.count)] ?? -1;
       if (suits(id) && !picked.includes(id)) picked.push(id);
     }
     return picked;
@@ -207,6 +223,12 @@ export class MemberTable {
     this.row.set(id, 0);
     this.goneSince.delete(id);
     this.identities.releaseName(id);
+  }
+
+  private ownOrder(): void {
+    if (this.walk === undefined) return;
+    this.order = this.order.subarray(0, this.count).map((_, position) => this.at(position));
+    this.walk = undefined;
   }
 
   private shuffle(random: Random): void {
@@ -222,6 +244,10 @@ export class MemberTable {
     this.order = isWide ? new Uint32Array(length) : new Uint16Array(length);
     this.order.set(order.subarray(0, count));
   }
+}
+
+function areCoprime(a: number, b: number): boolean {
+  return a === 0 ? b === 1 : areCoprime(b % a, a);
 }
 
 /** Fisher and Yates. */

@@ -4,7 +4,7 @@
  */
 import type { Address } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
-import type { Input, Machine, Outbox } from "../base/machine.ts";
+import type { Input, Machine, Outbox, Payload } from "../base/machine.ts";
 import type { Random } from "../base/random.ts";
 import { NEVER, type Instant } from "../base/time.ts";
 import type { Keyring } from "../wire/encryption.ts";
@@ -15,7 +15,7 @@ import { Acks, Pings } from "./pings.ts";
 import { Announcements } from "./announcements.ts";
 import { Awareness } from "./awareness.ts";
 import { TransmitLimitedQueue } from "./broadcasts.ts";
-import { WIRE_CODEC, type SwimCodec } from "./codec.ts";
+import { WIRE_CODEC, type Part, type SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
 import { SILENT_DELEGATE, OPEN_UPLINK, type SwimDelegate, type Uplink } from "./delegate.ts";
 import type { PacketProblem, SwimCommand, SwimEvent } from "./events.ts";
@@ -96,7 +96,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     this.security = { label, keyring, verifyIncoming: config.gossipVerifyIncoming };
     const table = new MemberTable(options.identities);
     const awareness = new Awareness(config.awarenessMaxMultiplier);
-    const broadcasts = new TransmitLimitedQueue(config.retransmitMult, table);
+    const broadcasts = new TransmitLimitedQueue<Part>(config.retransmitMult, table);
     const parts = { delegate, broadcasts, awareness, random, codec, joinGossip };
     const membership = new Membership(name, table, config, parts);
     const packets = new Packets(config, table, broadcasts, delegate, this.security, codec, this.tally);
@@ -297,7 +297,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     );
   }
 
-  private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Out): void {
+  private handlePacket(now: Instant, from: Address, bytes: Payload, out: Out): void {
     const opened = this.codec.open(bytes, this.security);
     if (!opened.ok) return out.event({ kind: "packetDropped", from, reason: opened.error });
     const { heard, problems, missingParts } = opened.value;

@@ -9,11 +9,11 @@ import type { Outbox } from "../base/machine.ts";
 import type { Instant } from "../base/time.ts";
 import { COMPOUND_PARTS_MAX, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
 import { ENCRYPTION_OVERHEAD_BYTES } from "../wire/encryption.ts";
-import { encodeMessage } from "../wire/messageCodec.ts";
+
 import type { Dead, HeardAlive, Suspect, User, Versions } from "../wire/messages.ts";
 import type { MessageTally } from "../wire/tally.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
-import type { SentMessage, SwimCodec } from "./codec.ts";
+import { partOf, type Part, type SentMessage, type SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { SwimEvent } from "./events.ts";
@@ -44,7 +44,7 @@ export class Packets {
   constructor(
     private readonly config: SwimConfig,
     private readonly table: MemberTable,
-    private readonly broadcasts: TransmitLimitedQueue,
+    private readonly broadcasts: TransmitLimitedQueue<Part>,
     private readonly delegate: SwimDelegate,
     private readonly security: PacketSecurity,
     readonly codec: SwimCodec,
@@ -62,11 +62,11 @@ export class Packets {
 
   /** Sends a message with as many broadcasts as fit beside it. */
   sendWithBroadcasts(to: Address, message: SentMessage, out: PacketOutbox): void {
-    const bytes = this.codec.encode(message);
+    const part = this.codec.encode(message);
     const isEncrypted = this.plainSealing.keyring !== undefined;
     const parts = this.hasBroadcasts
-      ? [bytes, ...this.takeBroadcasts(this.spareBytes(isEncrypted) - bytes.length)]
-      : [bytes];
+      ? [part, ...this.takeBroadcasts(this.spareBytes(isEncrypted) - part.length)]
+      : [part];
     this.sendParts({ address: to, versions: undefined }, parts, out);
   }
 
@@ -79,8 +79,8 @@ export class Packets {
   }
 
   /** Sends exactly these messages, in as few packets as compounds allow. */
-  sendParts(to: Recipient, parts: readonly Uint8Array[], out: PacketOutbox): void {
-    for (const part of parts) this.tally.countSent(part[0] ?? Infinity);
+  sendParts(to: Recipient, parts: readonly Part[], out: PacketOutbox): void {
+    for (const part of parts) this.tally.countSent(part.type);
     const sealing = this.understandsCrc(to) ? this.checkedSealing : this.plainSealing;
     if (parts.length <= COMPOUND_PARTS_MAX) return out.send(to.address, this.codec.seal(parts, sealing));
     for (let from = 0; from < parts.length; from += COMPOUND_PARTS_MAX) {
@@ -104,7 +104,7 @@ export class Packets {
   }
 
   /** Takes our own broadcasts first; the delegate's get the room that is left. */
-  private takeBroadcasts(limitBytes: number): Uint8Array[] {
+  private takeBroadcasts(limitBytes: number): Part[] {
     const messages = this.broadcasts.getBroadcasts(COMPOUND_PART_BYTES, limitBytes);
     if (!this.delegate.hasBroadcasts()) return messages;
     let spare = limitBytes;
@@ -117,8 +117,8 @@ export class Packets {
 }
 
 /** A message of the layer above as it stands in a packet. */
-export function userMessage(payload: Uint8Array): Uint8Array {
-  return encodeMessage({ kind: "user", payload });
+export function userMessage(payload: Uint8Array): Part {
+  return partOf({ kind: "user", payload });
 }
 
 /** How a node wraps what it sends. Protocol 1 encrypted with padding. Source: net.go, encryptionVersion. */

@@ -5,8 +5,9 @@
  */
 import { assert } from "../base/assert.ts";
 import { bytesFromText, concatBytes, EMPTY_BYTES, newBytes } from "../base/bytes.ts";
+import type { LazyBytes } from "../base/machine.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import { compressIfShorter, decompress } from "./compression.ts";
+import { compressedLength, compressIfShorter, decompress } from "./compression.ts";
 import { open, seal, type Keyring } from "./encryption.ts";
 import type { WireError } from "./error.ts";
 import { labelHeader, stripLabel } from "./label.ts";
@@ -60,6 +61,7 @@ export interface PacketSealing extends PacketSecurity {
 export const PACKET_PLAIN_BYTES_MAX = 1_048_576;
 /** Deepest nesting of compress and compound; agents use two. */
 export const PACKET_NESTING_MAX = 8;
+const CRC_HEADER_BYTES = 5;
 
 /** Opens a packet and decodes its messages. Fails only if the label, the encryption or the CRC is wrong. */
 export function openPacket(bytes: Uint8Array, security: PacketSecurity): Result<OpenedPacket, WireError> {
@@ -102,9 +104,7 @@ function unwrap(
 
 /** Wraps 1 to 127 messages (type byte first, none empty) into one datagram. */
 export function sealPacket(parts: readonly Uint8Array[], sealing: PacketSealing): Uint8Array {
-  const [only] = parts;
-  assert(only !== undefined && parts.every((part) => part.length > 0), "a packet has messages, none empty");
-  let bytes = parts.length === 1 ? only : joinCompound(parts);
+  let bytes = joined(parts);
   if (sealing.compress) {
     bytes = compressIfShorter(bytes) ?? bytes;
   }
@@ -113,6 +113,20 @@ export function sealPacket(parts: readonly Uint8Array[], sealing: PacketSealing)
     bytes = seal(sealing.keyring, bytes, labelBytes(sealing.label), sealing.encryptionVersion ?? 1);
   }
   return sealing.label === "" ? bytes : concatBytes([labelHeader(sealing.label), bytes]);
+}
+
+/** The length of what `sealPacket` makes without a label and a key. Reads no part's bytes unless it must compress them. */
+export function sealedLength(parts: readonly LazyBytes[], { compress, crc }: PacketSealing): number {
+  let length = parts.length === 1 ? 0 : 2 + 2 * parts.length;
+  for (const part of parts) length += part.length;
+  if (compress) length = Math.min(length, compressedLength(joined(parts.map(({ bytes }) => bytes))));
+  return crc ? CRC_HEADER_BYTES + length : length;
+}
+
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const [only] = parts;
+  assert(only !== undefined && parts.every((part) => part.length > 0), "a packet has messages, none empty");
+  return parts.length === 1 ? only : joinCompound(parts);
 }
 
 function openOuter(
@@ -142,9 +156,9 @@ function decrypted(
 }
 
 function checkedCrc(bytes: Uint8Array, framing: Framing[]): Result<Uint8Array, WireError> {
-  if (bytes.length < 5 || bytes[0] !== MESSAGE_TYPE.hasCrc) return ok(bytes);
-  const claimed = new DataView(bytes.buffer, bytes.byteOffset, 5).getUint32(1);
-  const body = bytes.subarray(5);
+  if (bytes.length < CRC_HEADER_BYTES || bytes[0] !== MESSAGE_TYPE.hasCrc) return ok(bytes);
+  const claimed = new DataView(bytes.buffer, bytes.byteOffset, CRC_HEADER_BYTES).getUint32(1);
+  const body = bytes.subarray(CRC_HEADER_BYTES);
   if (crc32(body) !== claimed) {
     const message = "the checksum does not fit: the packet was damaged on its way";
     return fail({ kind: "checksum", offset: 1, layer: "crc", message });
@@ -154,10 +168,10 @@ function checkedCrc(bytes: Uint8Array, framing: Framing[]): Result<Uint8Array, W
 }
 
 function withCrc(body: Uint8Array): Uint8Array {
-  const bytes = newBytes(5 + body.length);
+  const bytes = newBytes(CRC_HEADER_BYTES + body.length);
   bytes[0] = MESSAGE_TYPE.hasCrc;
   for (let at = 4, crc = crc32(body); at > 0; at -= 1, crc >>>= 8) bytes[at] = crc;
-  bytes.set(body, 5);
+  bytes.set(body, CRC_HEADER_BYTES);
   return bytes;
 }
 

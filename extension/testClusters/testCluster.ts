@@ -17,8 +17,8 @@ import { Questions, Thread } from "../thread.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
 const END_MS_MAX = 2_000;
-/** Thousands of simulated members make much garbage that is soon gone: with room for it, they run a third faster. */
-export const ROOMY = { maxYoungGenerationSizeMb: 192 };
+/** Thousands of simulated members make much garbage that is soon gone: with room for it, they run faster. */
+export const ROOMY = { maxYoungGenerationSizeMb: 96 };
 
 export interface ClusterStart {
   readonly spec: ClusterSpec;

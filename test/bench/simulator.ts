@@ -1,6 +1,6 @@
 /**
  * Rows S1 to S3 of RESULTS.md: what a virtual member costs, in node-seconds of protocol time per CPU second, with the real
- * engine and real bytes. Run: npm run bench:simulator [S1 S2 S3]
+ * engine. Packets have their true size, compressed too, but nobody here reads their bytes. Run: npm run bench:simulator [S1 S2 S3]
  */
 import { isMainThread, Worker } from "node:worker_threads";
 import { runCell } from "../../engine/simulator/experiment.ts";
@@ -9,10 +9,10 @@ import { lan } from "../../engine/swim/config.ts";
 import { ROOMY } from "../../extension/testClusters/testCluster.ts";
 import { report } from "./rows.ts";
 
-/** memberlist 0.5.0 in virtual time, measured once. */
+/** memberlist 0.5.0 in virtual time, on the machine of RESULTS.md. */
 const MEMBERLIST: Readonly<Record<string, string>> = {
   S1: "memberlist 4,200 to 4,460",
-  S2: "memberlist 450 to 660",
+  S2: "memberlist 535",
 };
 const wanted = process.argv.slice(2);
 const ROWS: Readonly<Record<string, () => void>> = {
@@ -43,10 +43,16 @@ function atRest(n: number, seconds: number): void {
 
 /** Lifeguard's hardest setting: 16 of 128 members are blocked for 16.4 s, again and again. */
 function choking(): void {
-  const started = process.cpuUsage();
   const cell = { config: "lg46", mode: "interval", n: 128, C: 16, D: 16_384, I: 64 } as const;
-  const { virt_s } = runCell({ ...cell, alpha: 4, beta: 6, S: 8, buddy: true }, 1);
-  speed("S2", "choking members, n = 128", 128 * virt_s, process.cpuUsage(started), 10_000);
+  for (const [which, seeds] of [
+    ["first run", [1]],
+    ["next three runs", [2, 3, 4]],
+  ] as const) {
+    const started = process.cpuUsage();
+    const runs = seeds.map((seed) => runCell({ ...cell, alpha: 4, beta: 6, S: 8, buddy: true }, seed));
+    const seconds = runs.reduce((sum, { virt_s }) => sum + virt_s, 0);
+    speed("S2", `choking members, n = 128, ${which}`, 128 * seconds, process.cpuUsage(started), 15 * 535);
+  }
 }
 
 /** Kills one member in a hundred. No compression, as in test clusters: full packets are hardly ever sent twice. */

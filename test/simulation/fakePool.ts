@@ -5,7 +5,13 @@
 import { encode } from "@msgpack/msgpack";
 import type { Address } from "../../engine/base/address.ts";
 import { concatBytes } from "../../engine/base/bytes.ts";
-import type { Outbox, StreamEnd, StreamId } from "../../engine/base/machine.ts";
+import {
+  bytesIn,
+  type Outbox,
+  type Payload,
+  type StreamEnd,
+  type StreamId,
+} from "../../engine/base/machine.ts";
 import type { Random } from "../../engine/base/random.ts";
 import type { Guest, GuestCommand, GuestEvent } from "../../engine/observer/guest.ts";
 import { encodeMessage } from "../../engine/wire/messageCodec.ts";
@@ -82,7 +88,8 @@ export class FakeNetwork implements Outbox<GuestEvent> {
     this.machine.step(this.now, { kind: "command", command }, this);
   }
 
-  send(to: Address, bytes: Uint8Array): void {
+  send(to: Address, payload: Payload): void {
+    const bytes = bytesIn(payload);
     const opened = openPacket(bytes, PLAIN);
     if (!opened.ok) throw new Error("the guest sent what cannot be read");
     for (const message of opened.value.messages) {
@@ -110,7 +117,8 @@ export class FakeNetwork implements Outbox<GuestEvent> {
     return stream;
   }
 
-  write(stream: StreamId, bytes: Uint8Array): void {
+  write(stream: StreamId, payload: Payload): void {
+    const bytes = bytesIn(payload);
     const to = this.streams.get(stream);
     const asked = new StreamReader({ ...PLAIN, dialed: false }).push(bytes);
     if (to === undefined || asked?.ok !== true) throw new Error("the guest wrote what cannot be read");

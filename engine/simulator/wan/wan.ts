@@ -140,10 +140,11 @@ function costOf(config: SwimConfig, n: number, regionOf: (member: number) => num
 
 /** Bytes of all push/pulls in a second: the measured size of one, times how often they come. */
 function pushPullOf(pool: SwimPool, config: SwimConfig, n: number): number {
-  const before = pool.world.traffic.streamBytes;
+  let bytes = 0;
+  pool.world.watch({ onStreamData: ({ length }) => void (bytes += length) });
   pool.members[1]?.node.command({ kind: "join", join: 1, addresses: [memberAddress(0)] });
   pool.run(2_000);
-  const bytes = pool.world.traffic.streamBytes - before;
+
   return (n * bytes * 1_000) / pushPullScaleMs(config.pushPullIntervalMs, n);
 }
 

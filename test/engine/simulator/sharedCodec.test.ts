@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
+import fc from "fast-check";
 import { expect, it } from "vitest";
+import { bytesIn } from "../../../engine/base/machine.ts";
 import { SharedCodec } from "../../../engine/simulator/sharedCodec.ts";
 import { SeededRandom } from "../../../engine/base/random.ts";
 import { serfAgent } from "../../../engine/serf/config.ts";
@@ -36,13 +38,30 @@ it("counts one death once, whoever declares it, but every accuser and every furt
   ).toEqual([1, 1, 2, 3, 4]);
 });
 
+it("tells the length of a packet before its bytes are written", () => {
+  const codec = new SharedCodec();
+  const payload = fc.uint8Array({ max: 3, maxLength: 300, size: "max" });
+  const payloads = fc.array(payload, { minLength: 1, maxLength: 20 });
+  fc.assert(
+    fc.property(payloads, fc.boolean(), fc.boolean(), (payloads, crc, compress) => {
+      const parts = payloads.map((payload) => codec.encode({ kind: "user", payload }));
+      const packet = codec.seal(parts, { label: "", crc, compress });
+      expect(packet.length).toBe(bytesIn(packet).length);
+    }),
+    { numRuns: 500, seed: 1 },
+  );
+});
+
 it("makes members send the same bytes at the same instants as members that decode everything", () => {
   const [shared, decoding] = [{}, { codec: WIRE_CODEC }].map((options) => {
     const world = new SerfWorld(
       new Network(new SeededRandom(1), plainLink({ kind: "constant", ms: 1 }, 0.1)),
     );
     const sent = createHash("md5");
-    world.watch({ onPacket: (now, from, _to, bytes) => sent.update(`${now} ${from.name}`).update(bytes) });
+    world.watch({
+      onPacket: (now, from, _to, bytes) => sent.update(`${now} ${from.name}`).update(bytes),
+      onStreamData: (bytes) => sent.update(bytes),
+    });
     const members = Array.from({ length: 12 }, (_, index) =>
       world.start({
         ...options,

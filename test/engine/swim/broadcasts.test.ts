@@ -8,7 +8,7 @@ const message = (length: number, fill = 0): Uint8Array => new Uint8Array(length)
 const lengths = (messages: readonly Uint8Array[]): number[] => messages.map(({ length }) => length);
 
 it("gives the longest of the new messages first, and among equals the newest", () => {
-  const queue = new TransmitLimitedQueue(4, { size: 1 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(4, { size: 1 });
   queue.queue("a", message(10, 1));
   queue.queue("b", message(30, 2));
   queue.queue("c", message(10, 3));
@@ -16,7 +16,7 @@ it("gives the longest of the new messages first, and among equals the newest", (
 });
 
 it("prefers what was sent less often, however short", () => {
-  const queue = new TransmitLimitedQueue(4, { size: 1 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(4, { size: 1 });
   queue.queue("old", message(40));
   queue.getBroadcasts(2, 1_400);
   queue.queue("new", message(5));
@@ -24,13 +24,13 @@ it("prefers what was sent less often, however short", () => {
 });
 
 it("fills a packet with the largest that still fit", () => {
-  const queue = new TransmitLimitedQueue(4, { size: 1 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(4, { size: 1 });
   for (const length of [50, 40, 8]) queue.queue(String(length), message(length));
   expect(lengths(queue.getBroadcasts(2, 64))).toEqual([50, 8]);
 });
 
 it("sends each message retransmitMult · ⌈log10(n + 1)⌉ times and then says that it is done", () => {
-  const queue = new TransmitLimitedQueue(2, { size: 20 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(2, { size: 20 });
   let finished = 0;
   queue.queue("a", message(10), () => (finished += 1));
   const sent = [1, 2, 3, 4, 5].map(() => queue.getBroadcasts(2, 1_400).length);
@@ -39,7 +39,7 @@ it("sends each message retransmitMult · ⌈log10(n + 1)⌉ times and then says 
 });
 
 it("replaces older news about a member", () => {
-  const queue = new TransmitLimitedQueue(4, { size: 1 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(4, { size: 1 });
   let finished = 0;
   queue.queue("n1", message(10, 1), () => (finished += 1));
   queue.queue("n1", message(12, 2));
@@ -49,7 +49,7 @@ it("replaces older news about a member", () => {
 });
 
 it("drops what was sent most often when it is pruned", () => {
-  const queue = new TransmitLimitedQueue(4, { size: 1 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(4, { size: 1 });
   queue.queue("", message(9));
   queue.getBroadcasts(2, 1_400);
   queue.queue("", message(7));
@@ -62,7 +62,7 @@ it("never gives more bytes than fit and loses nothing before its limit", () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 30 });
   fc.assert(
     fc.property(sizes, fc.integer({ min: 70, max: 400 }), (all, limit) => {
-      const queue = new TransmitLimitedQueue(3, { size: 5 });
+      const queue = new TransmitLimitedQueue<Uint8Array>(3, { size: 5 });
       all.forEach((size, index) => queue.queue(`m${index}`, message(size, index)));
       let copies = 0;
       for (let round = 0; queue.length > 0 && round < 1_000; round += 1) {
@@ -78,7 +78,7 @@ it("never gives more bytes than fit and loses nothing before its limit", () => {
 
 it("gives what a plain sorted list would, however long it stays busy", () => {
   const random = new SeededRandom(1);
-  const queue = new TransmitLimitedQueue(3, { size: 5 });
+  const queue = new TransmitLimitedQueue<Uint8Array>(3, { size: 5 });
   let list: { subject: string; bytes: Uint8Array; serial: number; transmits: number }[] = [];
   const finished = new Set<number>();
   for (let serial = 0; serial < 3_000; serial += 1) {

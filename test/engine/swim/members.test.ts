@@ -84,3 +84,22 @@ it("copies a whole table for a simulation that starts converged", () => {
   expect([...copy.ids()].map((id) => copy.member(id).name).sort()).toEqual(["n1", "n2", "n3"]);
   expect(copy.member(copy.find("n2"))).toEqual(first.member(first.find("n2")));
 });
+
+it("gives each copy of a large table an order of its own, which no other copy's change disturbs", () => {
+  const names = Array.from({ length: 3_000 }, (_, index) => `n${index}`);
+  const first = tableOf(names);
+  const [one, other] = [new MemberTable(first.identities), new MemberTable(first.identities)];
+  for (const copy of [one, other]) copy.copyFrom(first, random);
+  const orderOf = (table: MemberTable): string[] => [...table.ids()].map((id) => table.name(id));
+  const before = orderOf(other);
+  expect(orderOf(one)).not.toEqual(before);
+
+  first.insert(identity("new"), random, 0);
+  for (const table of [first, one]) {
+    table.setState(table.find("n7"), "dead", 0);
+    table.reap(0, random, 1);
+  }
+  expect(orderOf(other)).toEqual(before);
+  expect(new Set(before)).toEqual(new Set(names));
+  expect(new Set(orderOf(one))).toEqual(new Set(names.filter((name) => name !== "n7")));
+});
