@@ -232,6 +232,7 @@ async function writeEntries() {
 }
 
 async function speedUpCommands() {
+  spawnSync(process.execPath, ["dist/lanekeeper.cjs", "--help"]);
   for (const [command, { files, samples }] of Object.entries(QUICK)) {
     const outfile = `dist/engine.${command}.cjs`;
     await build({

@@ -15,19 +15,23 @@ const HASH_LENGTH = 12;
 
 const loaded = new Map<string, unknown>();
 
-/** The exports of `dist/NAME.cjs`. Each `use` of it runs other functions, and has compiled code of its own. */
+/**
+ * The exports of `dist/NAME.cjs`. Each `use` of it runs other functions, and has compiled code of its own. Until
+ * then, that of `--help` serves, which the build makes: most of the work is the same.
+ */
 export function loadBundle(name: string, use = "start"): unknown {
   if (loaded.has(name)) return loaded.get(name);
   const filename = `${__dirname}/${name}.cjs`;
   // The bundle is ASCII, and this encoding is the fastest.
   const source = readFileSync(filename, "latin1");
   const version = `${source.slice(-HASH_LENGTH)}-${process.arch}-${process.versions.v8}`;
-  const compiled = `${__dirname}/compiled/${name}-${use}-${version}`;
+  const compiledFor = (which: string): string => `${__dirname}/compiled/${name}-${which}-${version}`;
+  const own = bytesOf(compiledFor(use));
   const script = new Script(`(function (module, exports, require, __filename) {${source}\n})`, {
     filename,
-    cachedData: bytesOf(compiled),
+    cachedData: own ?? bytesOf(compiledFor("help")),
   });
-  if (script.cachedDataRejected !== false) keepLater(script, compiled);
+  if (own === undefined || script.cachedDataRejected === true) keepLater(script, compiledFor(use));
   const bundle = { exports: {} };
   (script.runInThisContext() as (...scope: unknown[]) => void)(bundle, bundle.exports, required, filename);
   loaded.set(name, bundle.exports);

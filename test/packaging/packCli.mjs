@@ -32,8 +32,8 @@ export function packCli(folder) {
   mkdirSync(path.join(STAGE, RULES), { recursive: true });
   for (const file of readdirSync(path.join(ROOT, "dist")).filter((name) => PROGRAM.test(name)))
     copyFileSync(path.join(ROOT, "dist", file), path.join(STAGE, "dist", file));
-  // What V8 compiled for the small bundles, for those who run the same Node and can't write there.
-  const filter = (file) => /compiled(?:[\\/]engine\.(\w+)-\1-.*)?$/.test(file);
+  // What V8 compiled in the build, for those who run the same Node and can't write there.
+  const filter = (file) => /compiled(?:[\\/]engine(?:-help|\.(\w+)-\1)-.*)?$/.test(file);
   if (existsSync(path.join(ROOT, "dist/compiled")))
     cpSync(path.join(ROOT, "dist/compiled"), path.join(STAGE, "dist/compiled"), { recursive: true, filter });
   cpSync(path.join(ROOT, "dist/webview"), path.join(STAGE, "dist/webview"), { recursive: true });

@@ -60,6 +60,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "dist/lanekeeper.cjs",
         "dist/lanekeeper.mjs",
         expect.stringMatching(/^dist.compiled.engine\.lint-/) as string,
+        expect.stringMatching(/^dist.compiled.engine-help-/) as string,
         "dist/lanekeeper.1",
         ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(
           (name) => `dist/webview/${name}`,
@@ -68,7 +69,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     );
     expect(files.filter((file) => /extension|\.ts$|(?:pool|lint|cluster)Worker/.test(file))).toEqual([]);
     const bytes = files.reduce((sum, file) => sum + statSync(path.join(home, file)).size, 0);
-    expect(bytes).toBeLessThan(7_000_000);
+    expect(bytes).toBeLessThan(7_500_000);
   });
 
   it("helps, explains, lints and rehearses outside of this repository", () => {
