@@ -30,8 +30,6 @@ export type LogFact = At &
         readonly kind: "memberJoined" | "memberFailed" | "memberLeft" | "memberForced" | "memberReaped";
         readonly name: string;
         readonly ip: string;
-        /** A program that has memberlist inside, and no command that lists the members. */
-        readonly program?: "swarm" | "metallb";
       }
     | { readonly kind: "joinStarted"; readonly addresses: readonly string[] }
     | { readonly kind: "joinSucceeded" }
@@ -111,6 +109,8 @@ export interface AgentLog {
   readonly ip: string;
   /** `ring` is Loki, Tempo, Mimir, Alertmanager and others that keep rings in a memberlist pool. */
   readonly product: Product | "ring";
+  /** A program that has memberlist inside, and no command that lists the members. */
+  readonly program?: "swarm" | "metallb" | undefined;
   readonly facts: readonly LogFact[];
   readonly coverage: Coverage;
   /** Members and addresses that lines about gossip and Raft name in passing, each at its first line. */

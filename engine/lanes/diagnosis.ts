@@ -140,7 +140,9 @@ const DETAILS = [
 
 function* lists({ pools, evidence }: Pools, findings: readonly Finding[]): Generator<Unknown> {
   if (pools.length === 0) {
-    const isRing = evidence.logs.length > 0 && evidence.logs.every(({ product }) => product === "ring");
+    const isRing =
+      evidence.logs.length > 0 &&
+      evidence.logs.every(({ product, program }) => product === "ring" && program === undefined);
     yield {
       what: say`No member list was given, so the current members are unknown.`,
       check: isRing ? "ringPages" : inWords(askMembers(evidence)),

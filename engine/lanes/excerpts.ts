@@ -4,7 +4,7 @@
  */
 import { listed, say, type Words } from "../base/sentence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { burstFrom, isOfSwarm, LOG_WAVE_MS, sightings, STARTING_MS } from "./detect/poolCame.ts";
+import { burstFrom, LOG_WAVE_MS, sightings, STARTING_MS } from "./detect/poolCame.ts";
 import { namedSets } from "./detect/serverNames.ts";
 import { serversAtOnce } from "./detect/serversInLogs.ts";
 import { grouped } from "./pools.ts";
@@ -67,7 +67,10 @@ function rolledOver(log: AgentLog): ReadonlySet<string> {
 function unaccounted(from: string, logs: readonly AgentLog[]): Words | undefined {
   const arrivals = logs.flatMap(({ facts }) => facts.filter(isArrival));
   const hasStart = logs.some((log) => log.hasStart);
-  if (arrivals.length === 0 || (!hasStart && logs.some(isOfSwarm)))
+  // Swarm's names are random, and one speaker of MetalLB may be any cluster's.
+  const isOne = arrivals.every(({ name }) => name === arrivals[0]?.name);
+  const saysNothing = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isOne));
+  if (arrivals.length === 0 || (saysNothing && !hasStart))
     return say`Nothing in ${from} shows the members of a pool.`;
   const known = new Set(arrivals.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
   const unknown = logs.flatMap((log) => {

@@ -130,9 +130,7 @@ export function askMembers({ lists, raft, logs, stores }: Evidence): Ask {
 
 /** Where no command lists the members, the log does from its start. */
 function askProgram(logs: readonly AgentLog[]): Ask | undefined {
-  const programs = logs.flatMap(({ facts }) =>
-    facts.flatMap((fact) => ("program" in fact ? fact.program : [])),
-  );
+  const programs = logs.map(({ program }) => program);
   if (programs.includes("swarm")) return ASK.swarmLog;
   return programs.includes("metallb") ? ASK.metallbLog : undefined;
 }

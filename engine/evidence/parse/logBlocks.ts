@@ -20,7 +20,11 @@ const NOMAD_ADDS =
   /^(?:nomad: adding server:?|adding server:) (?:server="|name=)?([\w.-]+) (?:\(Addr: |addr=)/;
 /** What agents write only when they start. */
 const START =
-  /agent (?:starting|running|started)|Starting \w+ agent|Log data will now|[Ii]nitial configuration|re-join to previously|Initializing LAN area|Started DNS|started state syncer|Waiting for gossip to settle|new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent/;
+  /agent (?:starting|running|started)|Starting \w+ agent|Log data will now|[Ii]nitial configuration|re-join to previously|Initializing LAN area|Started DNS|started state syncer|Waiting for gossip to settle|new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent|MetalLB speaker starting/;
+/** What only these two write. Docker's name alone says nothing, since it also hands on the lines of containers. */
+const SWARM =
+  /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="memberlist: |(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for|change state Node/;
+const METALLB = /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event\b|MetalLB speaker/;
 /** A member's name in the messages of memberlist and Serf, and an address of gossip or Raft in any message. */
 const MENTION =
   /(?:memberlist: (?:Suspect|Marking|Failed (?:UDP )?ping:|Was able to connect to)|message \(from:|message(?:Join|Leave)Type:|attempting reconnect to|EventMemberUpdate:) ([\w.-]+)|(?<![\d.])(\d{1,3}(?:\.\d{1,3}){3}):(?:830[01]|464[78]|7946)\b/g;
@@ -57,7 +61,7 @@ function toldBy(parsed: LogLine, lines: readonly string[], at: number, next: num
     (isEndless ? factOfCut(text) : readFact(reason === "" ? text : `${text}: ${reason}`)) ??
     // Quotes around the line may have ended the message too early.
     (NAMES.test(text) ? factOfCut(readAnyForm(lines[at] ?? "").text) : undefined);
-  const told = toldOf(parsed, fact, at);
+  const told = toldOf(parsed, fact, lines, at);
   if (fact !== undefined) return told;
   const added = isEndless ? undefined : NOMAD_ADDS.exec(text)?.[1];
   if (added !== undefined) return { ...told, mentioned: [added] };
@@ -65,7 +69,12 @@ function toldBy(parsed: LogLine, lines: readonly string[], at: number, next: num
   return { ...told, facts: failedJoins(lines, at, next, parsed), isUnread };
 }
 
-function toldOf({ host, product, text, atMs, plane }: LogLine, fact: BareFact | undefined, at: number): Told {
+function toldOf(
+  { host, product, text, atMs, plane }: LogLine,
+  fact: BareFact | undefined,
+  lines: readonly string[],
+  at: number,
+): Told {
   const own = OWN_ADDRESS.exec(text);
   // Addresses to join and those of other datacenters are no members, and the last word of a cut line is no name.
   const said = fact !== undefined || plane === "wan" || /[Jj]oin\b|discover|\bDC\b/.test(text) ? "" : text;
@@ -73,6 +82,7 @@ function toldOf({ host, product, text, atMs, plane }: LogLine, fact: BareFact | 
   return {
     host,
     product: fact?.kind === "serverSeen" && product === "serf" ? "consul" : product,
+    program: product === "serf" || product === "ring" ? programIn(lines[at] ?? "") : undefined,
     facts: fact === undefined ? [] : [placed(fact, at + 1, atMs, plane)],
     ip: own?.[1] ?? own?.[2] ?? "",
     self: OWN_NAME.exec(text)?.[1] ?? "",
@@ -82,6 +92,10 @@ function toldOf({ host, product, text, atMs, plane }: LogLine, fact: BareFact | 
       .map(([, name, ip = ""]) => name ?? ip)
       .filter((name) => !/^(?:127\.0|0)\.0\./.test(name)),
   };
+}
+
+function programIn(line: string): Told["program"] {
+  return SWARM.test(line) ? "swarm" : METALLB.test(line) ? "metallb" : undefined;
 }
 
 /** What a pager or a terminal's width leaves: its mark, or a value whose end is missing. */
@@ -107,7 +121,11 @@ export function readCommandResult(lines: string[], at: number): Block | undefine
   if (!/^\s*(?:\* )?Failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/.test(line))
     return undefined;
   const read = readAnyForm(line);
-  return { kind: "log", next: at + 1, told: [toldOf({ ...read, product: "serf" }, readFact(read.text), at)] };
+  return {
+    kind: "log",
+    next: at + 1,
+    told: [toldOf({ ...read, product: "serf" }, readFact(read.text), lines, at)],
+  };
 }
 
 /** People write these in sentences too. */
@@ -121,7 +139,7 @@ export function readBareFact(lines: string[], at: number): Block | undefined {
   // The quotes and brackets of the form may follow the message.
   const fact = readFact(read.text.replace(/(?<!["',;}])["',;}]+$/, "")) ?? readFact(read.text);
   if (fact !== undefined && SAID_BY_ANYBODY.includes(fact.kind)) return undefined;
-  const told = toldOf(read, fact, at);
+  const told = toldOf(read, fact, lines, at);
   const isUnread = fact === undefined ? NAMES.test(read.text) : hasMoreEvents(line, 1);
   const isOfLog =
     told.isStart ||

@@ -194,7 +194,7 @@ const READERS: readonly Reader[] = [
   // MetalLB, Docker and Alertmanager write off memberlist's events themselves.
   [
     /^Node event[^:]*: (?=.*event="?(?:NodeJoin|0)\b)(?=.*name="?([^\s"]+))(?=.*addr="?([^\s"]+))/i,
-    ([name = "", ip = ""]) => ({ kind: "memberJoined", name, ip, program: "metallb" }),
+    ([name = "", ip = ""]) => ({ kind: "memberJoined", name, ip }),
   ],
   [
     /^Node event[^:]*: (?=.*event="?(?:NodeLeave|1)\b)(?=.*name="?([^\s"]+))(?=.*addr="?([^\s"]+))/i,
@@ -202,7 +202,7 @@ const READERS: readonly Reader[] = [
   ],
   [
     /^Node (\w+)\/(\S+), joined gossip cluster/,
-    ([name = "", ip = ""]) => ({ kind: "memberJoined", name, ip, program: "swarm" }),
+    ([name = "", ip = ""]) => ({ kind: "memberJoined", name, ip }),
   ],
   [/^Node (\w+)\/(\S+), left gossip cluster/, ([name = "", ip = ""]) => ({ kind: "memberLeft", name, ip })],
   [/^NotifyJoin: node=(\S+) addr=(\S+):\d+/, ([name = "", ip = ""]) => ({ kind: "memberJoined", name, ip })],

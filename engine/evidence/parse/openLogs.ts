@@ -10,6 +10,7 @@ interface OpenLog {
   teller: string;
   ip: string;
   product: AgentLog["product"];
+  program?: AgentLog["program"];
   facts: LogFact[];
   readonly unread: TextLine[];
   readonly mentioned: Map<string, number>;
@@ -41,6 +42,7 @@ export class OpenLogs {
   take(told: Told, agent: string, isPartial: boolean, at: number, lineAt: (at: number) => TextLine): void {
     const { host, product, facts, ip, self, isUnread } = told;
     const log = this.log(host, agent);
+    log.program ??= told.program;
     log.hasStart ||= told.isStart;
     log.isPartial ||= isPartial;
     for (const name of told.mentioned)
@@ -77,18 +79,21 @@ export class OpenLogs {
 
   end(from: string): AgentLog[] {
     this.close();
-    return this.logs.map(({ teller, ip, product, facts, unread, mentioned, hasStart, isPartial }) => ({
-      from,
-      mentioned: [...mentioned].map(([name, line]) => ({ name, line })),
-      hasStart,
-      isPartial,
-      teller,
-      ip,
-      product,
-      facts: inOrder(facts),
-      coverage: { unread, cut: [] },
-      ...(this.isShortened ? { isShortened: true } : {}),
-    }));
+    return this.logs.map(
+      ({ teller, ip, product, program, facts, unread, mentioned, hasStart, isPartial }) => ({
+        from,
+        mentioned: [...mentioned].map(([name, line]) => ({ name, line })),
+        hasStart,
+        isPartial,
+        teller,
+        ip,
+        product,
+        program,
+        facts: inOrder(facts),
+        coverage: { unread, cut: [] },
+        ...(this.isShortened ? { isShortened: true } : {}),
+      }),
+    );
   }
 
   private log(host: string, agent: string): OpenLog {
@@ -129,6 +134,7 @@ function ofOneAgent(logs: readonly OpenLog[]): readonly OpenLog[] {
     {
       ...newLog(""),
       product: logs.find((log) => log.product !== "serf")?.product ?? "serf",
+      program: logs.find((log) => log.program !== undefined)?.program,
       facts: logs.flatMap((log) => log.facts),
       unread: logs.flatMap((log) => log.unread),
       mentioned: new Map(logs.flatMap((log) => [...log.mentioned])),
@@ -138,9 +144,14 @@ function ofOneAgent(logs: readonly OpenLog[]): readonly OpenLog[] {
   ];
 }
 
-/** Even a ring's log without a fact says which product's pages to ask for. */
-function tellsSomething({ facts, unread, mentioned, product, hasStart }: OpenLog): boolean {
-  return facts.length + unread.length + mentioned.size > 0 || product === "ring" || hasStart;
+/** Even a log without a fact may say which program's pages or lines to ask for. */
+function tellsSomething({ facts, unread, mentioned, product, program, hasStart }: OpenLog): boolean {
+  return (
+    facts.length + unread.length + mentioned.size > 0 ||
+    product === "ring" ||
+    program !== undefined ||
+    hasStart
+  );
 }
 
 function firstAndLast(facts: readonly LogFact[]): LogFact[] {

@@ -14,7 +14,7 @@ export const CONTAINER_NETWORKS: readonly Explanation[] = [
   },
   {
     id: "swarm-node-event",
-    line: /^\S+: Node (?<event>join|leave) event for (?<member>[^\s/]+)\/(?<address>\S+)$/,
+    line: /^(?:\S+: )?Node (?<event>join|leave) event for (?<member>[^\s/]+)\/(?<address>\S+)$/,
     example: "dock-2(51aa0c3e77f0): Node join event for 9b21c07e55d4/10.1.0.21",
     saidBy: "Docker",
     weight: "routine",
@@ -45,7 +45,7 @@ export const CONTAINER_NETWORKS: readonly Explanation[] = [
   },
   {
     id: "speaker-node-event",
-    line: /^node event - forcing sync$/,
+    line: /^node event - forcing sync(?:: .*)?$/,
     example: "node event - forcing sync",
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",

@@ -100,10 +100,6 @@ export function sightings({ facts, product }: AgentLog): Joined[] {
   return product === "consul" && seen.some(isBare) ? seen.filter(isBare) : seen;
 }
 
-export function isOfSwarm({ facts }: AgentLog): boolean {
-  return facts.some((fact) => "program" in fact && fact.program === "swarm");
-}
-
 function regionOf(name: string): string {
   return name.slice(name.lastIndexOf(".") + 1);
 }
@@ -124,7 +120,8 @@ export function burstFrom(seen: readonly Joined[], at: number): Joined[] {
  * they brought clients along, if this agent joined them, or if one of them leads although the old leader is still there.
  */
 function wasPool(log: AgentLog, wave: LogWave): boolean {
-  if (log.product === "serf") return !wave.isHidden && !isOfSwarm(log);
+  // Docker Swarm's nodes are often added several at once.
+  if (log.product === "serf") return !wave.isHidden && log.program !== "swarm";
   if (log.product === "ring") return false;
   const servers = serversAmong(log, wave);
   const hasClients = servers > 0 && servers < wave.strangers.length;

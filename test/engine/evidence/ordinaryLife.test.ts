@@ -123,7 +123,31 @@ describe("other users of memberlist", () => {
       "kubectl -n metallb-system logs",
       [1, 2].map((n) => FORMS["MetalLB"]?.(`w${n}`, `10.${n}.1.1`)).join("\n"),
     ],
-  ])("`%s` is asked for where no command lists the members", (command, text) => {
+    [
+      "journalctl -u docker",
+      `Mar  1 09:00:00 dock-1 dockerd[812]: time="${at(0)}" level=info msg="memberlist: Suspect 0a1b2c3d4e51 has failed, no acks received"`,
+    ],
+    [
+      "journalctl -u docker",
+      `time="${at(0)}" level=info msg="Node join event for dock-2-0a1b2c3d4e51/10.4.1.2"`,
+    ],
+    [
+      "kubectl -n metallb-system logs",
+      [
+        JSON.stringify({
+          caller: "level.go:63",
+          msg: "partial join",
+          error:
+            "1 error occurred:\n\t* Failed to join 10.4.1.1: dial tcp 10.4.1.1:7946: connect: connection refused\n\n",
+        }),
+        FORMS["MetalLB"]?.("w1", "10.4.1.1"),
+      ].join("\n"),
+    ],
+    [
+      "serf members",
+      "Mar  1 09:00:00 dock-1 dockerd[812]: 2026/03/01 09:00:00 [INFO] memberlist: Suspect web-1 has failed, no acks received",
+    ],
+  ])("`%s` is asked for by who wrote the log", (command, text) => {
     const { gaps } = diagnose([{ name: "paste", text }]);
     expect(gaps.map(({ ask }) => ask.command)).toEqual([expect.stringContaining(command)]);
   });
