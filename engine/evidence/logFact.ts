@@ -109,8 +109,8 @@ export interface AgentLog {
   readonly ip: string;
   /** `ring` is Loki, Tempo, Mimir, Alertmanager and others that keep rings in a memberlist pool. */
   readonly product: Product | "ring";
-  /** A program that has memberlist inside, and no command that lists the members. */
-  readonly program?: "swarm" | "metallb" | undefined;
+  /** A program that has memberlist inside, and neither `serf members` nor the page /memberlist. */
+  readonly program?: "swarm" | "metallb" | "alertmanager" | undefined;
   readonly facts: readonly LogFact[];
   readonly coverage: Coverage;
   /** Members and addresses that lines about gossip and Raft name in passing, each at its first line. */

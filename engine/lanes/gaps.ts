@@ -128,11 +128,12 @@ export function askMembers({ lists, raft, logs, stores }: Evidence): Ask {
   return products.includes("serf") ? ASK.serfMembers : ASK.consulMembers;
 }
 
-/** Where no command lists the members, the log does from its start. */
+/** Where no command or page lists the members, the log does from its start. */
 function askProgram(logs: readonly AgentLog[]): Ask | undefined {
   const programs = logs.map(({ program }) => program);
   if (programs.includes("swarm")) return ASK.swarmLog;
-  return programs.includes("metallb") ? ASK.metallbLog : undefined;
+  if (programs.includes("metallb")) return ASK.metallbLog;
+  return programs.includes("alertmanager") ? ASK.alertmanagerPeers : undefined;
 }
 
 /** Rows and log lines that may name members but were not read, or not to their end. */

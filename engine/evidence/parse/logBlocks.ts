@@ -21,10 +21,16 @@ const NOMAD_ADDS =
 /** What agents write only when they start. */
 const START =
   /agent (?:starting|running|started)|Starting \w+ agent|Log data will now|[Ii]nitial configuration|re-join to previously|Initializing LAN area|Started DNS|started state syncer|Waiting for gossip to settle|new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent|MetalLB speaker starting/;
-/** What only these two write. Docker's name alone says nothing, since it also hands on the lines of containers. */
-const SWARM =
-  /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="memberlist: |(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for|change state Node/;
-const METALLB = /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event\b|MetalLB speaker/;
+/** What only these programs write. Docker's name alone says nothing, since it also hands on the lines of containers. */
+const PROGRAMS: readonly (readonly [Told["program"], RegExp])[] = [
+  ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="memberlist: /],
+  [
+    "swarm",
+    /(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for|change state Node|join memberlist \[|ulk sync to node/,
+  ],
+  ["metallb", /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event\b|MetalLB speaker/],
+  ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
+];
 /** A member's name in the messages of memberlist and Serf, and an address of gossip or Raft in any message. */
 const MENTION =
   /(?:memberlist: (?:Suspect|Marking|Failed (?:UDP )?ping:|Was able to connect to)|message \(from:|message(?:Join|Leave)Type:|attempting reconnect to|EventMemberUpdate:) ([\w.-]+)|(?<![\d.])(\d{1,3}(?:\.\d{1,3}){3}):(?:830[01]|464[78]|7946)\b/g;
@@ -57,11 +63,17 @@ function hasMoreEvents(line: string, found: number): boolean {
 function toldBy(parsed: LogLine, lines: readonly string[], at: number, next: number): Told {
   const { text, reason, level } = parsed;
   const isEndless = next === at + 1 && isCutShort(text);
+  const said = reason === "" ? text : `${text}: ${reason}`;
   const fact =
-    (isEndless ? factOfCut(text) : readFact(reason === "" ? text : `${text}: ${reason}`)) ??
+    (isEndless ? factOfCut(text) : readFact(said)) ??
     // Quotes around the line may have ended the message too early.
     (NAMES.test(text) ? factOfCut(readAnyForm(lines[at] ?? "").text) : undefined);
   const told = toldOf(parsed, fact, lines, at);
+  if (fact?.kind === "joinFailed")
+    return {
+      ...told,
+      facts: eachFailure(said, fact).map((one) => placed(one, at + 1, parsed.atMs, parsed.plane)),
+    };
   if (fact !== undefined) return told;
   const added = isEndless ? undefined : NOMAD_ADDS.exec(text)?.[1];
   if (added !== undefined) return { ...told, mentioned: [added] };
@@ -94,8 +106,15 @@ function toldOf(
   };
 }
 
+/** Logfmt and JSON keep memberlist's list of failed addresses in one line. */
+function eachFailure(said: string, first: BareFact): BareFact[] {
+  const all = said.split(/\\n|\n/).map(readFact);
+  const failures = all.filter((fact) => fact?.kind === "joinFailed");
+  return all.length > 1 && failures.length > 0 ? failures : [first];
+}
+
 function programIn(line: string): Told["program"] {
-  return SWARM.test(line) ? "swarm" : METALLB.test(line) ? "metallb" : undefined;
+  return PROGRAMS.find(([, words]) => words.test(line))?.[0];
 }
 
 /** What a pager or a terminal's width leaves: its mark, or a value whose end is missing. */

@@ -144,12 +144,27 @@ describe("other users of memberlist", () => {
       ].join("\n"),
     ],
     [
+      ":9093/api/v2/status",
+      `level=info ts=${at(0)} caller=cluster.go:595 component=cluster msg="gossip not settled" polls=0`,
+    ],
+    [
       "serf members",
       "Mar  1 09:00:00 dock-1 dockerd[812]: 2026/03/01 09:00:00 [INFO] memberlist: Suspect web-1 has failed, no acks received",
     ],
   ])("`%s` is asked for by who wrote the log", (command, text) => {
     const { gaps } = diagnose([{ name: "paste", text }]);
     expect(gaps.map(({ ask }) => ask.command)).toEqual([expect.stringContaining(command)]);
+  });
+
+  it("each address of a failed join keeps its own reason, although all stand in one line", () => {
+    const failures = [
+      "10.4.1.1: dial tcp 10.4.1.1:7946: i/o timeout",
+      "10.4.1.2: No installed keys could decrypt the message",
+    ].map((why) => `\\n* Failed to join ${why}`);
+    const text = `time="${at(0)}" level=error msg="Failed to join memberlist [10.4.1.1 10.4.1.2] on retry: 2 error(s) occurred:\\n${failures.join("")}"`;
+    const { findings, gaps } = diagnose([{ name: "paste", text }]);
+    expect(findings.map(({ id }) => id)).toEqual(["join/paste/10.4.1.2"]);
+    expect(gaps[0]?.ask.command).toContain("journalctl -u docker");
   });
 
   it("a record whose status is a record is no member, and no reason to stop reading", () => {
