@@ -107,10 +107,10 @@ export function advertisedAddress(agent: Agent): Located<string> | undefined {
 }
 
 /** The first bound address other than 0.0.0.0 and ::, which count only if there is no other. */
-export function boundAddress(agent: Agent): Located<string> | undefined {
+export const boundAddress = remembered((agent: Agent): Located<string> | undefined => {
   const bound = BOUND[agent.product].flatMap((key) => firstSetting(agent, [key]) ?? []);
   return bound.find((address) => !isUnspecified(ipOfSetting(address) ?? "")) ?? bound[0];
-}
+});
 
 /** The gossip address as a literal IP that others can reach: neither 0.0.0.0 or :: nor loopback. */
 export const reachableIp = remembered((agent: Agent): Known<string> | undefined => {
