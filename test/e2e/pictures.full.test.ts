@@ -52,12 +52,13 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     const { page } = workbench;
     await workbench.row("could merge with lane east").first().click();
     await page.locator(".squiggly-error").first().waitFor();
+    await page.locator(".codelens-decoration", { hasText: "could merge with east" }).waitFor();
     await page.locator(".tab", { hasText: "west.hcl" }).click();
     await page.locator(".view-line span span", { hasText: "127.71.1.10" }).first().click();
     await page.keyboard.press("Control+.");
     await page.locator(".action-widget .monaco-list-row", { hasText: "over the WAN pool" }).waitFor();
     // The rest of the window comes later than the editor.
-    await page.getByRole("button", { name: "Observe One of Them" }).waitFor();
+    await workbench.row("not observed").first().waitFor();
     await page.locator('[id="status.problems"]', { hasText: "1" }).waitFor();
     await workbench.screenshot("readme-lint");
     await page.keyboard.press("Escape");
@@ -76,31 +77,27 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row("9 members of dc2").first().waitFor();
     await workbench.screenshot("readme-dashboard");
     await workbench.run("Lanekeeper: Generate Firewall Rules…");
-    await workbench.quickInput.locator(".monaco-list-row", { hasText: "dc1 | dc2" }).first().click();
+
     await workbench.page.locator(".view-line", { hasText: "Lanekeeper rule set" }).first().waitFor();
     await workbench.page.locator(".codelens-decoration a", { hasText: "Verify Isolation" }).waitFor();
     await workbench.screenshot("readme-rules");
   });
 
-  it("of a test cluster in which members fail", async () => {
+  it("of a test cluster in which a member fails", async () => {
     await workbench.run("Lanekeeper: Detach from Pool");
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.row("Two datacenters, 2×(3+12), WAN").click();
     await workbench.row("2 DCs · 30 members · running on loopback").first().waitFor();
-    for (const member of ["dc1-client-3", "dc1-client-7", "dc1-client-10"]) {
-      await workbench.run("Lanekeeper: Inject Fault…");
-      await workbench.quickInput.locator("input.input").first().fill(member);
-      await workbench.row(member).first().waitFor();
-      await workbench.page.keyboard.press("Enter");
-      await workbench.row(`kill ${member}`).first().click();
-      await workbench.row("until you clear it").first().click();
-    }
+    await workbench.run("Lanekeeper: Inject Fault…");
+    await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
+    await workbench.row("dc1-client-3").first().waitFor();
+    await workbench.page.keyboard.press("Enter");
+    await workbench.row("kill dc1-client-3").first().click();
+    await workbench.row("until you clear it").first().click();
     const dashboard = await workbench.webview(".foot");
-    await dashboard
-      .getByText(/[12] failed/)
-      .first()
-      .waitFor();
+    await dashboard.getByText("1 failed").first().waitFor();
+    await workbench.row("1 failed").first().waitFor();
     await workbench.screenshot("readme-cluster");
   });
 });
