@@ -19,7 +19,7 @@ export interface LazyBytes {
 export type Payload = Uint8Array | LazyBytes;
 
 export function bytesIn(payload: Payload): Uint8Array {
-  return payload instanceof Uint8Array ? payload : payload.bytes;
+  return ArrayBuffer.isView(payload) ? payload : payload.bytes;
 }
 
 /** All that can happen. `from` and `to` are the socket addresses of the other end. */
@@ -39,7 +39,10 @@ export type Input<Command> =
 /** Why a stream ended. `ended`: the other side closed it in order; the others name the failure that the host saw. */
 export type StreamEnd = "ended" | "refused" | "reset" | "unreachable" | "timeout" | "failed";
 
-/** All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. */
+/**
+ * All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. `send` and `write` are no methods,
+ * so that the compiler refuses one that takes only a `Uint8Array`.
+ */
 export interface Outbox<Event> {
   /** Sends one datagram. `bytes` must not be changed afterwards. */
   readonly send: (to: Address, bytes: Payload) => void;

@@ -9,7 +9,6 @@ import type { Outbox } from "../base/machine.ts";
 import type { Instant } from "../base/time.ts";
 import { COMPOUND_PARTS_MAX, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
 import { ENCRYPTION_OVERHEAD_BYTES } from "../wire/encryption.ts";
-
 import type { Dead, HeardAlive, Suspect, User, Versions } from "../wire/messages.ts";
 import type { MessageTally } from "../wire/tally.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";

@@ -46,7 +46,6 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
   if (encoderOut.length < needed) encoderOut = new Uint8Array(needed);
   const out = encoderOut;
   const table = encoderTable;
-
   const bitsMax = 8 * sizeBytesMax;
   let width = WIDTH_START;
   let hi = END;

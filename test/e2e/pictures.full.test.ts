@@ -77,7 +77,6 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row("9 members of dc2").first().waitFor();
     await workbench.screenshot("readme-dashboard");
     await workbench.run("Lanekeeper: Generate Firewall Rules…");
-
     await workbench.page.locator(".view-line", { hasText: "Lanekeeper rule set" }).first().waitFor();
     await workbench.page.locator(".codelens-decoration a", { hasText: "Verify Isolation" }).waitFor();
     await workbench.screenshot("readme-rules");

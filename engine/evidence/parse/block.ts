@@ -52,7 +52,7 @@ export interface Rows<Value> extends TableHead {
 export interface Told {
   readonly host: string;
   readonly product: AgentLog["product"];
-  readonly program: AgentLog["program"];
+  readonly program: AgentLog["program"] | "serf";
   readonly facts: readonly LogFact[];
   /** The agent's own address, when the line says it. */
   readonly ip: string;

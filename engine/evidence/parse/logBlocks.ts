@@ -23,12 +23,16 @@ const START =
   /agent (?:starting|running|started)|Starting \w+ agent|Log data will now|[Ii]nitial configuration|re-join to previously|Initializing LAN area|Started DNS|started state syncer|Waiting for gossip to settle|new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent|MetalLB speaker starting/;
 /** What only these programs write. Docker's name alone says nothing, since it also hands on the lines of containers. */
 const PROGRAMS: readonly (readonly [Told["program"], RegExp])[] = [
+  ["serf", /EventMember/],
   ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="memberlist: /],
   [
     "swarm",
     /(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for|change state Node|join memberlist \[|ulk sync to node/,
   ],
-  ["metallb", /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event\b|MetalLB speaker/],
+  [
+    "metallb",
+    /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event(?:\\*"|: event=| - forcing)|MetalLB speaker/,
+  ],
   ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
 ];
 /** A member's name in the messages of memberlist and Serf, and an address of gossip or Raft in any message. */
@@ -94,7 +98,7 @@ function toldOf(
   return {
     host,
     product: fact?.kind === "serverSeen" && product === "serf" ? "consul" : product,
-    program: product === "serf" || product === "ring" ? programIn(lines[at] ?? "") : undefined,
+    program: product === "serf" || product === "ring" ? programIn(lines[at] ?? "") : "serf",
     facts: fact === undefined ? [] : [placed(fact, at + 1, atMs, plane)],
     ip: own?.[1] ?? own?.[2] ?? "",
     self: OWN_NAME.exec(text)?.[1] ?? "",

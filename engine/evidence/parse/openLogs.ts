@@ -10,7 +10,7 @@ interface OpenLog {
   teller: string;
   ip: string;
   product: AgentLog["product"];
-  program?: AgentLog["program"];
+  program?: Told["program"];
   facts: LogFact[];
   readonly unread: TextLine[];
   readonly mentioned: Map<string, number>;
@@ -42,7 +42,7 @@ export class OpenLogs {
   take(told: Told, agent: string, isPartial: boolean, at: number, lineAt: (at: number) => TextLine): void {
     const { host, product, facts, ip, self, isUnread } = told;
     const log = this.log(host, agent);
-    log.program ??= told.program;
+    log.program = programOf(log.program, told.program);
     log.hasStart ||= told.isStart;
     log.isPartial ||= isPartial;
     for (const name of told.mentioned)
@@ -88,7 +88,7 @@ export class OpenLogs {
         teller,
         ip,
         product,
-        program,
+        program: program === "serf" ? undefined : program,
         facts: inOrder(facts),
         coverage: { unread, cut: [] },
         ...(this.isShortened ? { isShortened: true } : {}),
@@ -134,7 +134,7 @@ function ofOneAgent(logs: readonly OpenLog[]): readonly OpenLog[] {
     {
       ...newLog(""),
       product: logs.find((log) => log.product !== "serf")?.product ?? "serf",
-      program: logs.find((log) => log.program !== undefined)?.program,
+      program: logs.map((log) => log.program).reduce(programOf),
       facts: logs.flatMap((log) => log.facts),
       unread: logs.flatMap((log) => log.unread),
       mentioned: new Map(logs.flatMap((log) => [...log.mentioned])),
@@ -144,12 +144,18 @@ function ofOneAgent(logs: readonly OpenLog[]): readonly OpenLog[] {
   ];
 }
 
+/** A host's journal may have Docker's lines beside those of Serf, Consul or Nomad. Then it is the agent's log. */
+function programOf(before: Told["program"], next: Told["program"]): Told["program"] {
+  return next === "serf" ? next : (before ?? next);
+}
+
 /** Even a log without a fact may say which program's pages or lines to ask for. */
 function tellsSomething({ facts, unread, mentioned, product, program, hasStart }: OpenLog): boolean {
   return (
     facts.length + unread.length + mentioned.size > 0 ||
     product === "ring" ||
-    program !== undefined ||
+    program === "swarm" ||
+    program === "metallb" ||
     hasStart
   );
 }

@@ -24,6 +24,7 @@ export function poolCame(log: AgentLog, raft: readonly RaftConfiguration[] = [])
 /** Servers, or members of a ring, that may replace the old ones or be of another cluster; the log does not tell. */
 export function unclearServers(log: AgentLog): LogWave | undefined {
   const found = waveIn(log);
+  if (log.program === "swarm" && found?.isHidden === false) return found;
   const wave = log.product === "serf" && found?.isHidden !== true ? undefined : found;
   if (wave === undefined || wasPool(log, wave)) return undefined;
   // A log that names no server at all is only a part of one.

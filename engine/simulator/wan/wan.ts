@@ -144,7 +144,6 @@ function pushPullOf(pool: SwimPool, config: SwimConfig, n: number): number {
   pool.world.watch({ onStreamData: ({ length }) => void (bytes += length) });
   pool.members[1]?.node.command({ kind: "join", join: 1, addresses: [memberAddress(0)] });
   pool.run(2_000);
-
   return (n * bytes * 1_000) / pushPullScaleMs(config.pushPullIntervalMs, n);
 }
 

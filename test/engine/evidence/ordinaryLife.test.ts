@@ -112,6 +112,17 @@ describe("other users of memberlist", () => {
       line.replace(at(0), at(3_600)).replace("10.4.1.", "10.9.1.").replace("0a1b", "ffff"),
     );
     expect(verdictOf(joins, added)).toBe("unknown");
+    expect(verdictOf(said("Gossip cluster hostname 0a1b2c3d4e51"), joins, added)).toBe("unknown");
+  });
+
+  it("a line of Docker in the same journal hides no merge of Serf", () => {
+    const joins = (time: string, name: string, net: number): string[] =>
+      [1, 2, 3, 4].map(
+        (n) =>
+          `Mar  1 ${time} web-1 serf[77]: 2026/03/01 ${time} [INFO] serf: EventMemberJoin: ${name}-${n} 10.${net}.0.${n}`,
+      );
+    const docker = `Mar  1 07:00:00 web-1 dockerd[812]: time="${at(0)}" level=info msg="NetworkDB stats web-1(0a1b2c3d4e51) - netPeers:3"`;
+    expect(verdictOf(docker, joins("08:00:00", "web", 1), joins("09:00:00", "db", 2))).toBe("mix");
   });
 
   it.each([
