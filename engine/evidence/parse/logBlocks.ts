@@ -24,14 +24,15 @@ const START =
 /** What only these programs write. Docker's name alone says nothing, since it also hands on the lines of containers. */
 const PROGRAMS: readonly (readonly [Told["program"], RegExp])[] = [
   ["serf", /EventMember/],
-  ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="memberlist: /],
+  ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="[^"]{0,30}memberlist: /],
+  ["swarm", /^time="[^"]*" level=\w+ msg="memberlist: /],
   [
     "swarm",
     /(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for|change state Node|join memberlist \[|ulk sync to node/,
   ],
   [
     "metallb",
-    /speakerlist\.go:|component\W{1,5}Memberlist\b|\b[Nn]ode event(?:\\*"|: event=| - forcing)|MetalLB speaker/,
+    /speakerlist\.go:|component\W{1,5}Member[Ll]ist\b|\b[Nn]ode event(?:\\*"|: event=| - forcing)|MetalLB speaker/,
   ],
   ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
 ];

@@ -88,7 +88,8 @@ export class OpenLogs {
         teller,
         ip,
         product,
-        program: program === "serf" ? undefined : program,
+        // Docker's lines may stand beside those of a ring's member too.
+        program: program === "serf" || (program === "swarm" && product === "ring") ? undefined : program,
         facts: inOrder(facts),
         coverage: { unread, cut: [] },
         ...(this.isShortened ? { isShortened: true } : {}),

@@ -159,6 +159,29 @@ describe("other users of memberlist", () => {
       `level=info ts=${at(0)} caller=cluster.go:595 component=cluster msg="gossip not settled" polls=0`,
     ],
     [
+      "journalctl -u docker",
+      `time="${at(0)}" level=warning msg="memberlist: Refuting a suspect message (from: 0a1b2c3d4e51)"`,
+    ],
+    [
+      "journalctl -u docker",
+      `Mar  1 09:00:00 dock-1 dockerd[812]: time="${at(0)}" level=info msg="2026/03/01 09:00:00 [INFO] memberlist: Suspect dock-2 has failed, no acks received"`,
+    ],
+    [
+      "kubectl -n metallb-system logs",
+      JSON.stringify({
+        caller: "net.go:210",
+        component: "MemberList",
+        msg: "[DEBUG] memberlist: Stream connection from=10.4.1.2:50100",
+      }),
+    ],
+    [
+      "/memberlist",
+      [
+        `Mar  1 09:00:00 web-1 dockerd[812]: time="${at(0)}" level=info msg="NetworkDB stats web-1(0a1b2c3d4e51) - netPeers:3"`,
+        `Mar  1 09:00:01 web-1 loki[90]: ts=${at(1)} caller=memberlist_logger.go:74 level=info msg="Suspect loki-2 has failed, no acks received"`,
+      ].join("\n"),
+    ],
+    [
       "serf members",
       "Mar  1 09:00:00 dock-1 dockerd[812]: 2026/03/01 09:00:00 [INFO] memberlist: Suspect web-1 has failed, no acks received",
     ],
