@@ -9,7 +9,7 @@ import type { Instant } from "./time.ts";
 /** A byte stream (TCP connection) of one machine. The host assigns the number and never reuses it. */
 export type StreamId = number;
 
-/** Bytes that are written when somebody first reads them. Members of a simulated world hardly ever do. */
+/** Bytes that are written only when somebody reads them. Members of a simulated world hardly ever do. */
 export interface LazyBytes {
   readonly length: number;
   readonly bytes: Uint8Array;

@@ -9,10 +9,11 @@ import { lan } from "../../engine/swim/config.ts";
 import { ROOMY } from "../../extension/testClusters/testCluster.ts";
 import { report } from "./rows.ts";
 
-/** memberlist 0.5.0 in virtual time, on the machine of RESULTS.md. */
+/** memberlist 0.5.0 in virtual time, measured apart: see RESULTS.md. */
+const MEMBERLIST_CHOKING = 535;
 const MEMBERLIST: Readonly<Record<string, string>> = {
   S1: "memberlist 4,200 to 4,460",
-  S2: "memberlist 535",
+  S2: `memberlist ${MEMBERLIST_CHOKING}`,
 };
 const wanted = process.argv.slice(2);
 const ROWS: Readonly<Record<string, () => void>> = {
@@ -51,7 +52,13 @@ function choking(): void {
     const started = process.cpuUsage();
     const runs = seeds.map((seed) => runCell({ ...cell, alpha: 4, beta: 6, S: 8, buddy: true }, seed));
     const seconds = runs.reduce((sum, { virt_s }) => sum + virt_s, 0);
-    speed("S2", `choking members, n = 128, ${which}`, 128 * seconds, process.cpuUsage(started), 15 * 535);
+    speed(
+      "S2",
+      `choking members, n = 128, ${which}`,
+      128 * seconds,
+      process.cpuUsage(started),
+      15 * MEMBERLIST_CHOKING,
+    );
   }
 }
 

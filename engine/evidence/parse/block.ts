@@ -52,6 +52,7 @@ export interface Rows<Value> extends TableHead {
 export interface Told {
   readonly host: string;
   readonly product: AgentLog["product"];
+  /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
   readonly program: AgentLog["program"] | "serf";
   readonly facts: readonly LogFact[];
   /** The agent's own address, when the line says it. */

@@ -113,9 +113,11 @@ function toldOf(
 
 /** Logfmt and JSON keep memberlist's list of failed addresses in one line. */
 function eachFailure(said: string, first: BareFact): BareFact[] {
-  const all = said.split(/\\n|\n/).map(readFact);
-  const failures = all.filter((fact) => fact?.kind === "joinFailed");
-  return all.length > 1 && failures.length > 0 ? failures : [first];
+  const failures = said
+    .split(/\\n|\n/)
+    .map(readFact)
+    .filter((fact) => fact?.kind === "joinFailed");
+  return failures.length > 0 ? failures : [first];
 }
 
 function programIn(line: string): Told["program"] {
