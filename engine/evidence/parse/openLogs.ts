@@ -88,8 +88,7 @@ export class OpenLogs {
         teller,
         ip,
         product,
-        // Docker's lines may stand beside those of a ring's member too.
-        program: program === "serf" || (program === "swarm" && product === "ring") ? undefined : program,
+        program: writerOf(program, product, facts),
         facts: inOrder(facts),
         coverage: { unread, cut: [] },
         ...(this.isShortened ? { isShortened: true } : {}),
@@ -148,6 +147,17 @@ function ofOneAgent(logs: readonly OpenLog[]): readonly OpenLog[] {
 /** A host's journal may have Docker's lines beside those of Serf, Consul or Nomad. Then it is the agent's log. */
 function programOf(before: Told["program"], next: Told["program"]): Told["program"] {
   return next === "serf" ? next : (before ?? next);
+}
+
+/** Docker's lines may stand beside those of a ring's member too. Unless a node of Swarm joins, it is the member's log. */
+function writerOf(
+  program: Told["program"],
+  product: AgentLog["product"],
+  facts: readonly LogFact[],
+): AgentLog["program"] {
+  const isOfRing =
+    program === "swarm" && product === "ring" && !facts.some(({ kind }) => kind === "memberJoined");
+  return program === "serf" || isOfRing ? undefined : program;
 }
 
 /** Even a log without a fact may say which program's pages or lines to ask for. */

@@ -108,6 +108,9 @@ describe("other users of memberlist", () => {
     const joins = [1, 2, 3, 4].map((n) => said(`Node 0a1b2c3d4e5${n}/10.4.1.${n}, joined gossip cluster`));
     expect(verdictOf(said("Gossip cluster hostname 0a1b2c3d4e51"), joins)).toBe("apart");
     expect(verdictOf(joins.slice(0, 1))).toBe("unknown");
+    expect(verdictOf(`ts=${at(0)} caller=main.go:9 level=info msg="listening"`, joins.slice(0, 3))).toBe(
+      "unknown",
+    );
     const added = joins.map((line) =>
       line.replace(at(0), at(3_600)).replace("10.4.1.", "10.9.1.").replace("0a1b", "ffff"),
     );
