@@ -1,67 +1,110 @@
-/** Who may import whom: the layer table of CONTRIBUTING.md, as a check. */
-import { readFileSync } from "node:fs";
+/** Who may import whom. `extension/docs/architecture.md` has the picture. */
 
-const ROW = /^\| `engine\/(\w+)` *\|.*\| ([a-z, ]+?) *\|$/gm;
-const MAY_IMPORT = Object.fromEntries(
-  [...readFileSync("CONTRIBUTING.md", "utf8").matchAll(ROW)].map(([, layer, below]) => [
-    layer,
-    below === "all" ? ["\\w+"] : ["base", ...below.split(", ")],
-  ]),
-);
+/** The engine's folders, lowest first. A folder imports only from those before it. */
+const LAYERS = [
+  "base",
+  "view",
+  "protocol",
+  "diagnose",
+  "observe",
+  "remediate",
+  "lint",
+  "io",
+  "simulate",
+  "workers",
+  "cli",
+];
 
-const IMPURE = "host|cluster|entry";
-const rule = (name, from, to) => ({ name, severity: "error", from, to });
-const path = (path, pathNot) => ({ path, ...(pathNot === undefined ? {} : { pathNot }) });
+/** The same order within a folder. */
+const INNER_LAYERS = {
+  protocol: ["wire", "swim", "serf", "products"],
+  diagnose: ["evidence", "input", "verdict|detectors", "explain"],
+  observe: ["client", "recording", "metrics"],
+  remediate: ["firewall", "runbook"],
+  simulate: ["world", "experiments", "rehearse", "testCluster"],
+};
 
-/** `lanekeeper dashboard` talks to the page as the extension does, by the same contract. */
+/** Only these folders touch sockets, files, the clock or the process. */
+const IMPURE = "^engine/(io|simulate/testCluster|workers|cli)/";
+
+/** The pure code that may use packages: parsers, schemas of foreign files, globs and addresses. */
+const USES_PACKAGES = [
+  "^engine/base/address\\.ts$",
+  "^engine/lint/(parse/|report/|config/judge\\.ts$)",
+  "^engine/observe/recording/(line|reader)\\.ts$",
+  "^engine/remediate/firewall/formats/",
+];
+
+/** The messages between the dashboard and its host, which is the extension or `lanekeeper dashboard`. */
 const CONTRACT = "^webview/(protocol|channel)\\.ts$";
-/** VS Code's own views have their words where the pages have theirs. */
-const WORDS = "^webview/(l10n|words)\\.ts$";
-const layerRules = Object.entries(MAY_IMPORT).map(([layer, below]) => {
-  const own = `^engine/(${[layer, ...below].join("|")})/`;
-  return rule(
-    `${layer}-looks-down-only`,
-    path(`^engine/${layer}/`),
-    path(
-      "^(engine|extension|webview|test)/",
-      layer === "entry" ? `${own}|${CONTRACT}|^engine/tools\\.ts$` : own,
-    ),
-  );
-});
+/** Texts that the dashboard shares with VS Code's own views. */
+const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
+
+const forbid = (name, from, to) => ({ name, severity: "error", from, to });
+
+function layerRules(folder, layers) {
+  return layers
+    .slice(0, -1)
+    .map((layer, index) =>
+      forbid(
+        `${layer}-imports-lower-layers-only`,
+        { path: `^${folder}/(${layer})/` },
+        { path: `^${folder}/(${layers.slice(index + 1).join("|")})/` },
+      ),
+    );
+}
 
 export default {
   forbidden: [
-    ...layerRules,
-    rule(
-      "layer-is-in-the-table",
-      path("^engine/\\w+/", `^engine/(${Object.keys(MAY_IMPORT).join("|")})/`),
+    ...layerRules("engine", LAYERS),
+    ...Object.entries(INNER_LAYERS).flatMap(([folder, layers]) => layerRules(`engine/${folder}`, layers)),
+    forbid(
+      "every-folder-is-a-layer",
+      { path: "^engine/\\w+/", pathNot: `^engine/(${LAYERS.join("|")})/` },
       {},
     ),
-    rule("pure-means-no-node", path("^engine/", `^engine/(${IMPURE})/`), { dependencyTypes: ["core"] }),
-    rule(
-      "packages-only-where-named",
-      path(
-        "^engine/",
-        // Globs of lanekeeper.yaml are picomatch's, in one file, so that they mean what they mean elsewhere.
-        // Recordings are foreign files: their lines and their reader are checked by valibot's schemas, as the dashboard's messages are.
-        `^engine/(${IMPURE}|lint/parse|lint/report|firewall/dialects)/|^engine/(base/address|lint/config/judge|recording/(line|reader))\\.ts$`,
-      ),
+    forbid("protocol-does-not-know-the-view", { path: "^engine/protocol/" }, { path: "^engine/view/" }),
+    forbid("pure-code-has-no-node", { path: "^engine/", pathNot: IMPURE }, { dependencyTypes: ["core"] }),
+    forbid("pure-code-has-no-io", { path: "^engine/\\w+/", pathNot: IMPURE }, { path: IMPURE }),
+    forbid(
+      "packages-only-where-listed",
+      { path: "^engine/", pathNot: [IMPURE, ...USES_PACKAGES] },
       { dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"] },
     ),
-    rule(
-      "engine-never-meets-vscode",
-      path("^engine/"),
-      path("^vscode$|node_modules/(@vscode|svelte|chart\\.js)/"),
+    forbid(
+      "engine-has-no-user-interface",
+      { path: "^engine/" },
+      {
+        path: "^(vscode$|extension/|webview/|test/)|node_modules/(@vscode|svelte|chart\\.js)/",
+        pathNot: CONTRACT,
+      },
     ),
-    rule(
-      "extension-enters-by-the-door",
-      path("^extension/"),
-      path("^engine/", "^engine/((index|tools)\\.ts$|view/)"),
+    forbid(
+      "only-the-cli-hosts-the-dashboard",
+      { path: "^engine/", pathNot: "^engine/cli/" },
+      { path: CONTRACT },
     ),
-    rule("tools-are-loaded-late", path("^extension/", "^extension/tools\\.ts$"), path("^engine/tools\\.ts$")),
-    rule("extension-knows-the-contract-only", path("^extension/"), path("^webview/", `${CONTRACT}|${WORDS}`)),
-    rule("webview-sees-the-view-only", path("^webview/"), path("^(extension|engine)/", "^engine/view/")),
-    rule("no-cycles", {}, { circular: true }),
+    forbid(
+      "extension-uses-the-entry-points",
+      { path: "^extension/" },
+      { path: "^engine/", pathNot: "^engine/((index|tools)\\.ts$|view/)" },
+    ),
+    forbid(
+      "tools-are-loaded-late",
+      { path: "^extension/", pathNot: "^extension/tools\\.ts$" },
+      { path: "^engine/tools\\.ts$" },
+    ),
+    forbid(
+      "extension-knows-the-contract-only",
+      { path: "^extension/" },
+      { path: "^webview/", pathNot: [CONTRACT, SHARED_TEXTS] },
+    ),
+    forbid(
+      "webview-sees-the-view-only",
+      { path: "^webview/" },
+      { path: "^(extension|engine)/", pathNot: "^engine/view/" },
+    ),
+    forbid("no-cycles", {}, { circular: true }),
   ],
   options: {
     doNotFollow: { path: "node_modules" },

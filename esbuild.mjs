@@ -133,7 +133,7 @@ const onlyCommand = (own) => ({
   name: "only-command",
   setup(bundle) {
     bundle.onResolve({ filter: /\.ts$/ }, ({ path: file, kind, importer }) => {
-      const isCommand = kind === "dynamic-import" && /\b(?:cli|commandLine|\w+Commands)\.ts$/.test(importer);
+      const isCommand = kind === "dynamic-import" && /\bcli\.ts$/.test(importer);
       // `lanekeeper.ts` takes the whole engine for `--against`.
       return (isCommand && !own.test(file)) || file.endsWith("/against.ts") ? { external: true } : undefined;
     });
@@ -153,10 +153,10 @@ const engine = {
 const QUICK = {
   lint: { files: /\blint\b/, samples: ["test/support/vscode/demo"] },
   diagnose: {
-    files: /textCommands|diagnose/,
+    files: /diagnose/,
     samples: ["test/fixtures/outputs/P-serf.txt", "test/fixtures/outputs/M.txt"],
   },
-  explain: { files: /textCommands|explain/, samples: ["serf: EventMemberJoin: web-1 10.1.0.4"] },
+  explain: { files: /explain/, samples: ["serf: EventMemberJoin: web-1 10.1.0.4"] },
 };
 
 const BUNDLES = [
@@ -173,10 +173,10 @@ const BUNDLES = [
     plugins: [toolsApart, pureEngine, lateIpaddr, asCommonJs],
   },
   { ...node, entryPoints: ["ipaddr.js"], outfile: "dist/extension-ipaddr.cjs" },
-  { ...engine, entryPoints: ["engine/entry/programs.ts"], outfile: "dist/engine.cjs" },
-  { ...node, entryPoints: ["engine/entry/loadBundle.ts"], outfile: "dist/loadBundle.cjs" },
+  { ...engine, entryPoints: ["engine/cli/programs.ts"], outfile: "dist/engine.cjs" },
+  { ...node, entryPoints: ["engine/cli/loadBundle.ts"], outfile: "dist/loadBundle.cjs" },
   // An old Node can't read the engine, but it has to read the file that says so.
-  { ...node, entryPoints: ["engine/entry/lanekeeper.ts"], outfile: "dist/lanekeeper.cjs", target: "node12" },
+  { ...node, entryPoints: ["engine/cli/lanekeeper.ts"], outfile: "dist/lanekeeper.cjs", target: "node12" },
   {
     ...shared,
     platform: "browser",
@@ -216,7 +216,7 @@ async function seal(file) {
   await writeFile(file, `${code}// ${createHash("sha256").update(code).digest("hex").slice(0, 12)}`);
 }
 
-/** The files that are started as a thread or as a module. Each runs one program of `engine/entry/programs.ts`. */
+/** The files that are started as a thread or as a module. Each runs one program of `engine/cli/programs.ts`. */
 async function writeEntries() {
   const head =
     'import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);\n';
@@ -237,7 +237,7 @@ async function speedUpCommands() {
     const outfile = `dist/engine.${command}.cjs`;
     await build({
       ...engine,
-      entryPoints: ["engine/entry/cli.ts"],
+      entryPoints: ["engine/cli/cli.ts"],
       outfile,
       plugins: [onlyCommand(files), pureEngine],
     });

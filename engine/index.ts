@@ -4,11 +4,11 @@ export { unreachable } from "./base/assert.ts";
 export { keyFingerprint } from "./base/secret.ts";
 export { fail, ok, type Result } from "./base/result.ts";
 export { visible } from "./base/visible.ts";
-export { parseDatacenters } from "./cluster/topology.ts";
-export { parseApiUrl } from "./consul/apiUrl.ts";
-export { NOMAD_PORTS } from "./consul/agentFacts.ts";
-export type { Dialect, RuleFile } from "./firewall/dialect.ts";
-export { rosterOfView, type Roster, type RosterMember } from "./firewall/roster.ts";
+export { parseDatacenters } from "./simulate/testCluster/topology.ts";
+export { parseApiUrl } from "./protocol/products/apiUrl.ts";
+export { NOMAD_PORTS } from "./protocol/products/agentFacts.ts";
+export type { Dialect, RuleFile } from "./remediate/firewall/dialect.ts";
+export { rosterOfView, type Roster, type RosterMember } from "./remediate/firewall/roster.ts";
 export {
   assign,
   datacenterSides,
@@ -19,28 +19,32 @@ export {
   type SideRule,
   type SidesRule,
   type Split,
-} from "./firewall/sides.ts";
-export type { PortChoice } from "./firewall/ports.ts";
-export type { Policy, PolicyOptions } from "./firewall/policy.ts";
+} from "./remediate/firewall/sides.ts";
+export type { PortChoice } from "./remediate/firewall/ports.ts";
+export type { Policy, PolicyOptions } from "./remediate/firewall/policy.ts";
 export type * from "./lint/editor/lintProtocol.ts";
 export { endsIn, FOLDERS_IGNORED, LINTED_BEGINNINGS, LINTED_ENDINGS } from "./lint/fileNames.ts";
 export { livePool } from "./lint/live/comparison.ts";
-export { MeteredPool } from "./metrics/poolMeter.ts";
-export { History } from "./recording/history.ts";
-export type { TapeEntry } from "./recording/tape.ts";
-export type { RecordingCommand, RecordingReply, RecordingWish } from "./recording/recordingProtocol.ts";
-export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observer/admission.ts";
-export type { Diagnosis } from "./lanes/diagnosis.ts";
-export type { Confirmation } from "./lanes/steps.ts";
-export { areOnePool } from "./lanes/mix.ts";
-export type { RunbookCase } from "./unmix/case.ts";
-export type { IsolationPlan, RoundResult } from "./unmix/isolation.ts";
-export type { Journal } from "./unmix/journal.ts";
-export type { IsolationRow, Observation } from "./unmix/observation.ts";
-export type { Board } from "./unmix/runbook.ts";
-export type { PoolsRead } from "./unmix/runbookPools.ts";
-export type { ShownCommands } from "./unmix/commands.ts";
-export type { Action } from "./unmix/step.ts";
+export { MeteredPool } from "./observe/metrics/poolMeter.ts";
+export { History } from "./observe/recording/history.ts";
+export type { TapeEntry } from "./observe/recording/tape.ts";
+export type {
+  RecordingCommand,
+  RecordingReply,
+  RecordingWish,
+} from "./observe/recording/recordingProtocol.ts";
+export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observe/client/admission.ts";
+export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
+export type { Confirmation } from "./diagnose/verdict/steps.ts";
+export { areOnePool } from "./diagnose/verdict/mix.ts";
+export type { RunbookCase } from "./remediate/runbook/case.ts";
+export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
+export type { Journal } from "./remediate/runbook/journal.ts";
+export type { IsolationRow, Observation } from "./remediate/runbook/observation.ts";
+export type { Board } from "./remediate/runbook/runbook.ts";
+export type { PoolsRead } from "./remediate/runbook/runbookPools.ts";
+export type { ShownCommands } from "./remediate/runbook/commands.ts";
+export type { Action } from "./remediate/runbook/step.ts";
 export type { PoolNews } from "./view/poolMirror.ts";
 export type { Playback } from "./view/playback.ts";
 export { parseFilter } from "./view/filter.ts";
@@ -59,7 +63,7 @@ export { isRingView } from "./view/ring.ts";
 
 export * from "./view/view.ts";
 export { clockText, durationText, momentText, sizeText } from "./view/words.ts";
-export { keysIn } from "./wire/encryption.ts";
+export { keysIn } from "./protocol/wire/encryption.ts";
 export type { WireAnswer, WireWish } from "./view/wireMessages.ts";
 export type {
   AttachRequest,

@@ -28,7 +28,7 @@ export function registerSupport({ extension, sessions }: Services): void {
   onCommand(COMMANDS.showCompatibility, () =>
     vscode.commands.executeCommand(
       "markdown.showPreview",
-      vscode.Uri.joinPath(extension.extensionUri, "engine", "consul", "compatibility.md"),
+      vscode.Uri.joinPath(extension.extensionUri, "extension", "docs", "compatibility.md"),
     ),
   );
   onCommand(COMMANDS.copyCiSnippet, copyCiSnippet);

@@ -2,8 +2,8 @@
  * What edits change in one file, seen as its readers see it: whether it still parses, whether an agent's settings change
  * as announced and in nothing else, and whether all that stands beside the edits reads as before.
  */
-import { readFacts } from "./agents/readFacts.ts";
-import { scriptCommands } from "./agents/words.ts";
+import { readFacts } from "./sources/readFacts.ts";
+import { scriptCommands } from "./sources/words.ts";
 import { applyEdits } from "./edits.ts";
 import { folderOf } from "./fileNames.ts";
 import type { SettingChange, TextEdit } from "./finding.ts";

@@ -3,9 +3,9 @@
  * names gets no side: the user must assign it, because a wrong seed may be the very mistake.
  */
 import { listed, say, t, textOf } from "../base/sentence.ts";
-import { lineText } from "../firewall/plainText.ts";
-import type { Roster, RosterMember } from "../firewall/roster.ts";
-import type { SideRule, SidesRule } from "../firewall/sides.ts";
+import { lineText } from "../remediate/firewall/plainText.ts";
+import type { Roster, RosterMember } from "../remediate/firewall/roster.ts";
+import type { SideRule, SidesRule } from "../remediate/firewall/sides.ts";
 import { agentName, lanPortOf, whyNoWanPool, type Agent } from "./model/agent.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { isLinkLocal, isLoopbackHost, isUnspecified } from "./model/host.ts";

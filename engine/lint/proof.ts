@@ -9,7 +9,7 @@ import { UNUSED_SUPPRESSION } from "./config/ruleNames.ts";
 import { isAsAnnounced, isSettingTaken, readingOf, type FileReading } from "./effect.ts";
 import { folderOf } from "./fileNames.ts";
 import type { LintFinding, PlacedEdit, PlacedFix } from "./finding.ts";
-import { addTo } from "./model/collections.ts";
+import { addTo } from "../base/collections.ts";
 import type { Source } from "./model/source.ts";
 import type { FleetSession } from "./session.ts";
 

@@ -1,7 +1,7 @@
 /** Runs rules over a fleet. Reports about an agent or a lane are kept until that agent or lane changes. */
 import type { LintFinding, Fix, PlacedFix, RelatedPlace } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { addTo, areSame, flattened } from "./model/collections.ts";
+import { addTo, areSame, flattened } from "../base/collections.ts";
 import type { JoinContact } from "./model/contacts.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { areCertain } from "./model/relation.ts";

@@ -2,14 +2,14 @@
  * A workspace of agent configs that is being edited: files go in, findings come out. Only what a
  * change touches is read and checked again. Knows no disk, no network and no editor.
  */
-import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./agents/ansible.ts";
-import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./agents/around.ts";
-import { readAgent } from "./agents/readAgent.ts";
-import { fileKind, readFacts, type ReadFile } from "./agents/readFacts.ts";
+import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./sources/ansible.ts";
+import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./sources/around.ts";
+import { readAgent } from "./sources/readAgent.ts";
+import { fileKind, readFacts, type ReadFile } from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { byPlace, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { areSame, rememberedLast } from "./model/collections.ts";
+import { areSame, rememberedLast } from "../base/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
@@ -38,7 +38,7 @@ export interface LintedFile {
   readonly comments: readonly Comment[];
 }
 
-export { isToldByText } from "./agents/readFacts.ts";
+export { isToldByText } from "./sources/readFacts.ts";
 
 /** Whether the first line has to tell what a file is, since its name has no ending. */
 export function isUnnamed(path: string): boolean {

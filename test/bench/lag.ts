@@ -6,7 +6,7 @@
  */
 import { performance } from "node:perf_hooks";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/entry/attach.ts";
+import { attachShadow } from "../../engine/io/network/attach.ts";
 import { eventually, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { report } from "./rows.ts";

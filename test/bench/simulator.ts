@@ -3,9 +3,9 @@
  * engine. Packets have their true size, compressed too, but nobody here reads their bytes. Run: npm run bench:simulator [S1 S2 S3]
  */
 import { isMainThread, Worker } from "node:worker_threads";
-import { runCell } from "../../engine/simulator/experiment.ts";
-import { SwimPool } from "../../engine/simulator/swimPool.ts";
-import { lan } from "../../engine/swim/config.ts";
+import { runCell } from "../../engine/simulate/world/experiment.ts";
+import { SwimPool } from "../../engine/simulate/world/swimPool.ts";
+import { lan } from "../../engine/protocol/swim/config.ts";
 import { ROOMY } from "../../extension/testClusters/testCluster.ts";
 import { report } from "./rows.ts";
 

@@ -5,9 +5,9 @@
  *   node test/bench/run.mjs --only=text 2000     with a log of 2,000 MB
  */
 import { performance } from "node:perf_hooks";
-import { textParts } from "../../engine/entry/readText.ts";
-import { PasteStream } from "../../engine/evidence/parse/paste.ts";
-import { Explainer } from "../../engine/explain/explain.ts";
+import { textParts } from "../../engine/io/files/readText.ts";
+import { PasteStream } from "../../engine/diagnose/input/paste.ts";
+import { Explainer } from "../../engine/diagnose/explain/explain.ts";
 import { report } from "./rows.ts";
 
 const LONG_MB = Number(process.argv[2] ?? 100);

@@ -8,7 +8,7 @@ import * as v from "valibot";
 import { parseAllDocuments } from "yaml";
 import { cidrContains, parseCidr } from "../../engine/base/address.ts";
 import { visible } from "../../engine/base/visible.ts";
-import { DIALECTS } from "../../engine/firewall/dialects/index.ts";
+import { DIALECTS } from "../../engine/remediate/firewall/formats/index.ts";
 import { shellWord } from "../../engine/base/shell.ts";
 import { Commands } from "./commands.ts";
 

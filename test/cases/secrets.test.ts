@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { LintService } from "../../engine/entry/lint/lintService.ts";
+import { LintService } from "../../engine/workers/lintService.ts";
 import { mayMatter } from "../../engine/lint/session.ts";
 import type { LintReply } from "../../engine/lint/editor/lintProtocol.ts";
 import { Commands } from "./commands.ts";

@@ -2,11 +2,11 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { typedJson } from "../../engine/entry/dashboard/poolPages.ts";
-import { commandsOf } from "../../engine/unmix/commands.ts";
-import { NOTHING_SEEN } from "../../engine/unmix/observation.ts";
-import { boardOf } from "../../engine/unmix/runbook.ts";
-import { runbookView } from "../../engine/unmix/runbookView.ts";
+import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
+import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
+import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
+import { boardOf } from "../../engine/remediate/runbook/runbook.ts";
+import { runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import { NO_EVENTS } from "../../engine/view/event.ts";
 import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
 import { encodePush } from "../../webview/channel.ts";

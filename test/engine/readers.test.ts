@@ -5,8 +5,8 @@
 import vm from "node:vm";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { explain } from "../../engine/explain/explain.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { explain } from "../../engine/diagnose/explain/explain.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../engine/lint/session.ts";
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import picomatch from "picomatch";
 import * as v from "valibot";
 import { expect, it } from "vitest";
-import { DIALECTS } from "../../engine/firewall/dialects/index.ts";
+import { DIALECTS } from "../../engine/remediate/firewall/formats/index.ts";
 import * as contributions from "../../extension/contributions.ts";
 import { PAGES } from "../../webview/protocol.ts";
 

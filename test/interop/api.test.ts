@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachPool } from "../../engine/entry/attach.ts";
-import { observeOnePool } from "../../engine/entry/commands/observe.ts";
-import type { PoolSource } from "../../engine/observer/source.ts";
+import { attachPool } from "../../engine/io/network/attach.ts";
+import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
+import type { PoolSource } from "../../engine/observe/client/source.ts";
 import { memberRow, type MemberRow, type Plane, type PoolProblem } from "../../engine/view/view.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
 import {

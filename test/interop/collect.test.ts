@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { hideSecrets } from "../../engine/base/hideSecrets.ts";
-import { COLLECT_SCRIPT } from "../../engine/entry/commands/collect.ts";
-import { diagnose } from "../../engine/lanes/diagnosis.ts";
+import { COLLECT_SCRIPT } from "../../engine/cli/commands/collect.ts";
+import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import {
   findAgent,
   skip,

@@ -1,11 +1,11 @@
 /** Our merge guards refuse what Consul's refuse, in the same words. Our lane guard also refuses mixes that those allow. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { laneGuard, lanGuard, type PoolLane } from "../../engine/consul/merge.ts";
-import { clientTags } from "../../engine/consul/tags.ts";
-import { LiveMember } from "../../engine/host/memberPool.ts";
-import { consulLan } from "../../engine/serf/config.ts";
-import type { MergeGuard } from "../../engine/serf/mergeGuard.ts";
-import { allOf } from "../engine/serf/allOf.ts";
+import { laneGuard, lanGuard, type PoolLane } from "../../engine/protocol/products/merge.ts";
+import { clientTags } from "../../engine/protocol/products/tags.ts";
+import { LiveMember } from "../../engine/io/network/memberPool.ts";
+import { consulLan } from "../../engine/protocol/serf/config.ts";
+import type { MergeGuard } from "../../engine/protocol/serf/mergeGuard.ts";
+import { allOf } from "../engine/protocol/serf/allOf.ts";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { ourList } from "./memberPools.ts";

@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { forceLeaveScript } from "../../engine/unmix/forceLeaveScript.ts";
-import type { LeavePlan, LeaveSet } from "../../engine/unmix/forceLeave.ts";
-import type { LeaveStyle } from "../../engine/unmix/leaveStyles.ts";
+import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
+import type { LeavePlan, LeaveSet } from "../../engine/remediate/runbook/forceLeave.ts";
+import type { LeaveStyle } from "../../engine/remediate/runbook/leaveStyles.ts";
 import {
   eventually,
   findAgent,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runLint } from "../../engine/entry/commands/lint.ts";
+import { runLint } from "../../engine/cli/commands/lint/lint.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 

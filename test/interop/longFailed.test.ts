@@ -1,7 +1,7 @@
 /** Members that failed long before we observe the pool: memberlist has forgotten them, but Serf lists them for days. */
 import { afterAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/entry/attach.ts";
+import { attachShadow } from "../../engine/io/network/attach.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -1,9 +1,9 @@
 /** Attaching as a member: agents list us, the catalog does not, and we leave without failing. Or joining is refused. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { observeOnePool } from "../../engine/entry/commands/observe.ts";
-import { attachMember, planMember, type MemberPlan } from "../../engine/entry/attach.ts";
-import type { MemberPool } from "../../engine/host/memberPool.ts";
+import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
+import { attachMember, planMember, type MemberPlan } from "../../engine/io/network/attach.ts";
+import type { MemberPool } from "../../engine/io/network/memberPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
 import {

@@ -1,12 +1,12 @@
 /** Pools of real Serf agents with members of ours among them: all started, listed and stopped in one place. */
-import { LiveMember } from "../../engine/host/memberPool.ts";
+import { LiveMember } from "../../engine/io/network/memberPool.ts";
 import { Secret } from "../../engine/base/secret.ts";
-import { NodeAead } from "../../engine/host/aead.ts";
-import { memberRecord } from "../../engine/serf/members.ts";
-import { serfAgent } from "../../engine/serf/config.ts";
-import type { SerfOptions } from "../../engine/serf/node.ts";
-import { lan } from "../../engine/swim/config.ts";
-import { Keyring } from "../../engine/wire/encryption.ts";
+import { NodeAead } from "../../engine/io/network/aead.ts";
+import { memberRecord } from "../../engine/protocol/serf/members.ts";
+import { serfAgent } from "../../engine/protocol/serf/config.ts";
+import type { SerfOptions } from "../../engine/protocol/serf/node.ts";
+import { lan } from "../../engine/protocol/swim/config.ts";
+import { Keyring } from "../../engine/protocol/wire/encryption.ts";
 import { eventually, findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 
 export interface PoolKind {

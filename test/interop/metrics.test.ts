@@ -1,9 +1,9 @@
 /** Two real pools, one command, one page of metrics. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { runObserve } from "../../engine/entry/commands/observe.ts";
+import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { readOpenMetrics } from "../engine/metrics/readOpenMetrics.ts";
+import { readOpenMetrics } from "../engine/observe/metrics/readOpenMetrics.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const POOLS = [`${LOOPBACK}.1`, `${LOOPBACK}.2`] as const;

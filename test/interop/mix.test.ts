@@ -1,8 +1,8 @@
 /** Mixes that are possible with real agents: we name the kind within 2 s. A join that was refused is no mix. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { runObserve } from "../../engine/entry/commands/observe.ts";
-import { isMix } from "../../engine/lanes/finding.ts";
-import { diagnose } from "../../engine/lanes/diagnosis.ts";
+import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
+import { isMix } from "../../engine/diagnose/verdict/finding.ts";
+import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import {
   eventually,
   findAgent,

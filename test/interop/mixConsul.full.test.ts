@@ -1,6 +1,6 @@
 /** The mixes that need many agents or minutes: LAN names in the WAN, merged Raft, views that settle. */
 import { afterAll, describe, expect, it } from "vitest";
-import { diagnose } from "../../engine/lanes/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { eventually, findAgent, skip, startConsul, type ConsulOptions } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mixLab.ts";

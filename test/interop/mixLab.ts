@@ -1,8 +1,8 @@
 /** Pools of real agents that are mixed on purpose: observed as a guest, with the agents' own outputs and logs. */
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachPool } from "../../engine/entry/attach.ts";
-import type { PoolSource } from "../../engine/observer/source.ts";
+import { attachPool } from "../../engine/io/network/attach.ts";
+import type { PoolSource } from "../../engine/observe/client/source.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import {
   memberRow,

@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachPool, preflightReport } from "../../engine/entry/attach.ts";
-import type { GuestPool } from "../../engine/host/guestPool.ts";
-import { diagnose } from "../../engine/lanes/diagnosis.ts";
+import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
+import type { GuestPool } from "../../engine/io/network/guestPool.ts";
+import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { unmeasuredBuilds } from "../../engine/view/measured.ts";
 import { eventually, findAgent, skip, startNomad, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

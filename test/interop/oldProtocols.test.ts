@@ -1,6 +1,6 @@
 /** Serf protocols 2 and 3, the oldest that real agents still speak (they refuse to start with 1), in both directions. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { serfAgent, type SerfConfig } from "../../engine/serf/config.ts";
+import { serfAgent, type SerfConfig } from "../../engine/protocol/serf/config.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { MixedPool } from "./memberPools.ts";

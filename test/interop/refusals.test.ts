@@ -1,7 +1,7 @@
 /** When a real pool cannot be observed, each cause has its own kind of problem. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { attachShadow } from "../../engine/entry/attach.ts";
+import { attachShadow } from "../../engine/io/network/attach.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attachRequest } from "./watching.ts";

@@ -1,11 +1,11 @@
 /** A runbook must also work while the rules are in place, when the two sides of a pool have forgotten each other. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readSources } from "../../engine/entry/commands/runbookSource.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence } from "../../engine/firewall/roster.ts";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
-import { openCase } from "../../engine/unmix/case.ts";
-import { openJournal, type Journal } from "../../engine/unmix/journal.ts";
+import { readSources } from "../../engine/cli/commands/unmix/runbookSource.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { openCase } from "../../engine/remediate/runbook/case.ts";
+import { openJournal, type Journal } from "../../engine/remediate/runbook/journal.ts";
 import { findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 

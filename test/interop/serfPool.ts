@@ -1,6 +1,6 @@
 /** What must be true of a guest in any pool of Serf agents, whatever their version and key. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { GuestPool } from "../../engine/host/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import {
   attach,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { openSnapshot } from "./snapshotFile.ts";
-import { readSnapshot } from "../../engine/serf/snapshot.ts";
+import { readSnapshot } from "../../engine/protocol/serf/snapshot.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { MixedPool, ourList } from "./memberPools.ts";

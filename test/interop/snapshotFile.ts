@@ -1,7 +1,7 @@
 /** A Serf snapshot on disk. Lines are appended; a compacted file is written beside it and then renamed. */
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { fail, ok, type Result } from "../../engine/base/result.ts";
-import { readSnapshot, type SerfSnapshot, type SnapshotFile } from "../../engine/serf/snapshot.ts";
+import { readSnapshot, type SerfSnapshot, type SnapshotFile } from "../../engine/protocol/serf/snapshot.ts";
 
 /** Larger files are no snapshots: Serf compacts its file at twice 128 bytes per member. */
 const FILE_BYTES_MAX = 64 * 1_048_576;

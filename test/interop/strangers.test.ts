@@ -2,10 +2,10 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterAll, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { Driver } from "../../engine/host/driver.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest, type GuestEvent } from "../../engine/observer/guest.ts";
+import { Driver } from "../../engine/io/network/driver.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest, type GuestEvent } from "../../engine/observe/client/guest.ts";
 
 const servers: Server[] = [];
 const sockets = new Set<Socket>();

@@ -1,8 +1,8 @@
 /** Watching real agents in a test: attach, compare what we show with what they list, kill and listen. */
 import { expect } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/entry/attach.ts";
-import type { GuestPool } from "../../engine/host/guestPool.ts";
+import { attachShadow } from "../../engine/io/network/attach.ts";
+import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import { memberRow, type MemberRow, type Plane } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";

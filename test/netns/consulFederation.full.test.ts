@@ -1,9 +1,9 @@
 /** Two federated datacenters are taken apart by the runbook of kind W: runbook scenario W1. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence } from "../../engine/firewall/roster.ts";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";

@@ -1,9 +1,9 @@
 /** Only one side has allowed ranges: it does not list the other side, but the other lists it. Runbook scenario H1. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { joinEvidence, type Evidence } from "../../engine/evidence/evidence.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence } from "../../engine/firewall/roster.ts";
-import { findMixes } from "../../engine/lanes/mix.ts";
+import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
+import { findMixes } from "../../engine/diagnose/verdict/mix.ts";
 import { skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { SITES } from "./consulRaft.ts";

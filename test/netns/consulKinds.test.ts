@@ -2,13 +2,18 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseCidr } from "../../engine/base/address.ts";
 import { textOf } from "../../engine/base/sentence.ts";
-import { dialectOf } from "../../engine/firewall/dialects/index.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence, type Roster } from "../../engine/firewall/roster.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import { assign, datacenterSides, splitMembers, type SidesRule } from "../../engine/firewall/sides.ts";
-import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/unmix/forceLeave.ts";
-import { forceLeaveScript } from "../../engine/unmix/forceLeaveScript.ts";
+import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import {
+  assign,
+  datacenterSides,
+  splitMembers,
+  type SidesRule,
+} from "../../engine/remediate/firewall/sides.ts";
+import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
+import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { complaints } from "./generated.ts";

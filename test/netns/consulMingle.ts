@@ -1,12 +1,12 @@
 /** LAN and WAN of one datacenter, mingled by a client's join to the WAN port of a server, and the stop that cleans it. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { rosterOfEvidence, type Roster } from "../../engine/firewall/roster.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import { datacenterSides, splitMembers } from "../../engine/firewall/sides.ts";
-import { findMixes } from "../../engine/lanes/mix.ts";
-import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/unmix/forceLeave.ts";
-import type { StepId } from "../../engine/unmix/journal.ts";
+import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import { datacenterSides, splitMembers } from "../../engine/remediate/firewall/sides.ts";
+import { findMixes } from "../../engine/diagnose/verdict/mix.ts";
+import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
+import type { StepId } from "../../engine/remediate/runbook/journal.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";

@@ -1,12 +1,12 @@
 /** Two sites of three Consul servers with one datacenter name. A LAN join merged their pools and their Rafts. */
 import { parseCidr } from "../../engine/base/address.ts";
-import { dialectOf } from "../../engine/firewall/dialects/index.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence, type Roster } from "../../engine/firewall/roster.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import type { PolicyRefusal } from "../../engine/firewall/refusal.ts";
-import type { SidesRule } from "../../engine/firewall/sides.ts";
-import type { PolicyOptions } from "../../engine/firewall/policy.ts";
+import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import type { PolicyRefusal } from "../../engine/remediate/firewall/refusal.ts";
+import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
+import type { PolicyOptions } from "../../engine/remediate/firewall/policy.ts";
 import { eventually } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { complaints } from "./generated.ts";

@@ -1,6 +1,6 @@
 /** Merged Raft, taken apart by the runbook of kind R: soon after the join, or when everybody votes. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { StepId } from "../../engine/unmix/journal.ts";
+import type { StepId } from "../../engine/remediate/runbook/journal.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
 import { Drive } from "./drive.ts";

@@ -4,15 +4,19 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { textOf } from "../../engine/base/sentence.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import type { Roster } from "../../engine/firewall/roster.ts";
-import type { SidesRule } from "../../engine/firewall/sides.ts";
-import { openCase, type CaseOptions } from "../../engine/unmix/case.ts";
-import { commandsOf } from "../../engine/unmix/commands.ts";
-import { openJournal, type Journal, type Said, type StepId } from "../../engine/unmix/journal.ts";
-import { observeEvidence, type Observation, type ToldEvidence } from "../../engine/unmix/observation.ts";
-import { boardOf, observe, offer, stated, type Board } from "../../engine/unmix/runbook.ts";
-import { actionKey, type Action, type ActionCommands } from "../../engine/unmix/step.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import type { Roster } from "../../engine/remediate/firewall/roster.ts";
+import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
+import { openCase, type CaseOptions } from "../../engine/remediate/runbook/case.ts";
+import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
+import { openJournal, type Journal, type Said, type StepId } from "../../engine/remediate/runbook/journal.ts";
+import {
+  observeEvidence,
+  type Observation,
+  type ToldEvidence,
+} from "../../engine/remediate/runbook/observation.ts";
+import { boardOf, observe, offer, stated, type Board } from "../../engine/remediate/runbook/runbook.ts";
+import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
 import { complaints } from "./generated.ts";
 import type { Lab, Outcome } from "./lab.ts";
 import { worded } from "../support/worded.ts";

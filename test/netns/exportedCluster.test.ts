@@ -3,9 +3,9 @@
  * known from the moment its agent starts, as with Compose and Kubernetes.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { exportCluster } from "../../engine/cluster/export.ts";
+import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
-import { specOf } from "../engine/cluster/clusters.ts";
+import { specOf } from "../engine/simulate/testCluster/clusters.ts";
 import { setsOf, type ExportedAgent, type ExportedSet } from "./exportedSets.ts";
 import { Lab, labObstacle, type Outcome } from "./lab.ts";
 

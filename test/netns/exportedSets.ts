@@ -1,6 +1,6 @@
 /** What an exported file starts: the agents of each set, with their names and arguments. */
 import { parse, parseAllDocuments } from "yaml";
-import type { ExportFormat } from "../../engine/cluster/export.ts";
+import type { ExportFormat } from "../../engine/simulate/testCluster/export.ts";
 
 export interface ExportedAgent {
   /** The lab's host that stands for its container: `a…` for dc1, `b…` for dc2. */

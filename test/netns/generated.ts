@@ -1,20 +1,20 @@
 /** Generates rules and commands from what agents print, puts them on the hosts of a lab and runs them unchanged. */
 import { textOf } from "../../engine/base/sentence.ts";
-import { dialectOf } from "../../engine/firewall/dialects/index.ts";
-import type { DialectId } from "../../engine/firewall/dialect.ts";
-import { joinEvidence } from "../../engine/evidence/evidence.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence, type Roster } from "../../engine/firewall/roster.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import { datacenterSides, splitMembers } from "../../engine/firewall/sides.ts";
-import { toldLists } from "../../engine/unmix/observation.ts";
+import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
+import type { DialectId } from "../../engine/remediate/firewall/dialect.ts";
+import { joinEvidence } from "../../engine/diagnose/evidence/evidence.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import { datacenterSides, splitMembers } from "../../engine/remediate/firewall/sides.ts";
+import { toldLists } from "../../engine/remediate/runbook/observation.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,
   type LeavePlan,
   type LeaveSet,
-} from "../../engine/unmix/forceLeave.ts";
-import { forceLeaveScript } from "../../engine/unmix/forceLeaveScript.ts";
+} from "../../engine/remediate/runbook/forceLeave.ts";
+import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
 import type { Outcome, SerfLab } from "./lab.ts";
 
 const SIDES = datacenterSides("dc1", "dc2");

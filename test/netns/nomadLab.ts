@@ -1,7 +1,7 @@
 /** Nomad servers in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
 import { eventually, findAgent } from "../support/agents/agents.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { rosterOfEvidence, type Roster } from "../../engine/firewall/roster.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";

@@ -1,6 +1,6 @@
 /** Two regions of Nomad that should not be federated are taken apart by the runbook of kind W: scenario W2. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { labObstacle } from "./lab.ts";

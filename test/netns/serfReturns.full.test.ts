@@ -4,13 +4,13 @@
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { joinEvidence, type Evidence } from "../../engine/evidence/evidence.ts";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
-import { findMixes } from "../../engine/lanes/mix.ts";
-import { boardOf } from "../../engine/unmix/runbook.ts";
-import { actionKey } from "../../engine/unmix/step.ts";
-import { HOLD_MS } from "../../engine/unmix/windows.ts";
+import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { findMixes } from "../../engine/diagnose/verdict/mix.ts";
+import { boardOf } from "../../engine/remediate/runbook/runbook.ts";
+import { actionKey } from "../../engine/remediate/runbook/step.ts";
+import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";

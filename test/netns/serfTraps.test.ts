@@ -3,12 +3,12 @@
  * and P5. Where one failed, the generated rules or commands then succeed.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readPaste } from "../../engine/evidence/parse/paste.ts";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
-import { openCase } from "../../engine/unmix/case.ts";
-import { foreign } from "../../engine/unmix/checks.ts";
-import { openJournal } from "../../engine/unmix/journal.ts";
-import { observeEvidence } from "../../engine/unmix/observation.ts";
+import { readPaste } from "../../engine/diagnose/input/paste.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { openCase } from "../../engine/remediate/runbook/case.ts";
+import { foreign } from "../../engine/remediate/runbook/checks.ts";
+import { openJournal } from "../../engine/remediate/runbook/journal.ts";
+import { observeEvidence } from "../../engine/remediate/runbook/observation.ts";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
 import { labObstacle, SerfLab } from "./lab.ts";

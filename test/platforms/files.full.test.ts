@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { exportCluster } from "../../engine/cluster/export.ts";
+import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
 import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
-import { specOf } from "../engine/cluster/clusters.ts";
+import { specOf } from "../engine/simulate/testCluster/clusters.ts";
 import { ask, isMissing } from "./programs.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-platforms-"));
@@ -73,7 +73,7 @@ it.skipIf(isMissing("promtool"))(
       ],
     };
     const file = path.join(folder, "alerts.json");
-    const rules = path.resolve("engine/metrics/alerts.yml");
+    const rules = path.resolve("engine/observe/metrics/alerts.yml");
     writeFileSync(file, JSON.stringify({ rule_files: [rules], evaluation_interval: "1m", tests: [test] }));
     const { code, stdout, stderr } = ask("promtool", ["test", "rules", file]);
     expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: "" });
@@ -81,7 +81,7 @@ it.skipIf(isMissing("promtool"))(
 );
 
 it.skipIf(isMissing("promtool"))("Prometheus reads every query of the dashboard", () => {
-  const { panels } = JSON.parse(readFileSync("engine/metrics/grafana.json", "utf8")) as {
+  const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {
     readonly panels: readonly { readonly targets: readonly { readonly expr: string }[] }[];
   };
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));

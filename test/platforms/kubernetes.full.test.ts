@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/sentence.ts";
-import { exportCluster } from "../../engine/cluster/export.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import { kubernetes } from "../../engine/firewall/dialects/kubernetes.ts";
-import { datacenterSides } from "../../engine/firewall/sides.ts";
-import { specOf } from "../engine/cluster/clusters.ts";
-import { member, roster } from "../engine/firewall/rosters.ts";
+import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import { kubernetes } from "../../engine/remediate/firewall/formats/kubernetes.ts";
+import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { specOf } from "../engine/simulate/testCluster/clusters.ts";
+import { member, roster } from "../engine/remediate/firewall/rosters.ts";
 import { ApiServer } from "./apiServer.ts";
 import { isMissing } from "./programs.ts";
 
@@ -33,7 +33,7 @@ describe.skipIf(isMissing("etcd", "kube-apiserver", "kubectl"))("a Kubernetes AP
   });
 
   it("the watcher's deployment", () => {
-    expect(server.apply(readFileSync("engine/metrics/kubernetes.yaml", "utf8"))).toBe("");
+    expect(server.apply(readFileSync("engine/observe/metrics/kubernetes.yaml", "utf8"))).toBe("");
   });
 
   it.each([{ everything: false }, { everything: true }])(

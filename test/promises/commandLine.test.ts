@@ -6,7 +6,7 @@ import { copyFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { apiPlace, type ApiFlags } from "../../engine/entry/apiAccess.ts";
+import { apiPlace, type ApiFlags } from "../../engine/io/network/apiAccess.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { offered, OFFERED } from "./offered.ts";
 import { listening, printed, User } from "./user.ts";

@@ -7,7 +7,7 @@ import { createServer } from "node:net";
 import { userInfo } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { parseJournal } from "../../engine/entry/runbookFolder.ts";
+import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
 import { listening, STORED, User } from "./user.ts";
 
 const user = new User();

@@ -1,8 +1,8 @@
 /** What the build offers to users' programs and files, one thing a line, as `offered.txt` has it. */
 import { readFileSync } from "node:fs";
 import * as v from "valibot";
-import { poolFamilies } from "../../engine/metrics/poolFamilies.ts";
-import { MeteredPool } from "../../engine/metrics/poolMeter.ts";
+import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
+import { MeteredPool } from "../../engine/observe/metrics/poolMeter.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import type { User } from "./user.ts";
 

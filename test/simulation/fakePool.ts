@@ -13,11 +13,16 @@ import {
   type StreamId,
 } from "../../engine/base/machine.ts";
 import type { Random } from "../../engine/base/random.ts";
-import type { Guest, GuestCommand, GuestEvent } from "../../engine/observer/guest.ts";
-import { encodeMessage } from "../../engine/wire/messageCodec.ts";
-import type { IndirectPing, PacketMessage, PushPullNode, StreamMessage } from "../../engine/wire/messages.ts";
-import { openPacket, sealPacket } from "../../engine/wire/packet.ts";
-import { sealStream, StreamReader } from "../../engine/wire/stream.ts";
+import type { Guest, GuestCommand, GuestEvent } from "../../engine/observe/client/guest.ts";
+import { encodeMessage } from "../../engine/protocol/wire/messageCodec.ts";
+import type {
+  IndirectPing,
+  PacketMessage,
+  PushPullNode,
+  StreamMessage,
+} from "../../engine/protocol/wire/messages.ts";
+import { openPacket, sealPacket } from "../../engine/protocol/wire/packet.ts";
+import { sealStream, StreamReader } from "../../engine/protocol/wire/stream.ts";
 
 export interface FakeMember {
   readonly name: string;

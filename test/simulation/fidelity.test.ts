@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { runCell, type CellSample } from "../../engine/simulator/experiment.ts";
+import { runCell, type CellSample } from "../../engine/simulate/world/experiment.ts";
 import { compare, describe as described, problemsOf } from "../bench/fidelity/comparison.ts";
 import { readCells } from "../bench/fidelity/recorded.ts";
 

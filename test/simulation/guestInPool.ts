@@ -3,11 +3,11 @@ import { parseIp } from "../../engine/base/address.ts";
 import type { Input, Machine, Outbox } from "../../engine/base/machine.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { Instant } from "../../engine/base/time.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observer/guest.ts";
-import { handleGuestEvent, Observer } from "../../engine/observer/observer.ts";
-import type { SerfProcess } from "../../engine/simulator/serfWorld.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/client/guest.ts";
+import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
+import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import type { SerfPool } from "./scenarios/serfPool.ts";
 import type { FindingRow, PoolInfo } from "../../engine/view/view.ts";
 

@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, it } from "vitest";
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest } from "../../engine/observer/guest.ts";
-import type { PacketMessage } from "../../engine/wire/messages.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest } from "../../engine/observe/client/guest.ts";
+import type { PacketMessage } from "../../engine/protocol/wire/messages.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 
 const SEEDS = 1_000;

@@ -5,9 +5,9 @@ import { IncarnationNeverFalls } from "./checkers/incarnation-never-falls.ts";
 import { ProbeCompletenessWithinBound } from "./checkers/probe-completeness-within-bound.ts";
 import { RetransmitsBounded } from "./checkers/retransmits-bounded.ts";
 import { ViewsConvergeWhenHealed } from "./checkers/views-converge-when-healed.ts";
-import { PERFECT_LINK, type NetworkLink } from "../../engine/simulator/network.ts";
-import { memberAddress, SwimPool } from "../../engine/simulator/swimPool.ts";
-import { lan } from "../../engine/swim/config.ts";
+import { PERFECT_LINK, type NetworkLink } from "../../engine/simulate/world/network.ts";
+import { memberAddress, SwimPool } from "../../engine/simulate/world/swimPool.ts";
+import { lan } from "../../engine/protocol/swim/config.ts";
 import { isComplete } from "./checkers/checker.ts";
 
 const N = 16;

@@ -1,10 +1,10 @@
 /** What a guest costs a very large pool, in virtual time. */
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest } from "../../engine/observer/guest.ts";
-import { memberAddress } from "../../engine/simulator/swimPool.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest } from "../../engine/observe/client/guest.ts";
+import { memberAddress } from "../../engine/simulate/world/swimPool.ts";
 import { FakeNetwork } from "./fakePool.ts";
 
 /** Members listed per second, between the second answer and the last one. */

@@ -1,7 +1,7 @@
 /** Merges and ordinary operations in a watched pool, each other with another seed: sizes, clocks, moments and who asks. */
 import { expect } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { SerfProcess } from "../../engine/simulator/serfWorld.ts";
+import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./scenarios/serfPool.ts";
 import { GuestInPool } from "./guestInPool.ts";
 import { sidesOf, Watched, type Way } from "./watched.ts";

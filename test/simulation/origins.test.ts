@@ -1,9 +1,9 @@
 /** What a watched pool shows while others join it; `origins.full.test.ts` plays the same with hundreds of seeds. */
 import { expect, it } from "vitest";
-import { metSideWords } from "../../engine/entry/commands/accessWords.ts";
-import { buildPolicy, CAREFUL } from "../../engine/firewall/buildPolicy.ts";
-import { rosterOfView } from "../../engine/firewall/roster.ts";
-import { splitMembers, type Split } from "../../engine/firewall/sides.ts";
+import { metSideWords } from "../../engine/cli/input/accessArguments.ts";
+import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
+import { rosterOfView } from "../../engine/remediate/firewall/roster.ts";
+import { splitMembers, type Split } from "../../engine/remediate/firewall/sides.ts";
 import { sidesOfClick } from "../../extension/unmix/click.ts";
 import { runAlarm, runApiMerge, runMerge, runOrdinary, runPair } from "./meetings.ts";
 import { Watched } from "./watched.ts";

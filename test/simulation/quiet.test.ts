@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { textOf } from "../../engine/base/sentence.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest } from "../../engine/observer/guest.ts";
-import { handleGuestEvent, Observer } from "../../engine/observer/observer.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest } from "../../engine/observe/client/guest.ts";
+import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 

@@ -1,11 +1,11 @@
 /** A pool in virtual time and somebody who watches it: machines of one subnet, without tags, so only the clock can tell. */
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { sidesOfMet } from "../../engine/evidence/evidence.ts";
-import { ownTable } from "../../engine/host/poolFeed.ts";
-import { isMix } from "../../engine/lanes/finding.ts";
-import { Observer } from "../../engine/observer/observer.ts";
-import type { SerfProcess } from "../../engine/simulator/serfWorld.ts";
+import { sidesOfMet } from "../../engine/diagnose/evidence/evidence.ts";
+import { ownTable } from "../../engine/io/network/poolFeed.ts";
+import { isMix } from "../../engine/diagnose/verdict/finding.ts";
+import { Observer } from "../../engine/observe/client/observer.ts";
+import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./scenarios/serfPool.ts";
 import { ORIGINS } from "../../engine/view/columns.ts";
 import { memberRow, type PoolInfo, type PoolView } from "../../engine/view/view.ts";

@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { GuestPool } from "../../engine/host/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import { findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

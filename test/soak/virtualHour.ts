@@ -1,9 +1,9 @@
 /** An hour of a pool's life in virtual time, watched by a guest: members fail, come back and are renamed all the while. */
 import { SeededRandom } from "../../engine/base/random.ts";
-import { guestBudget } from "../../engine/observer/budget.ts";
-import { GuestDoor } from "../../engine/observer/door.ts";
-import { Guest } from "../../engine/observer/guest.ts";
-import { handleGuestEvent, Observer } from "../../engine/observer/observer.ts";
+import { guestBudget } from "../../engine/observe/client/budget.ts";
+import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { Guest } from "../../engine/observe/client/guest.ts";
+import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
 import { memberRow, type PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "../simulation/fakePool.ts";
 

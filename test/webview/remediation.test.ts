@@ -1,8 +1,8 @@
 /** What the Remediate page computes, and the data of a runbook that is sent to it. */
 import { expect, it } from "vitest";
-import { NOTHING_SEEN, type IsolationRow } from "../../engine/unmix/observation.ts";
-import { boardOf, isolated } from "../../engine/unmix/runbook.ts";
-import { casePlan, runbookView } from "../../engine/unmix/runbookView.ts";
+import { NOTHING_SEEN, type IsolationRow } from "../../engine/remediate/runbook/observation.ts";
+import { boardOf, isolated } from "../../engine/remediate/runbook/runbook.ts";
+import { casePlan, runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import type { IsolationView, NowView } from "../../engine/view/remediation.ts";
 import { CELLS_MAX, matricesOf, pairSentence, troubles, waitOf } from "../../webview/remediation/progress.ts";
 import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/board.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { estimatedRttSeconds } from "../../engine/serf/coordinate.ts";
+import { estimatedRttSeconds } from "../../engine/protocol/serf/coordinate.ts";
 import type { Coordinate, PoolView } from "../../engine/view/view.ts";
 import { estimatedMs, roundTrips } from "../../webview/topology/roundTrips.ts";
 import { samplePool } from "./samplePool.ts";

@@ -1,24 +1,23 @@
 /** Texts that users read keep to one voice: `voice.ts` has what they avoid, and the better words. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { EXPLANATIONS } from "../../engine/explain/families.ts";
-import { CAUSES } from "../../engine/explain/families/causes.ts";
+import { EXPLANATIONS } from "../../engine/diagnose/explain/families.ts";
+import { CAUSES } from "../../engine/diagnose/explain/families/causes.ts";
 import { HABITS } from "./voice.ts";
 import { wordsIn } from "./words.ts";
 
 /** Folders with texts for users; a text outside of the localisation counts too, unless a comment says English. */
 const FOLDERS = [
-  "engine/cluster",
-  "engine/entry",
-  "engine/explain",
-  "engine/firewall",
-  "engine/host",
-  "engine/lanes",
+  "engine/cli",
+  "engine/diagnose/detectors",
+  "engine/diagnose/explain",
+  "engine/diagnose/verdict",
+  "engine/io",
   "engine/lint",
-  "engine/metrics",
-  "engine/observer",
-  "engine/recording",
-  "engine/unmix",
+  "engine/observe",
+  "engine/remediate",
+  "engine/simulate/testCluster",
+  "engine/workers",
   "extension",
   "webview",
 ];
@@ -27,12 +26,12 @@ const RULES = "engine/lint/rules";
 const PAGES = [
   "README.md",
   "CHANGELOG.md",
-  "engine/GLOSSARY.md",
-  "engine/SECURITY.md",
-  "engine/consul/compatibility.md",
-  "engine/lint/README.md",
-  "engine/observer/watching.md",
-  "engine/unmix/rings.md",
+  "extension/docs/glossary.md",
+  "SECURITY.md",
+  "extension/docs/compatibility.md",
+  "extension/docs/lint.md",
+  "extension/docs/observe.md",
+  "extension/docs/rings.md",
   ...readdirSync(RULES, { encoding: "utf8" })
     .filter((file) => file.endsWith(".md"))
     .map((file) => `${RULES}/${file}`),

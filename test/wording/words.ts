@@ -2,29 +2,30 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { parse } from "svelte/compiler";
 import { isSentence } from "../../engine/base/sentence.ts";
-import { sentenceOf } from "../../engine/explain/explain.ts";
-import { EXPLANATIONS } from "../../engine/explain/families.ts";
-import { CAUSES } from "../../engine/explain/families/causes.ts";
+import { sentenceOf } from "../../engine/diagnose/explain/explain.ts";
+import { EXPLANATIONS } from "../../engine/diagnose/explain/families.ts";
+import { CAUSES } from "../../engine/diagnose/explain/families/causes.ts";
 
 export const BUNDLE = "extension/l10n/bundle.l10n.json";
 
 /** What only the command line prints, which is English. */
 const COMMAND_LINE =
-  /^engine\/(entry\/(commands|mcp|dashboard)|metrics|lint\/report)\/|\/(dataFolder|nextStart|assertion|mergeAlarm|webhook|metricsServer)\.ts$/;
+  /^engine\/(cli|observe\/metrics|lint\/report)\/|\/(dataFolder|nextStart|assertion|webhook|metricsServer)\.ts$/;
 
 /** Files whose texts aren't translated, unless they ask for it. */
 const ENGLISH_ONLY = [
-  // Only the threads of `entry` are seen in VS Code.
-  /^engine\/entry\/(?!attach\.|\w+Worker|cluster\/clusterRun|lint\/lintService|playedRec|recordings)/,
+  // Input that only the command line reads.
+  /^engine\/io\/(network\/(apiAccess|attachRequest)|files\/(debugArchive|decodeText|readText|rulePages|runbookFolder|startFiles|workspaceFiles))\.ts/,
+  /^engine\/workers\/(experimentThreads|parentPort)\.ts/,
   // Protocols and parsers: the words of agents, and of the wire.
-  /^engine\/(wire|swim|serf|simulator|evidence)\/|^engine\/consul\/merge\.ts/,
+  /^engine\/(protocol\/(wire|swim|serf)|simulate\/(world|experiments)|diagnose\/(evidence|input))\/|\/products\/merge\.ts/,
   // What is written into files that others run or read.
-  /^engine\/firewall\/(dialects\/|ports\.ts)|^engine\/unmix\/(leaveStyles|forceLeaveScript)\.ts/,
-  /^engine\/recording\/(writer|redact)\.ts|^engine\/cluster\/export\.ts/,
+  /\/firewall\/(formats\/|ports\.ts)|\/runbook\/(leaveStyles|forceLeaveScript)\.ts/,
+  /\/recording\/(writer|redact)\.ts|\/testCluster\/export\.ts/,
   // The catalog of log lines, whose texts `allPatterns` takes as data.
-  /^engine\/explain\/(families\/|explanation\.ts)/,
+  /\/explain\/(families\/|explanation\.ts)/,
   // Keys of maps, and names of ports.
-  /^engine\/lint\/(agents\/(?!readFacts)|model\/(clusters|contacts|lane|nomadDiscovery|relation)\.ts)/,
+  /^engine\/lint\/(sources\/(?!readFacts)|model\/(clusters|contacts|lane|nomadDiscovery|relation)\.ts)/,
 ];
 
 /** All source files, with what VS Code may show of them. */

@@ -1,4 +1,4 @@
-/** Reads what `engine/entry/dashboard/poolPages.ts` writes. */
+/** Reads what `engine/cli/commands/dashboard/poolPages.ts` writes. */
 
 const KINDS = { Uint8Array, Uint16Array, Uint32Array, Float32Array, Float64Array } as const;
 

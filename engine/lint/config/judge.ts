@@ -4,7 +4,7 @@ import { hideSecrets, hiding, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/sentence.ts";
 import { byPlace, type LintFinding, type PlacedFix, type Severity } from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
-import { addTo, remembered, rememberedByText } from "../model/collections.ts";
+import { addTo, remembered, rememberedByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Source, SourceOf } from "../model/source.ts";
 import type { FleetSession, LintedFile } from "../session.ts";

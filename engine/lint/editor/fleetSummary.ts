@@ -2,7 +2,7 @@
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import { addTo, flattened } from "../model/collections.ts";
+import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SourceOf, Where } from "../model/source.ts";

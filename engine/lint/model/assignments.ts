@@ -1,6 +1,6 @@
 /** All settings of one agent after merging: the last scalar wins, lists grow. Source: consul agent/config/merge.go. */
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
-import { addTo } from "./collections.ts";
+import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 import type { Located, Scalar, SettingPlace, Source, Where } from "./source.ts";
 

@@ -5,7 +5,7 @@
  */
 import { folderOf } from "../fileNames.ts";
 import { agentName, type Agent } from "./agent.ts";
-import { addTo, areSame, circlesOf, flattened, remembered, UnionFind } from "./collections.ts";
+import { addTo, areSame, circlesOf, flattened, remembered, UnionFind } from "../../base/collections.ts";
 import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
 import { understandEachOther } from "./gossip.ts";
 import type { Join } from "./join.ts";

@@ -4,7 +4,7 @@
  */
 import { withoutTemplateEnding } from "../parse/template.ts";
 import type { Mount } from "./agent.ts";
-import { addTo } from "./collections.ts";
+import { addTo } from "../../base/collections.ts";
 import type { Fragment } from "./facts.ts";
 
 /** The config files of a workspace by path and by folder. */

@@ -1,7 +1,7 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
-import { addTo, areSame, flattened, remembered } from "./collections.ts";
+import { addTo, areSame, flattened, remembered } from "../../base/collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";

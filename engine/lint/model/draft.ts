@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import { addTo, areSame, flattened, remembered } from "./collections.ts";
+import { addTo, areSame, flattened, remembered } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, placesByName, placesOf, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import { hostFolderOf } from "./relation.ts";

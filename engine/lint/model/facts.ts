@@ -1,5 +1,5 @@
 /** What one file contributes to the fleet, before it is known which files form one agent. */
-import type { CommandLine } from "../agents/commandLine.ts";
+import type { CommandLine } from "../sources/commandLine.ts";
 import type { SyntaxProblem } from "../parse/tree.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";

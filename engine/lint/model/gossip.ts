@@ -1,7 +1,7 @@
 /** How an agent gossips: sealed or not, and from which address. */
 import { addressRange, cidrContains, parseHostPort, type Cidr } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
-import { remembered } from "./collections.ts";
+import { remembered } from "../../base/collections.ts";
 import type { LiteralKey } from "./gossipKey.ts";
 import { ipOfHost, isLoopbackHost, isUnspecified } from "./host.ts";
 import { known, located, type Known, type Located } from "./source.ts";

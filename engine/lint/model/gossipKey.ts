@@ -3,7 +3,7 @@ import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
 import { t } from "../../base/sentence.ts";
 import { sha256 } from "../../base/sha256.ts";
-import { rememberedByText } from "./collections.ts";
+import { rememberedByText } from "../../base/collections.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
 import type { Located, Scalar, SettingPlace } from "./source.ts";
 

@@ -1,6 +1,6 @@
 /** Brings hosts into one spelling, so that they can be compared. */
 import { parseIp } from "../../base/address.ts";
-import { rememberedByText } from "./collections.ts";
+import { rememberedByText } from "../../base/collections.ts";
 
 /** Canonical IP literal without brackets, or a name in lower case without the dot at its end. */
 export function canonicalHost(text: string): { readonly host: string; readonly isName: boolean } {

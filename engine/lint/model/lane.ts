@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
 import type { Division } from "./clusters.ts";
-import { addTo, flattened, remembered, UnionFind } from "./collections.ts";
+import { addTo, flattened, remembered, UnionFind } from "../../base/collections.ts";
 import { seedOf, type Ownership } from "./contacts.ts";
 import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";

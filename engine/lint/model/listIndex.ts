@@ -5,7 +5,7 @@
  *
  * An answer is kept by the function that was asked with: that must be a constant, and read nothing but its item.
  */
-import { addTo, changeBetween, remembered } from "./collections.ts";
+import { addTo, changeBetween, remembered } from "../../base/collections.ts";
 
 type MarksOf<T> = (item: T) => readonly string[];
 

@@ -1,7 +1,7 @@
 /** What two agents have to do with each other, such as sharing a machine, and how sure that is. */
 import { folderOf } from "../fileNames.ts";
 import type { Agent } from "./agent.ts";
-import { remembered } from "./collections.ts";
+import { remembered } from "../../base/collections.ts";
 import { boundAddress, ipOfSetting } from "./gossip.ts";
 import { isLoopbackHost, isUnspecified } from "./host.ts";
 import { known } from "./source.ts";

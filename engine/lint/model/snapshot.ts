@@ -2,7 +2,7 @@
 import { parseHostPort } from "../../base/address.ts";
 import { folderOf } from "../fileNames.ts";
 import { isSerf, type Agent } from "./agent.ts";
-import { addTo, majorityOf } from "./collections.ts";
+import { addTo, majorityOf } from "../../base/collections.ts";
 import type { Rejoin } from "./facts.ts";
 import { datacenterKey, type Fleet } from "./fleet.ts";
 import { known, type Known, type Scalar, type Source } from "./source.ts";

@@ -1,7 +1,7 @@
 /** What every format is made from: the findings of a run, and what is known about the rules behind them. */
 import type { Words } from "../../base/sentence.ts";
 import type { LintFinding, Severity } from "../finding.ts";
-import { addTo } from "../model/collections.ts";
+import { addTo } from "../../base/collections.ts";
 
 /** What a format may say about a rule beside its findings. */
 export interface ReportedRule {

@@ -2,7 +2,7 @@
 import { say, t } from "../../base/sentence.ts";
 import { hasAutoJoin } from "../model/agent.ts";
 import { isIncomparable } from "../model/autoJoin.ts";
-import { remembered } from "../model/collections.ts";
+import { remembered } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Where } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

@@ -2,7 +2,7 @@
 import { say, t } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun } from "../model/agent.ts";
-import { majorityOf } from "../model/collections.ts";
+import { majorityOf } from "../../base/collections.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

@@ -1,7 +1,7 @@
 /** GM701: two agents of one machine keep their state in one place. */
 import { say, t } from "../../base/sentence.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
-import { addTo, remembered } from "../model/collections.ts";
+import { addTo, remembered } from "../../base/collections.ts";
 import { machineMarks, machineRelation } from "../model/relation.ts";
 import { known, type Where } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

@@ -1,7 +1,7 @@
 /** GM104: two clusters that nothing connects, under one name. */
 import { say, t } from "../../base/sentence.ts";
 import { clusterNoun, clusterPlace, PRODUCT_NAME, type Agent } from "../model/agent.ts";
-import { addTo, flattened } from "../model/collections.ts";
+import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";

@@ -2,7 +2,7 @@
 import { say, t } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { remembered } from "../model/collections.ts";
+import { remembered } from "../../base/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Known } from "../model/source.ts";

@@ -1,7 +1,7 @@
 /** GM303: two agents that their cluster takes for one. */
 import { say, t } from "../../base/sentence.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
-import { addTo } from "../model/collections.ts";
+import { addTo } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSamePlace, type Known, type Located } from "../model/source.ts";

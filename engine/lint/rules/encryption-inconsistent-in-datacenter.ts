@@ -2,7 +2,7 @@
 import { say, t } from "../../base/sentence.ts";
 import { copyKey } from "../edits.ts";
 import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
-import { majorityOf } from "../model/collections.ts";
+import { majorityOf } from "../../base/collections.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SettingPlace, Where } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

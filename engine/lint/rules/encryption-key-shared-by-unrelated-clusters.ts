@@ -1,7 +1,7 @@
 /** GM403: one key for clusters that have nothing to do with each other. */
 import { say, t } from "../../base/sentence.ts";
 import { isSerf, clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
-import { remembered } from "../model/collections.ts";
+import { remembered } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";

@@ -1,7 +1,7 @@
 /** GM604: two clusters claim one gossip address. */
 import { say, t } from "../../base/sentence.ts";
 import type { Agent } from "../model/agent.ts";
-import { addTo } from "../model/collections.ts";
+import { addTo } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys, reachableIp } from "../model/gossip.ts";
 import { isLinkLocal } from "../model/host.ts";

@@ -1,6 +1,6 @@
 /** GM605: the agent tells its peers an address at which they find themselves. */
 import { say, t } from "../../base/sentence.ts";
-import { BRIDGED } from "../agents/containers.ts";
+import { BRIDGED } from "../sources/containers.ts";
 import { setValue } from "../edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
 import type { Agent } from "../model/agent.ts";

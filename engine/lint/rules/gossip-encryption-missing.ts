@@ -1,6 +1,6 @@
 /** GM401: a cluster whose gossip anybody may join. */
 import { say, t } from "../../base/sentence.ts";
-import { MISPLACED_KEY } from "../agents/helm.ts";
+import { MISPLACED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";

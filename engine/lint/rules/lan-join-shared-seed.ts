@@ -1,7 +1,7 @@
 /** GM102: one LAN seed for two datacenters. */
 import { say, t } from "../../base/sentence.ts";
 import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { remembered, addTo } from "../model/collections.ts";
+import { remembered, addTo } from "../../base/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { NameRecord } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";

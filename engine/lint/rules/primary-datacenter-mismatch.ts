@@ -2,7 +2,7 @@
 import { say, t, type Words } from "../../base/sentence.ts";
 import { setValue } from "../edits.ts";
 import { clusterPlace, type Agent } from "../model/agent.ts";
-import { remembered, majorityOf } from "../model/collections.ts";
+import { remembered, majorityOf } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Where } from "../model/source.ts";

@@ -1,10 +1,10 @@
 /** GM308: an unknown key that resembles a setting which decides who is in a pool. */
 import { say, t } from "../../base/sentence.ts";
-import { CONSUL, SERF } from "../agents/productKeys.ts";
+import { CONSUL, SERF } from "../sources/productKeys.ts";
 import { nearest } from "../config/ruleNames.ts";
 import { rename } from "../edits.ts";
 import { keyPlace, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
-import { rememberedByText } from "../model/collections.ts";
+import { rememberedByText } from "../../base/collections.ts";
 import type { Rule } from "../rule.ts";
 
 export const settingMisspelt: Rule = {

@@ -4,7 +4,7 @@ import { setValue } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
-import { remembered } from "../model/collections.ts";
+import { remembered } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";

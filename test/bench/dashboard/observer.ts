@@ -1,11 +1,11 @@
 /** Rows O1 and O2: processor time to merge the answers of a pool of 10,000, without sockets. */
 import { concatBytes, EMPTY_BYTES } from "../../../engine/base/bytes.ts";
-import { readAgentMembers } from "../../../engine/consul/agentJson.ts";
-import { Observer } from "../../../engine/observer/observer.ts";
+import { readAgentMembers } from "../../../engine/protocol/products/agentJson.ts";
+import { Observer } from "../../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../../engine/view/view.ts";
-import { encodePushPull } from "../../../engine/wire/pushPull.ts";
-import { decodePushPullColumns } from "../../../engine/wire/pushPullColumns.ts";
-import type { NodeState, PushPull } from "../../../engine/wire/messages.ts";
+import { encodePushPull } from "../../../engine/protocol/wire/pushPull.ts";
+import { decodePushPullColumns } from "../../../engine/protocol/wire/pushPullColumns.ts";
+import type { NodeState, PushPull } from "../../../engine/protocol/wire/messages.ts";
 import { Packr } from "msgpackr";
 import { report } from "../rows.ts";
 import { median } from "../statistics.ts";

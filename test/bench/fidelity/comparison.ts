@@ -1,6 +1,6 @@
 /** Compares our runs of one cell with the recorded ones. */
 import { SeededRandom } from "../../../engine/base/random.ts";
-import type { CellSample } from "../../../engine/simulator/experiment.ts";
+import type { CellSample } from "../../../engine/simulate/world/experiment.ts";
 import { deviation, ksDistance, ksProbability, mean, median, ratioInterval } from "../statistics.ts";
 
 /** With at least this many recorded samples, the distributions are compared too. */

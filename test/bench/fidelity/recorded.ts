@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as v from "valibot";
-import type { GridCell, CellSample } from "../../../engine/simulator/experiment.ts";
+import type { GridCell, CellSample } from "../../../engine/simulate/world/experiment.ts";
 
 /** Says what is wrong with a folder, and where; the message is shown as it is. */
 export class BadSamples extends Error {}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { splitMembers } from "../../../engine/firewall/sides.ts";
+import { splitMembers } from "../../../engine/remediate/firewall/sides.ts";
 import { rosterOfLanes, type LaneCut } from "../../../engine/lint/laneCut.ts";
 import { FleetSession } from "../../../engine/lint/session.ts";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { discover } from "../../../engine/entry/lint/discover.ts";
+import { discover } from "../../../engine/io/files/workspaceFiles.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../../engine/lint/session.ts";
 import { CORPUS } from "../../support/corpus.ts";

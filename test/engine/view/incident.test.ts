@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { IncidentReport } from "../../../engine/recording/incidentReport.ts";
-import { NOTHING_SEEN } from "../../../engine/unmix/observation.ts";
-import { boardOf } from "../../../engine/unmix/runbook.ts";
-import { runbookView } from "../../../engine/unmix/runbookView.ts";
+import { IncidentReport } from "../../../engine/observe/recording/incidentReport.ts";
+import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
+import { boardOf } from "../../../engine/remediate/runbook/runbook.ts";
+import { runbookView } from "../../../engine/remediate/runbook/runbookView.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import { firstContact } from "../../../engine/view/incident.ts";
 import type { RunbookView } from "../../../engine/view/remediation.ts";

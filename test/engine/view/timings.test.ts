@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lan, suspicionTimeoutMs, wan } from "../../../engine/swim/config.ts";
+import { lan, suspicionTimeoutMs, wan } from "../../../engine/protocol/swim/config.ts";
 import { timingsOf } from "../../../engine/view/timings.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 

@@ -3,7 +3,7 @@ import { stateOf } from "../../../engine/view/view.ts";
 import { Pasts } from "../../../extension/dashboard/pasts.ts";
 import type { KnownPool } from "../../../extension/pools/pool.ts";
 import { idleSession } from "../samplePool.ts";
-import { sampleTape, START_MS } from "../../engine/recording/sampleTape.ts";
+import { sampleTape, START_MS } from "../../engine/observe/recording/sampleTape.ts";
 
 const POOL: KnownPool = {
   ...({ id: "a", name: "dc1 LAN", kind: "consul", plane: "lan" } as const),

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { readConfig } from "../../../engine/lint/config/config.ts";
 import { parseYaml } from "../../../engine/lint/parse/yaml.ts";
-import { RULE_NAMES } from "../../../engine/entry/lint/ruleCatalogue.ts";
+import { RULE_NAMES } from "../../../engine/io/files/rulePages.ts";
 import {
   NEW_CONFIG,
   suppressionComment,

@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { RecordingCommand, RecordingReply } from "../../../engine/recording/recordingProtocol.ts";
+import type {
+  RecordingCommand,
+  RecordingReply,
+} from "../../../engine/observe/recording/recordingProtocol.ts";
 import type { Playback } from "../../../engine/view/playback.ts";
 import type { PoolSession } from "../../../extension/pools/poolSession.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { NOTHING_SEEN } from "../../../engine/unmix/observation.ts";
-import { boardOf, observe, stated } from "../../../engine/unmix/runbook.ts";
+import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
+import { boardOf, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
 import { runbookRow } from "../../../extension/trees/remediationRows.ts";
 import { OPENED_AT_MS, sampleJournal } from "../unmix/board.ts";
 

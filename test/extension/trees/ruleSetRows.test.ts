@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { ruleSetRow } from "../../../extension/trees/remediationRows.ts";
 import type { RuleSetRecord } from "../../../extension/unmix/ruleSets.ts";
-import { member } from "../../engine/firewall/rosters.ts";
+import { member } from "../../engine/remediate/firewall/rosters.ts";
 
 const file = (name: string) => ({ name, languageId: "shellscript" as const, text: "" });
 

@@ -1,9 +1,9 @@
 /** A runbook of the sample pool, its datacenters on two sides. */
-import { rosterOfView } from "../../../engine/firewall/roster.ts";
-import { openCase } from "../../../engine/unmix/case.ts";
-import { openJournal, type Journal } from "../../../engine/unmix/journal.ts";
+import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
+import { openCase } from "../../../engine/remediate/runbook/case.ts";
+import { openJournal, type Journal } from "../../../engine/remediate/runbook/journal.ts";
 import { suggestedSides } from "../../../extension/unmix/click.ts";
-import { assign, splitMembers } from "../../../engine/firewall/sides.ts";
+import { assign, splitMembers } from "../../../engine/remediate/firewall/sides.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 export const OPENED_AT_MS = 1_000_000;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Journal } from "../../../engine/unmix/journal.ts";
-import { NOTHING_SEEN } from "../../../engine/unmix/observation.ts";
-import { boardOf, needsPerson, observe, stated } from "../../../engine/unmix/runbook.ts";
+import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
+import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
+import { boardOf, needsPerson, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
 import {
   backTurn,
   barText,

@@ -1,8 +1,8 @@
 /** An invariant of a pool: a witness that lists whatever broke it. */
-import type { SwimCommand, SwimEvent } from "../../../engine/swim/events.ts";
-import type { Witness } from "../../../engine/simulator/world.ts";
-import type { WorldNode } from "../../../engine/simulator/worldNode.ts";
-import type { SwimPool } from "../../../engine/simulator/swimPool.ts";
+import type { SwimCommand, SwimEvent } from "../../../engine/protocol/swim/events.ts";
+import type { Witness } from "../../../engine/simulate/world/world.ts";
+import type { WorldNode } from "../../../engine/simulate/world/worldNode.ts";
+import type { SwimPool } from "../../../engine/simulate/world/swimPool.ts";
 
 export type SwimWorldNode = WorldNode<SwimCommand, SwimEvent>;
 

@@ -1,5 +1,5 @@
 /** No member is declared dead before somebody suspected it. Source: SWIM §4.2. */
-import type { SwimEvent } from "../../../engine/swim/events.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
 import { seconds, type Checker, type SwimWorldNode } from "./checker.ts";
 
 export class DeadNeedsSuspicion implements Checker {

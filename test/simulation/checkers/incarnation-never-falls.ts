@@ -1,5 +1,5 @@
 /** The incarnation that a node knows of a member only grows, until the node forgets the member. Source: SWIM §4.2. */
-import type { SwimEvent } from "../../../engine/swim/events.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
 import { seconds, type Checker, type SwimWorldNode } from "./checker.ts";
 
 export class IncarnationNeverFalls implements Checker {

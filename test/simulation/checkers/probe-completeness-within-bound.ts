@@ -3,7 +3,7 @@
  * first in one pass over the table, and last in the next, shuffled one.
  * Source: SWIM §4.3.
  */
-import type { SwimEvent } from "../../../engine/swim/events.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
 import { seconds, type Checker, type SwimWorldNode } from "./checker.ts";
 
 export class ProbeCompletenessWithinBound implements Checker {

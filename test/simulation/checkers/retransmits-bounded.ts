@@ -4,10 +4,10 @@
  * suspect itself is no broadcast and not counted.
  * Source: SWIM §4.1; memberlist queue.go.
  */
-import type { SwimEvent } from "../../../engine/swim/events.ts";
-import { retransmitLimit } from "../../../engine/swim/config.ts";
-import type { PacketMessage } from "../../../engine/wire/messages.ts";
-import { openPacket } from "../../../engine/wire/packet.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
+import { retransmitLimit } from "../../../engine/protocol/swim/config.ts";
+import type { PacketMessage } from "../../../engine/protocol/wire/messages.ts";
+import { openPacket } from "../../../engine/protocol/wire/packet.ts";
 import { seconds, type Checker, type SwimWorldNode } from "./checker.ts";
 
 export class RetransmitsBounded implements Checker {

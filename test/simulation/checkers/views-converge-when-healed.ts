@@ -2,7 +2,7 @@
  * Some time after the network is whole again, all running nodes agree: running members are alive, others are not.
  * Source: SWIM §4.1; memberlist's push/pull is there for this.
  */
-import type { SwimNode } from "../../../engine/swim/node.ts";
+import type { SwimNode } from "../../../engine/protocol/swim/node.ts";
 import type { Checker, SwimWorldNode } from "./checker.ts";
 
 export class ViewsConvergeWhenHealed implements Checker {

@@ -1,5 +1,5 @@
 /** Writes the transcript of a scenario line by line, as far as `show` asks for it. */
-import type { Fate } from "../../../engine/simulator/network.ts";
+import type { Fate } from "../../../engine/simulate/world/network.ts";
 import { wordsOfPacket } from "./transcript.ts";
 
 /** What the transcript needs to know of a member. */

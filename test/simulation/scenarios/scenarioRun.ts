@@ -14,17 +14,17 @@
 import { formatAddress } from "../../../engine/base/address.ts";
 import { assert } from "../../../engine/base/assert.ts";
 import { bytesFromText, EMPTY_BYTES } from "../../../engine/base/bytes.ts";
-import { lan, local, wan, type SwimConfig } from "../../../engine/swim/config.ts";
-import { SILENT_DELEGATE, type SwimDelegate } from "../../../engine/swim/delegate.ts";
-import type { SwimEvent } from "../../../engine/swim/events.ts";
-import { encodeMessage, type EncodableMessage } from "../../../engine/wire/messageCodec.ts";
-import type { Versions } from "../../../engine/wire/messages.ts";
-import { encodePushPull, NODE_STATES } from "../../../engine/wire/pushPull.ts";
+import { lan, local, wan, type SwimConfig } from "../../../engine/protocol/swim/config.ts";
+import { SILENT_DELEGATE, type SwimDelegate } from "../../../engine/protocol/swim/delegate.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
+import { encodeMessage, type EncodableMessage } from "../../../engine/protocol/wire/messageCodec.ts";
+import type { Versions } from "../../../engine/protocol/wire/messages.ts";
+import { encodePushPull, NODE_STATES } from "../../../engine/protocol/wire/pushPull.ts";
 import { isComplete, type SwimWorldNode } from "../checkers/checker.ts";
 import { Narrator } from "./narrator.ts";
-import { plainLink } from "../../../engine/simulator/network.ts";
+import { plainLink } from "../../../engine/simulate/world/network.ts";
 import { commandOf, handleCommand, type ScenarioPool, type Words } from "./scenarioWords.ts";
-import { SwimPool, type PoolMember } from "../../../engine/simulator/swimPool.ts";
+import { SwimPool, type PoolMember } from "../../../engine/simulate/world/swimPool.ts";
 import { wordsOfEvent } from "./transcript.ts";
 
 const PROFILES: Readonly<Record<string, (overrides: Partial<SwimConfig>) => SwimConfig>> = {

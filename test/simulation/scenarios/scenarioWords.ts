@@ -1,7 +1,7 @@
 /** Takes the lines of scenarios apart, and has the commands that every kind of scenario knows. */
-import type { Network } from "../../../engine/simulator/network.ts";
-import type { World } from "../../../engine/simulator/world.ts";
-import type { WorldNode } from "../../../engine/simulator/worldNode.ts";
+import type { Network } from "../../../engine/simulate/world/network.ts";
+import type { World } from "../../../engine/simulate/world/world.ts";
+import type { WorldNode } from "../../../engine/simulate/world/worldNode.ts";
 
 /** The words after a command: plain ones in order, and those of the form `key=value`. Quotes keep words together. */
 export interface Words {

@@ -1,10 +1,10 @@
 /** A world of Serf members by name, all with one config. Each keeps the text of its snapshot. */
 import { assert } from "../../../engine/base/assert.ts";
 import { SeededRandom } from "../../../engine/base/random.ts";
-import { serfAgent } from "../../../engine/serf/config.ts";
-import { Network, PERFECT_LINK } from "../../../engine/simulator/network.ts";
-import { SerfWorld, type SerfProcess } from "../../../engine/simulator/serfWorld.ts";
-import { memberAddress } from "../../../engine/simulator/swimPool.ts";
+import { serfAgent } from "../../../engine/protocol/serf/config.ts";
+import { Network, PERFECT_LINK } from "../../../engine/simulate/world/network.ts";
+import { SerfWorld, type SerfProcess } from "../../../engine/simulate/world/serfWorld.ts";
+import { memberAddress } from "../../../engine/simulate/world/swimPool.ts";
 
 /** 2027. */
 const STARTED_MS = 1_800_000_000_000;

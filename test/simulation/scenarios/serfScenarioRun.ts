@@ -13,16 +13,16 @@
  *     look a [b …]                              a's table, and what it has heard of those who are not in it
  */
 import { bytesFromText } from "../../../engine/base/bytes.ts";
-import { serfAgent } from "../../../engine/serf/config.ts";
-import type { SerfEvent } from "../../../engine/serf/events.ts";
-import { encodeSerfMessage, type SerfMessage } from "../../../engine/serf/messages.ts";
-import { lan } from "../../../engine/swim/config.ts";
-import { encodeMessage } from "../../../engine/wire/messageCodec.ts";
-import { queryOf } from "../../engine/serf/smallPool.ts";
+import { serfAgent } from "../../../engine/protocol/serf/config.ts";
+import type { SerfEvent } from "../../../engine/protocol/serf/events.ts";
+import { encodeSerfMessage, type SerfMessage } from "../../../engine/protocol/serf/messages.ts";
+import { lan } from "../../../engine/protocol/swim/config.ts";
+import { encodeMessage } from "../../../engine/protocol/wire/messageCodec.ts";
+import { queryOf } from "../../engine/protocol/serf/smallPool.ts";
 import { Narrator } from "./narrator.ts";
-import { plainLink } from "../../../engine/simulator/network.ts";
+import { plainLink } from "../../../engine/simulate/world/network.ts";
 import { commandOf, handleCommand, type ScenarioPool, type Words } from "./scenarioWords.ts";
-import type { SerfProcess } from "../../../engine/simulator/serfWorld.ts";
+import type { SerfProcess } from "../../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./serfPool.ts";
 import { wordsOfSerfEvent } from "./serfTranscript.ts";
 

@@ -1,8 +1,8 @@
 /** Serf's events in words. */
 import { unreachable } from "../../../engine/base/assert.ts";
 import { textFromBytes } from "../../../engine/base/bytes.ts";
-import type { SerfEvent } from "../../../engine/serf/events.ts";
-import { decodeTags } from "../../../engine/serf/tags.ts";
+import type { SerfEvent } from "../../../engine/protocol/serf/events.ts";
+import { decodeTags } from "../../../engine/protocol/serf/tags.ts";
 import { wordsOfEvent } from "./transcript.ts";
 
 /** The kinds of news, as `show` names them. */

@@ -1,9 +1,9 @@
 /** Packets and events in words, one line each. */
 import { unreachable } from "../../../engine/base/assert.ts";
 import { wordsOfUserMessage } from "./userMessageWords.ts";
-import type { SwimEvent } from "../../../engine/swim/events.ts";
-import type { PacketMessage } from "../../../engine/wire/messages.ts";
-import { openPacket } from "../../../engine/wire/packet.ts";
+import type { SwimEvent } from "../../../engine/protocol/swim/events.ts";
+import type { PacketMessage } from "../../../engine/protocol/wire/messages.ts";
+import { openPacket } from "../../../engine/protocol/wire/packet.ts";
 
 /** The messages of a packet: `ping 1 + suspect n2 1 from n1`. */
 export function wordsOfPacket(bytes: Uint8Array): string {

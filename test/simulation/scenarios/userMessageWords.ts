@@ -1,6 +1,6 @@
 /** Memberlist's user messages, which carry Serf's messages, in words. */
 import { unreachable } from "../../../engine/base/assert.ts";
-import { decodeSerfMessage } from "../../../engine/serf/messages.ts";
+import { decodeSerfMessage } from "../../../engine/protocol/serf/messages.ts";
 
 /** A Serf message as `leave n2 @5`; other bytes as their count. */
 export function wordsOfUserMessage(payload: Uint8Array): string {

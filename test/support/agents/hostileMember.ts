@@ -6,12 +6,12 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { bytesFromText, EMPTY_BYTES } from "../../../engine/base/bytes.ts";
-import { encodeTags } from "../../../engine/serf/tags.ts";
-import { joinCompound, openPacket } from "../../../engine/wire/packet.ts";
-import { compress } from "../../../engine/wire/compression.ts";
-import { encodeMessage } from "../../../engine/wire/messageCodec.ts";
-import type { PushPullNode } from "../../../engine/wire/messages.ts";
-import { encodePushPull } from "../../../engine/wire/pushPull.ts";
+import { encodeTags } from "../../../engine/protocol/serf/tags.ts";
+import { joinCompound, openPacket } from "../../../engine/protocol/wire/packet.ts";
+import { compress } from "../../../engine/protocol/wire/compression.ts";
+import { encodeMessage } from "../../../engine/protocol/wire/messageCodec.ts";
+import type { PushPullNode } from "../../../engine/protocol/wire/messages.ts";
+import { encodePushPull } from "../../../engine/protocol/wire/pushPull.ts";
 
 const [ip = "", portText = "", countText = ""] = process.argv.slice(2);
 const [port, count] = [Number(portText), Number(countText)];

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { discover } from "../../../engine/entry/lint/discover.ts";
+import { discover } from "../../../engine/io/files/workspaceFiles.ts";
 import type { LintFinding } from "../../../engine/lint/finding.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../../engine/lint/session.ts";

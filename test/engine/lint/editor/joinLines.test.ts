@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LintService } from "../../../../engine/entry/lint/lintService.ts";
+import { LintService } from "../../../../engine/workers/lintService.ts";
 import type { EditorJoinLine, LintReply } from "../../../../engine/lint/editor/lintProtocol.ts";
 import { mergedPool, type JoinLines } from "../../../../engine/view/remediation.ts";
 import { samplePool } from "../../../webview/samplePool.ts";

@@ -1,0 +1,134 @@
+/**
+ * `lanekeeper check-join FROM TO`: says before a join whether it would merge two clusters. Adds nobody.
+ * Exit codes: 0 one cluster already, or a join that is meant; 1 can't tell; 2 wrong use; 3 two clusters.
+ */
+import { Option, type Command } from "commander";
+import { formatAddress, parseHostPort } from "../../base/address.ts";
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import { jsonText } from "../../base/json.ts";
+import { textOf } from "../../base/sentence.ts";
+import { visible } from "../../base/visible.ts";
+import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
+import { readJoinSide, withoutLogins, type JoinAccess } from "../input/joinSide.ts";
+import { keyFileOption, labelOption, planeOption, ringOption } from "../options.ts";
+import { talk } from "../terminal.ts";
+
+interface CheckJoinOptions {
+  readonly keyFile?: string;
+  readonly toKeyFile?: string;
+  readonly label?: string;
+  readonly toLabel?: string;
+  readonly tokenFile?: string;
+  readonly toTokenFile?: string;
+  readonly caFile?: string;
+  readonly plane: "lan" | "wan";
+  readonly ring?: boolean;
+  readonly format: "text" | "json";
+}
+
+const EXIT_CODES: Readonly<Record<JoinAnswer["verdict"], number>> = {
+  oneCluster: 0,
+  meant: 0,
+  unknown: 1,
+  twoClusters: 3,
+};
+
+export function addCommand(program: Command): void {
+  program
+    .command("check-join")
+    .argument("<from>", "the agent that would join: HOST:PORT of its gossip port, or the URL of its HTTP API")
+    .argument("<to>", "the address that it would join, in the same forms; rpc://HOST:PORT asks a Serf agent")
+    .description("find out whether a join would merge two clusters, without joining anything")
+    .addOption(keyFileOption())
+    .option("--to-key-file <file>", "the same for TO, if it uses other keys")
+    .addOption(labelOption())
+    .option("--to-label <label>", "the same for TO, if it has another one")
+    .option(
+      "--token-file <file>",
+      "file with the ACL token for FROM's HTTP API (default: as `consul` reads it)",
+    )
+    .option("--to-token-file <file>", "file with the ACL token for TO's HTTP API; FROM's is never sent there")
+    .option(
+      "--ca-file <file>",
+      "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
+    )
+    .addOption(planeOption("which pools would be joined; wan for `consul join -wan`"))
+    .addOption(ringOption())
+    .addOption(new Option("--format <format>", "output format").choices(["text", "json"]).default("text"))
+    .action(async (from: string, to: string, options: CheckJoinOptions) => {
+      process.exitCode = await runCheckJoin(from, to, options);
+    });
+}
+
+async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
+  const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile } = options;
+  const [own, other] = await Promise.all([
+    readJoinSide(from, accessOf(options, { keyFile, label, tokenFile }), process.env),
+    readJoinSide(
+      withPort(to, from),
+      accessOf(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
+      withoutLogins(process.env),
+    ),
+  ]);
+  const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
+  if (misuse?.ok === false) return talk(2, misuse.error.message);
+  const answer = !own.ok
+    ? unreadSide(from, own.error)
+    : !other.ok
+      ? unreadSide(to, other.error)
+      : checkJoin(own.value, other.value);
+  const sides = [own, other].flatMap((side) => (side.ok ? [side.value] : []));
+  process.stdout.write(
+    `${options.format === "json" ? jsonText(answerJson(answer, sides)) : answerText(answer)}\n`,
+  );
+  return EXIT_CODES[answer.verdict];
+}
+
+/** The join commands take an address without a port for one with their agent's own. */
+export function withPort(to: string, from: string): string {
+  const [, scheme, place = from] = /^(\w+):\/\/([^/]+)/.exec(from) ?? [];
+  const own = parseHostPort(place, UNKNOWN_PORT);
+  const port = own.ok ? own.value.port : UNKNOWN_PORT;
+  const usual = scheme === undefined ? port : (GOSSIP_PORTS.get(port) ?? UNKNOWN_PORT);
+  if (usual === UNKNOWN_PORT || to.includes("://")) return to;
+  const target = parseHostPort(to, usual);
+  return target.ok ? formatAddress({ ip: target.value.host, port: target.value.port }) : to;
+}
+
+/** A port that no agent uses. */
+const UNKNOWN_PORT = 1;
+/** By the port of an API: Nomad's HTTP port, and Serf's RPC port. Consul's depends on the pool. */
+const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
+  [NOMAD_PORTS.http, NOMAD_PORTS.gossip],
+  [7373, 7946],
+]);
+
+function accessOf(
+  { caFile, plane, ring }: CheckJoinOptions,
+  own: Readonly<Record<"keyFile" | "label" | "tokenFile", string | undefined>>,
+): JoinAccess {
+  const given = Object.fromEntries(
+    Object.entries({ ...own, caFile, ring }).filter(([, value]) => value !== undefined),
+  );
+  return { ...given, plane, cidr: [] };
+}
+
+export function answerText({ sentence, advice }: JoinAnswer): string {
+  const lines = advice === "" ? [sentence] : [sentence, advice];
+  return lines.map((line) => visible(hideSecrets(textOf(line)))).join("\n");
+}
+
+/** The published shape; `version` grows when it changes. */
+export function answerJson(answer: JoinAnswer, sides: readonly JoinSide[]): unknown {
+  return {
+    version: 1,
+    ...answer,
+    sides: sides.map(({ place, list, leader, isEncrypted }) => ({
+      place,
+      members: list.members.map(({ name, ip, port, state }) => ({ name, ip, port, state })),
+      leader: leader ?? null,
+      encrypted: isEncrypted ?? null,
+    })),
+  };
+}

@@ -1,0 +1,89 @@
+/**
+ * Lets a second command line talk to a running cluster: one line of JSON each way over a local socket, in a folder that
+ * only this user may enter. Nothing listens on a network.
+ */
+import { chmodSync, existsSync, mkdirSync, rmSync } from "node:fs";
+import { createConnection, createServer, type Server, type Socket } from "node:net";
+import { tmpdir, userInfo } from "node:os";
+import path from "node:path";
+import { createInterface, type Interface } from "node:readline";
+import { newerFormat } from "../../../base/newerFormat.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import type { ClusterAnswer, ClusterCommand } from "../../../view/cluster.ts";
+
+/** Of the answers; one without it is of version 1. */
+const VERSION = 1;
+
+/** Where the cluster with this name listens; on Windows a named pipe. */
+export function controlPlace(name: string): string {
+  if (process.platform === "win32") return `\\\\.\\pipe\\lanekeeper-${userInfo().username}-${name}`;
+  return path.join(tmpdir(), `lanekeeper-${process.getuid?.()}`, `${name}.sock`);
+}
+
+/** Starts to listen. The error says that a cluster with this name already runs. */
+export async function listenForControl(
+  name: string,
+  obey: (command: ClusterCommand) => Promise<ClusterAnswer>,
+): Promise<Result<Server, string>> {
+  const place = controlPlace(name);
+  if (process.platform !== "win32") {
+    mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
+    chmodSync(path.dirname(place), 0o700);
+    if (existsSync(place)) {
+      const running = await tellCluster(name, { kind: "status" });
+      if (running.ok)
+        return fail(`a cluster named ${name} is already running; stop it, or give this one another --name`);
+      rmSync(place, { force: true });
+    }
+  }
+  const server = createServer((socket) => serve(socket, obey));
+  return new Promise((resolve) => {
+    server.once("error", (error) => resolve(fail(`cannot listen at ${place}: ${error.message}`)));
+    server.listen(place, () => resolve(ok(server)));
+  });
+}
+
+/** Sends a command to the cluster with this name. The error says that there is none. */
+export function tellCluster(name: string, command: ClusterCommand): Promise<Result<ClusterAnswer, string>> {
+  return new Promise((resolve) => {
+    const socket = createConnection(controlPlace(name));
+    const none = `no cluster named ${name} is running on this machine; start one with: lanekeeper cluster start`;
+    socket.once("error", () => resolve(fail(none)));
+    socket.once("close", () => resolve(fail(none)));
+    linesOf(socket).once("line", (line) => {
+      socket.end();
+      const answer = JSON.parse(line) as ClusterAnswer & { readonly version?: number };
+      const newer = newerFormat(answer.version, VERSION);
+      resolve(newer === undefined ? ok(answer) : fail(`the answer of ${name} cannot be read: ${newer}`));
+    });
+    socket.write(`${JSON.stringify(command)}\n`);
+  });
+}
+
+function serve(socket: Socket, obey: (command: ClusterCommand) => Promise<ClusterAnswer>): void {
+  socket.on("error", () => undefined);
+  // An answer that never comes must not keep the process of an ended cluster alive.
+  socket.unref();
+  linesOf(socket).on("line", (line) => {
+    void answer(line, obey).then((said) =>
+      socket.write(`${JSON.stringify({ version: VERSION, ...said })}\n`),
+    );
+  });
+}
+
+/** Ignores the reader's errors, because they are the socket's, which are handled there. */
+function linesOf(socket: Socket): Interface {
+  return createInterface({ input: socket }).on("error", () => undefined);
+}
+
+/** The other end is normally our own command line, run by the same user; any other line gets an error as its answer. */
+async function answer(
+  line: string,
+  obey: (command: ClusterCommand) => Promise<ClusterAnswer>,
+): Promise<ClusterAnswer> {
+  try {
+    return await obey(JSON.parse(line) as ClusterCommand);
+  } catch (error) {
+    return { isDone: false, text: error instanceof Error ? error.message : String(error) };
+  }
+}

@@ -1,0 +1,290 @@
+/** The options of `lanekeeper cluster`. */
+import { Argument, Option, type Command } from "commander";
+import { writeFile } from "node:fs/promises";
+import { unreachable } from "../../../base/assert.ts";
+import { jsonText } from "../../../base/json.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { textOf } from "../../../base/sentence.ts";
+import { exportCluster } from "../../../simulate/testCluster/export.ts";
+import { SCENARIOS } from "../../../simulate/testCluster/scenarios/index.ts";
+import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts";
+import { durationMs } from "../../../protocol/products/reconnectTimeout.ts";
+import { talk, untilStopped } from "../../terminal.ts";
+import { reasonOf } from "../../../io/files/fileReason.ts";
+import type { ClusterCommand, FaultKind, FaultRequest } from "../../../view/cluster.ts";
+import { tellCluster } from "./control.ts";
+import { parseSeed, specOf, startCluster, type StartOptions } from "./start.ts";
+
+export function addCommand(program: Command): void {
+  const cluster = program
+    .command("cluster")
+    .description("run a test cluster on loopback or in simulated time");
+  addStart(cluster);
+  addFault(cluster);
+  addControls(cluster);
+  addScenario(cluster);
+  addExport(cluster);
+}
+
+function shape(command: Command): Command {
+  return command
+    .option("--dc <datacenters>", "datacenters, as NAME=SERVERS+CLIENTS", "dc1=3+12,dc2=3+12")
+    .addOption(
+      new Option("--product <product>", "product whose node names, ports and tags to use")
+        .choices(["consul", "serf"])
+        .default("consul"),
+    )
+    .option("--encrypt", "encrypt gossip", false)
+    .option("--label <label>", "memberlist label", "");
+}
+
+function addStart(cluster: Command): void {
+  named(shape(cluster.command("start")))
+    .description("start a test cluster; runs until Ctrl-C or `cluster stop`")
+    .option("--range <range>", "loopback range for the members' addresses", "127.77.0.0/16")
+    .option("--simulate", "run in simulated time, without any network traffic", false)
+    .option("--seed <number>", "random seed for simulated time", "1")
+    .option("--speed <times>", "speed of simulated time, 0.1 to 1000", "1")
+    .addOption(
+      new Option("--format, --output <format>", "format of the printed events")
+        .choices(["text", "json"])
+        .default("text"),
+    )
+    .action(async (options: StartOptions) => {
+      process.exitCode = await untilStopped((stopped) => startCluster(options, stopped));
+    });
+}
+
+function addFault(cluster: Command): void {
+  named(cluster.command("fault"))
+    .description("cause a fault in the running cluster")
+    .addArgument(new Argument("<kind>", "what").choices(FAULT_KINDS))
+    .argument("<target...>", "names of members or datacenters, or `all`")
+    .option("--for <time>", "end the fault after this time, such as 30s (default: until you undo it)")
+    .option(
+      "--to <target...>",
+      "partition, loss, delay, duplicate, reorder: the other end (default: all members)",
+    )
+    .option("--one-way", "affect only traffic from the targets to --to", false)
+    .option("--percent <number>", "loss, duplicate, reorder: percentage of packets", "20")
+    .option("--delay <time>", "delay, reorder: how long packets are held back", "100ms")
+    .option("--jitter <time>", "delay: random extra delay of up to this time", "0ms")
+    .option("--stopped <time>", "slow: how long the member freezes each time", "3s")
+    .option("--rate <number>", "clockSlow: speed of the member's clock; 0.5 is half speed", "0.5")
+    .option("--running <time>", "slow: how long the member runs in between", "500ms")
+    .action(async (kind: FaultKind, targets: string[], options: FaultFlags & { name: string }) => {
+      const request = faultOf(kind, targets, options);
+      process.exitCode = request.ok
+        ? await tell(options.name, { kind: "fault", request: request.value })
+        : talk(2, request.error);
+    });
+  named(cluster.command("undo"))
+    .argument("[fault]", "number of the fault (default: all)")
+    .description("end a fault, or all of them")
+    .action(async (id: string | undefined, { name }: { name: string }) => {
+      process.exitCode =
+        id === undefined || /^\d+$/.test(id)
+          ? await tell(name, id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) })
+          : talk(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
+    });
+}
+
+function addControls(cluster: Command): void {
+  const plain = (verb: string, description: string, command: ClusterCommand): void => {
+    named(cluster.command(verb))
+      .description(description)
+      .action(async ({ name }: { name: string }) => {
+        process.exitCode = await tell(name, command);
+      });
+  };
+  plain("stop", "stop a running cluster, even one started in another terminal", { kind: "stop" });
+  plain("pause", "pause simulated time", { kind: "pause", isPaused: true });
+  plain("resume", "resume simulated time", { kind: "pause", isPaused: false });
+  plain("step", "advance simulated time by one protocol period", { kind: "step" });
+  named(cluster.command("status"))
+    .description("print the members, pools and faults of the running cluster as JSON")
+    .action(async ({ name }: { name: string }) => {
+      const answer = await tellCluster(name, { kind: "status" });
+      if (!answer.ok || !answer.value.isDone)
+        process.exitCode = talk(1, answer.ok ? answer.value.text : answer.error);
+      else process.stdout.write(`${jsonText({ version: 1, ...answer.value.status }, 2)}\n`);
+    });
+  named(cluster.command("table"))
+    .argument("<member>", "name of the member")
+    .description("print how one member sees the others")
+    .action(async (agent: string, { name }: { name: string }) => {
+      process.exitCode = await tell(name, { kind: "table", agent });
+    });
+  named(cluster.command("join"))
+    .argument("<member>", "name of the member that joins")
+    .argument("<through>", "name of a member of the other pool")
+    .description(
+      "make a member join another pool; Consul members refuse other datacenters, so use a cluster with --product serf",
+    )
+    .action(async (agent: string, through: string, { name }: { name: string }) => {
+      process.exitCode = await tell(name, { kind: "join", agent, through });
+    });
+  named(cluster.command("attach-agent"))
+    .argument("<datacenter>", "datacenter whose LAN pool to join")
+    .description("print commands that start a real agent in the running cluster")
+    .action(async (datacenter: string, { name }: { name: string }) => {
+      process.exitCode = await tell(name, { kind: "attachAgent", datacenter });
+    });
+}
+
+function addScenario(cluster: Command): void {
+  cluster
+    .command("scenario")
+    .argument("[name]", "name of the scenario (default: list them)")
+    .description("play a guided accident in simulated time, with a verdict")
+    .option("--seed <number>", "random seed", "7")
+    .option("--assert", "exit with 1 unless the verdict is: passed", false)
+    .action((name: string | undefined, options: { seed: string; assert: boolean }) => {
+      process.exitCode = scenario(name, options);
+    });
+}
+
+function scenario(name: string | undefined, { seed, assert }: { seed: string; assert: boolean }): number {
+  if (name === undefined) {
+    for (const { id, title, teaches } of SCENARIOS)
+      process.stdout.write(`${id}\n  ${textOf(title)}. ${textOf(teaches)}\n`);
+    return 0;
+  }
+  const chosen = SCENARIOS.find(({ id }) => id === name);
+  if (chosen === undefined)
+    return talk(2, `no scenario is named ${name}; choose one of ${SCENARIOS.map(({ id }) => id).join(", ")}`);
+  const first = parseSeed(seed);
+  if (!first.ok) return talk(2, first.error);
+  const { transcript, isPassed } = runScenario(chosen, first.value);
+  process.stdout.write(transcript);
+  for (const rule of chosen.rules) talk(0, `which config causes this: lanekeeper rules ${rule}`);
+  return assert && !isPassed ? 1 : 0;
+}
+
+function addExport(cluster: Command): void {
+  shape(cluster.command("export"))
+    .description("export the cluster as real Consul or Serf agents; starts none")
+    .addOption(
+      new Option("--format <format>", "output format")
+        .choices(["compose", "kubernetes"])
+        .makeOptionMandatory(),
+    )
+    .option("-o, --output <file>", "output file (default: print it)")
+    .action(async (options: StartOptions & { format: "compose" | "kubernetes"; output?: string }) => {
+      const spec = specOf({
+        ...options,
+        name: "lanekeeper",
+        simulate: false,
+        seed: "1",
+        range: "127.77.0.0/16",
+      });
+      if (!spec.ok) return void (process.exitCode = talk(2, spec.error));
+      const exported = exportCluster(spec.value, options.format);
+      if (!exported.ok) return void (process.exitCode = talk(2, exported.error));
+      if (options.output === undefined) process.stdout.write(exported.value);
+      else
+        await writeFile(options.output, exported.value).catch((cause: unknown) => {
+          process.exitCode = talk(2, `cannot write ${options.output ?? ""}: ${reasonOf(cause)}`);
+        });
+    });
+}
+
+function named(command: Command): Command {
+  return command.option("--name <name>", "name of the cluster; needed if several are running", "test");
+}
+
+async function tell(name: string, command: ClusterCommand): Promise<number> {
+  const answer = await tellCluster(name, command);
+  if (!answer.ok) return talk(1, answer.error);
+  if (!answer.value.isDone) return talk(1, answer.value.text);
+  process.stdout.write(`${answer.value.text}\n`);
+  return 0;
+}
+
+// Turns the arguments of `cluster fault` into a fault.
+
+const FAULT_KINDS = [
+  "kill",
+  "pause",
+  "slow",
+  "clockSlow",
+  "leave",
+  "partition",
+  "loss",
+  "delay",
+  "duplicate",
+  "reorder",
+  "wrongKey",
+  "rogueJoin",
+] as const satisfies readonly FaultKind[];
+
+export interface FaultFlags {
+  readonly to?: readonly string[];
+  readonly oneWay?: boolean;
+  readonly for?: string;
+  readonly percent?: string;
+  readonly rate?: string;
+  readonly delay?: string;
+  readonly jitter?: string;
+  readonly stopped?: string;
+  readonly running?: string;
+}
+
+export function faultOf(
+  kind: FaultKind,
+  targets: readonly string[],
+  flags: FaultFlags,
+): Result<FaultRequest, string> {
+  const times = readTimes(flags);
+  if (!times.ok) return times;
+  const { forMs, delayMs = 100, jitterMs = 0, stoppedMs = 3_000, runningMs = 500 } = times.value;
+  const percent = Number(flags.percent ?? "20");
+  if (!(percent >= 0 && percent <= 100)) return fail(`--percent ${flags.percent} is not between 0 and 100`);
+  const probability = percent / 100;
+  const between = { from: targets, to: flags.to ?? ["all"], isOneWay: flags.oneWay === true };
+  const lasting = forMs === undefined ? {} : { forMs };
+  switch (kind) {
+    case "kill":
+    case "pause":
+    case "leave":
+    case "wrongKey":
+    case "rogueJoin":
+      return ok({ fault: { kind, targets }, ...lasting });
+    case "clockSlow":
+      return ok({ fault: { kind, targets, rate: Number(flags.rate ?? "0.5") }, ...lasting });
+    case "slow":
+      return ok({ fault: { kind, targets, stoppedMs, runningMs }, ...lasting });
+    case "partition":
+      return ok({ fault: { kind, ...between }, ...lasting });
+    case "loss":
+    case "duplicate":
+      return ok({ fault: { kind, probability, ...between }, ...lasting });
+    case "delay":
+      return ok({ fault: { kind, delayMs, jitterMs, ...between }, ...lasting });
+    case "reorder":
+      return ok({ fault: { kind, probability, byMs: delayMs, ...between }, ...lasting });
+    default:
+      return unreachable(kind);
+  }
+}
+
+interface Times {
+  readonly forMs?: number;
+  readonly delayMs?: number;
+  readonly jitterMs?: number;
+  readonly stoppedMs?: number;
+  readonly runningMs?: number;
+}
+
+/** Reads times such as `30s`, `200ms` or `1m`. */
+function readTimes({ for: lasts, delay, jitter, stopped, running }: FaultFlags): Result<Times, string> {
+  const times: Record<string, number> = {};
+  const given = { forMs: lasts, delayMs: delay, jitterMs: jitter, stoppedMs: stopped, runningMs: running };
+  for (const [name, text] of Object.entries(given)) {
+    if (text === undefined) continue;
+    const ms = durationMs(text);
+    if (ms === undefined) return fail(`"${text}" isn't a time; write it like 30s or 200ms`);
+    times[name] = ms;
+  }
+  return ok(times);
+}

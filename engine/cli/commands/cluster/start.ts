@@ -1,0 +1,137 @@
+/** `lanekeeper cluster start`: runs a cluster until it is told to stop, and prints what happens in it. */
+import { jsonText } from "../../../base/json.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { textOf } from "../../../base/sentence.ts";
+import { visible } from "../../../base/visible.ts";
+import { parseDatacenters } from "../../../simulate/testCluster/topology.ts";
+import type { ClusterPool } from "../../../simulate/testCluster/clusterPool.ts";
+import { SPEED } from "../../../simulate/testCluster/pacer.ts";
+import type { ClusterSpec } from "../../../view/cluster.ts";
+import type { PoolEvent } from "../../../view/event.ts";
+import { talk } from "../../terminal.ts";
+import { ClusterRun } from "../../../simulate/testCluster/clusterRun.ts";
+import { listenForControl } from "./control.ts";
+
+export interface StartOptions {
+  readonly dc: string;
+  readonly name: string;
+  readonly product: ClusterSpec["product"];
+  readonly simulate: boolean;
+  readonly seed: string;
+  readonly speed: string;
+  readonly encrypt: boolean;
+  readonly label: string;
+  readonly range: string;
+  readonly output: "text" | "json";
+}
+
+export function specOf(options: StartOptions): Result<ClusterSpec, string> {
+  const datacenters = parseDatacenters(options.dc);
+  if (!datacenters.ok) return datacenters;
+  const { name, product, label, range, encrypt, simulate } = options;
+  // Other commands find the cluster by a file with this name.
+  if (!/^[\w-]{1,32}$/.test(name)) return fail(`--name "${name}": use at most 32 letters, digits, - and _`);
+  const seed = parseSeed(options.seed);
+  if (!seed.ok) return seed;
+  return ok({
+    name,
+    product,
+    label,
+    datacenters: datacenters.value,
+    runs: simulate ? "simulated" : "sockets",
+    seed: seed.value,
+    isEncrypted: encrypt,
+    addressRange: range,
+  });
+}
+
+const SEED_MAX = 0xffff_ffff;
+
+export function parseSeed(text: string): Result<number, string> {
+  return /^\d{1,10}$/.test(text) && Number(text) <= SEED_MAX
+    ? ok(Number(text))
+    : fail(`--seed ${text} isn't a whole number from 0 to ${SEED_MAX}`);
+}
+
+/** Exit code: 0 stopped as asked, 1 could not be started, 2 wrong use. */
+export async function startCluster(options: StartOptions, stopped: Promise<void>): Promise<number> {
+  const spec = specOf(options);
+  if (!spec.ok) return talk(2, spec.error);
+  const speed = Number(options.speed);
+  if (!(speed >= SPEED.min && speed <= SPEED.max))
+    return talk(2, `--speed ${options.speed} is not between ${SPEED.min} and ${SPEED.max}`);
+  let begin: (run: ClusterRun) => void = () => undefined;
+  const begun = new Promise<ClusterRun>((resolve) => (begin = resolve));
+  let stop: () => void = () => undefined;
+  const told = new Promise<void>((resolve) => (stop = resolve));
+  // This comes first. Otherwise a second cluster with this name would only complain that its addresses are taken.
+  const control = await listenForControl(options.name, async (command) => {
+    const answer = await (await begun).obey(command);
+    if (command.kind === "stop") setImmediate(stop);
+    return answer;
+  });
+  if (!control.ok) return talk(1, control.error);
+  const begunAt = performance.now();
+  const started = await ClusterRun.start(spec.value);
+  if (!started.ok) {
+    control.value.close();
+    return talk(1, started.error);
+  }
+  const run = started.value;
+  begin(run);
+  const tookMs = performance.now() - begunAt;
+  if (options.simulate) await run.obey({ kind: "speed", speed });
+  introduce(run, tookMs);
+  const [first] = run.cluster.pools.values();
+  for (const pool of run.cluster.pools.values()) follow(pool, pool === first, options.output);
+  await Promise.race([stopped, told]);
+  control.value.close();
+  run.stop();
+  return 0;
+}
+
+/** What runs, and what to do with it: each command works as it is printed. */
+function introduce(run: ClusterRun, tookMs: number): void {
+  const { name, agents, notes, runs } = run.status;
+  const how = runs === "sockets" ? "on loopback" : "in simulated time";
+  const seconds = (tookMs / 1_000).toFixed(1);
+  talk(0, `test cluster "${name}" is running ${how}: ${agents.length} members, ready after ${seconds} s`);
+  const datacenters = [...new Set(agents.map((agent) => agent.datacenter))];
+  const firsts = datacenters.map((datacenter) => agents.filter((agent) => agent.datacenter === datacenter));
+  if (runs === "sockets") {
+    const options = run.guestOptions();
+    for (const [first] of firsts)
+      if (first !== undefined)
+        talk(0, `observe ${first.datacenter}: lanekeeper observe ${first.address}${options}`);
+    talk(0, `in a browser: lanekeeper dashboard --cluster ${name}${options}`);
+  }
+  const [one, other] = firsts.map((members) => members.at(-1)?.name ?? "");
+  if (one !== undefined)
+    talk(0, `kill a member: lanekeeper cluster fault kill ${one} --for 30s --name ${name}`);
+  // Consul's agents refuse members of other datacenters.
+  if (one !== undefined && other !== undefined && run.cluster.spec.product === "serf")
+    talk(0, `merge two pools: lanekeeper cluster join ${one} ${other} --name ${name}`);
+  for (const note of notes) talk(0, note);
+  talk(0, "Press Ctrl-C to stop.");
+}
+
+/** Every pool has each fault on its timeline, so only one pool prints them here. */
+function follow(pool: ClusterPool, tellsFaults: boolean, output: StartOptions["output"]): void {
+  pool.takeEvents();
+  pool.onChange(() => {
+    pool.takeDelta();
+    for (const event of pool.takeEvents()) {
+      if (event.kind !== "fault") process.stdout.write(`${lineOf(pool.key, event, output)}\n`);
+      else if (tellsFaults) process.stdout.write(`${lineOf("cluster", event, output)}\n`);
+    }
+  });
+}
+
+function lineOf(key: string, event: PoolEvent, output: StartOptions["output"]): string {
+  const { kind, member, by, incarnation, detail } = event;
+  const time = new Date(event.atMs).toISOString();
+  if (output === "json")
+    return jsonText({ version: 1, event: { time, pool: key, kind, member, by, incarnation, detail } });
+  const words = [visible(member), by === "" ? "" : `by ${visible(by)}`, visible(textOf(detail))];
+  return [time, key, kind, ...words].filter((word) => word !== "").join("  ");
+}

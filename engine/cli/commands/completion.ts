@@ -1,0 +1,72 @@
+/** `lanekeeper completion SHELL`: prints a script made from the commands that exist. */
+import type { Command } from "commander";
+import { talk } from "../terminal.ts";
+
+/** One command, and the words that can follow it. */
+export interface Completion {
+  /** Such as `unmix plan`; `""` is the program itself. */
+  readonly command: string;
+  readonly words: readonly string[];
+}
+
+export function addCommand(program: Command): void {
+  program
+    .command("completion")
+    .argument("<shell>", "bash, zsh or fish")
+    .description("print a shell completion script")
+    .action((shell: string) => {
+      process.exitCode = printCompletion(program, shell);
+    });
+}
+
+function printCompletion(program: Command, shell: string): number {
+  const write = SHELLS[shell];
+  if (write === undefined) return talk(2, `there is no completion for ${shell}; choose bash, zsh or fish`);
+  process.stdout.write(write(completions(program)));
+  return 0;
+}
+
+export function completions(command: Command, above = ""): Completion[] {
+  const commands = command.commands.map((each) => each.name());
+  const options = command.options.flatMap(({ flags, hidden }) =>
+    hidden ? [] : (/--[\w-]+/.exec(flags)?.[0] ?? []),
+  );
+  return [
+    { command: above, words: [...commands, ...options, "--help"] },
+    ...command.commands.flatMap((each) => completions(each, `${above} ${each.name()}`.trim())),
+  ];
+}
+
+const SHELLS: Readonly<Record<string, ((all: readonly Completion[]) => string) | undefined>> = {
+  bash,
+  zsh: (all) => `#compdef lanekeeper\nautoload -U +X bashcompinit && bashcompinit\n${bash(all)}`,
+  fish,
+};
+
+/** Finds the command by the beginning of the line. Where no word fits, the shell offers files. */
+function bash(all: readonly Completion[]): string {
+  const cases = all
+    .filter(({ command }) => command !== "")
+    // Longer commands first: `unmix plan` must match before `unmix`.
+    .sort((a, b) => b.command.length - a.command.length)
+    .map(({ command, words }) => `    "${command} "*) words="${words.join(" ")}" ;;`);
+  return `_lanekeeper() {
+  local words line="\${COMP_WORDS[*]:1:COMP_CWORD-1} "
+  case "$line" in
+${cases.join("\n")}
+    *) words="${all[0]?.words.join(" ") ?? ""}" ;;
+  esac
+  COMPREPLY=($(compgen -W "$words" -- "\${COMP_WORDS[COMP_CWORD]}"))
+}
+complete -o default -F _lanekeeper lanekeeper
+`;
+}
+
+function fish(all: readonly Completion[]): string {
+  return all
+    .map(({ command, words }) => {
+      const when = command === "" ? "__fish_use_subcommand" : `__fish_seen_subcommand_from ${command}`;
+      return `complete -c lanekeeper -n "${when}" -a "${words.join(" ")}"\n`;
+    })
+    .join("");
+}

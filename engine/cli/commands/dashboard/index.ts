@@ -1,0 +1,81 @@
+/** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { attachPool, preflightReport } from "../../../io/network/attach.ts";
+import { tellCluster } from "../cluster/control.ts";
+import { PoolPages } from "./poolPages.ts";
+import type { PoolInfo, PoolView } from "../../../view/view.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { PoolWords } from "../../input/accessArguments.ts";
+import { problemText, talk, untilStopped } from "../../terminal.ts";
+import type { Command } from "commander";
+import { poolOptions } from "../../options.ts";
+
+export interface DashboardOptions extends PoolAccess {
+  readonly port: string;
+  /** Name of a test cluster that runs here; the dashboard shows its first pool. */
+  readonly cluster?: string | true;
+}
+
+export function addCommand(program: Command): void {
+  poolOptions(program.command("dashboard"))
+    .argument("[host:port]", "gossip address of one member")
+    .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
+    .option("--cluster [name]", "show the running test cluster of this name instead")
+    .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
+    .action(async (place: string | undefined, options: DashboardOptions) => {
+      process.exitCode = await untilStopped((stopped) => runDashboard(place, options, stopped));
+    });
+}
+
+/** Exit code: 0 after it was stopped, 1 if the pool did not answer, 2 for wrong use. */
+export async function runDashboard(
+  given: string | undefined,
+  options: DashboardOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const port = Number(options.port);
+  if (!/^\d{1,5}$/.test(options.port) || port > 65_535)
+    return talk(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
+  const { cluster } = options;
+  const found = cluster === undefined ? ok(given) : await memberOf(cluster === true ? "test" : cluster);
+  if (!found.ok) return talk(1, found.error);
+  const place = found.value;
+  // In a test cluster of ours, all members may be asked.
+  const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
+  const request = await attachRequest(place, { ...options, cidr });
+  if (!request.ok) return talk(2, request.error);
+  const attached = await attachPool(request.value);
+  if (!attached.ok) return talk(1, problemText(attached.error));
+  const pool = attached.value;
+  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(place, options));
+  try {
+    const url = await pages.serve(port);
+    if (!url.ok) return talk(2, url.error);
+    process.stdout.write(`${url.value}\n`);
+    talk(
+      0,
+      "open this address in a browser on this machine. Keep it private: anyone who has it can see the pool. Press Ctrl-C to stop.",
+    );
+    await stopped;
+    return 0;
+  } finally {
+    await pages.end();
+    await pool.detach();
+  }
+}
+
+async function memberOf(name: string): Promise<Result<string | undefined, string>> {
+  const answer = await tellCluster(name, { kind: "status" });
+  if (!answer.ok) return answer;
+  const status = answer.value.isDone ? answer.value.status : undefined;
+  const address = status?.runs === "sockets" ? status.agents[0]?.address : undefined;
+  return address === undefined ? fail(`${name} has no member on loopback that could be asked`) : ok(address);
+}
+
+/** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
+function shownInfo(view: PoolView): Pick<PoolInfo, "name" | "kind"> {
+  const { datacenters, kind, plane } = preflightReport(view);
+  const own = datacenters[0]?.name ?? "";
+  const name = own === "" ? view.info.name : own;
+  return { name: plane === "wan" ? "WAN" : `${name} LAN`, kind };
+}

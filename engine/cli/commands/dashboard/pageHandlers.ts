@@ -1,0 +1,124 @@
+/** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
+import type { PoolSource } from "../../../observe/client/source.ts";
+import { LENGTH_MAX } from "../../../view/filter.ts";
+import { NO_KEYRING } from "../../../view/keyring.ts";
+import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
+import { metSideWords, type PoolWords } from "../../input/accessArguments.ts";
+import { typedWord } from "../../../base/shell.ts";
+import type { Handlers, SidesRequest } from "../../../../webview/protocol.ts";
+
+export interface PageHandlersOptions {
+  readonly pool: PoolSource;
+  readonly words: PoolWords;
+  readonly sendSnapshot: () => void;
+}
+
+export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions): Handlers {
+  const from = (): string => words.reading(pool.snapshot());
+  const runbook = (): Promise<never> =>
+    inTerminal(`unmix plan ${metSideWords(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+  return {
+    snapshot: () => Promise.resolve(sendSnapshot()),
+    agentMetrics: () =>
+      pool.agentMetrics?.() ??
+      Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),
+    keyring: () => pool.keyring?.() ?? Promise.resolve(NO_KEYRING),
+    wireMessages: (wish) =>
+      Promise.resolve(
+        pool.wireMessages?.(wish) ?? {
+          kind: "unknown",
+          reason: "No packets of this pool pass through here.",
+        },
+      ),
+    openFirewallRules: ({ edge, sides }) =>
+      inTerminal(`firewall ${sidesOf(pool.snapshot(), edge, sides)} ${from()}`),
+    saveFirewallRules: ({ edge }) =>
+      inTerminal(`firewall ${sidesOf(pool.snapshot(), edge, undefined)} ${from()} -o rules`),
+    forceLeaveCommands: ({ members }) => {
+      const filter = namesFilter(pool.snapshot(), members);
+      return filter === undefined
+        ? refuse(
+            "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
+          )
+        : inTerminal(`force-leave --filter ${typedWord(filter)} ${from()}`);
+    },
+    openJoinLine: () => inTerminal("lint ."),
+    whoChanged: () => inTerminal("lint ."),
+    sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
+    startRunbook: runbook,
+    openRunbook: runbook,
+    openRunbookFile: runbook,
+    runbookCommands: runbook,
+    sayOfStep: runbook,
+    sayStopped: runbook,
+    typeCommand: runbook,
+    saveRunbookFiles: runbook,
+    rehearseRunbook: runbook,
+    openPool: () => refuse("This page shows only the pool that the command was started for."),
+    verifyIsolation: () => {
+      const view = pool.snapshot();
+      return inTerminal(`unmix verify ${metSideWords(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
+    },
+    ...OF_ANY_POOL,
+  };
+}
+
+const cluster = (): Promise<never> => inTerminal("cluster --help");
+
+const OF_ANY_POOL = {
+  openCompatibility: () => refuse("Tested versions are listed in extension/docs/compatibility.md."),
+  showLog: () => refuse("Errors appear in the terminal where this command runs."),
+  copy: () => refuse("The browser copies by itself."),
+  poolCommand: ({ command }) =>
+    refuse(
+      command === "saveReport"
+        ? "Only VS Code saves a report. Copy the incident summary instead."
+        : "This page shows only the pool that the command was started for.",
+    ),
+  memberCommand: () => refuse("Only VS Code can ask a single member."),
+  injectFault: cluster,
+  undoFault: cluster,
+  steerCluster: cluster,
+  practice: cluster,
+  noteSelected: () => Promise.resolve(),
+  moveTo: notRecorded,
+  goLive: notRecorded,
+  step: notRecorded,
+  play: notRecorded,
+} satisfies Partial<Handlers>;
+
+function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
+  const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);
+  const met = sides === undefined && edge?.from === edge?.to ? metSideWords(view) : undefined;
+  if (met !== undefined) return met;
+  const [a, b] =
+    sides === undefined || sides.a.length + sides.b.length === 0
+      ? [edge?.from, edge?.to]
+      : [datacenterOf(view, sides.a), datacenterOf(view, sides.b)];
+  return `--a ${typedWord(a ?? "DC")} --b ${typedWord(b ?? "DC")}`;
+}
+
+/** The datacenter of all these members; undefined if they are in several, and then the side must be written as ranges. */
+function datacenterOf(view: PoolView, members: readonly MemberId[]): string | undefined {
+  const names = new Set(members.filter((id) => id < view.count).map((id) => memberRow(view, id).datacenter));
+  return names.size === 1 ? [...names][0] : undefined;
+}
+
+/** Exactly these members, whose namesakes have to stay. Undefined if a filter can't say it: it has no way to write a `"`. */
+function namesFilter(view: PoolView, members: readonly MemberId[]): string | undefined {
+  const names = members.filter((id) => id < view.count).map((id) => memberRow(view, id).name);
+  const filter = names.map((name) => `"=${name}"`).join(" | ");
+  return names.some((name) => name.includes('"')) || filter.length > LENGTH_MAX ? undefined : filter;
+}
+
+function inTerminal(words: string): Promise<never> {
+  return refuse(`Nothing is written from a browser. In a terminal: lanekeeper ${words.trim()}`);
+}
+
+function notRecorded(): Promise<never> {
+  return refuse("This is a live pool. Only recordings have other moments.");
+}
+
+function refuse(why: string): Promise<never> {
+  return Promise.reject(new Error(why));
+}

@@ -1,0 +1,191 @@
+/**
+ * `lanekeeper diagnose FILE…`: reads pasted output and prints the kind of mix and the first safe step. Needs no key and
+ * no network, and sends nothing. Exit codes: 0 apart as far as the text shows, 1 a mix or another problem, 2 wrong use, or
+ * the text is not enough to tell.
+ */
+import { jsonText } from "../../base/json.ts";
+import { reasonOf } from "../../io/files/fileReason.ts";
+import type { Readable, Writable } from "node:stream";
+import { visible } from "../../base/visible.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { StartFile } from "../../protocol/products/dataFolder.ts";
+import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import {
+  diagnoseRead,
+  type Diagnosis,
+  type ReadText,
+  type Verdict,
+} from "../../diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
+import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
+import { parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { checksText, checkText, FIRST, inWords } from "../../diagnose/verdict/steps.ts";
+import { readDebugFolders, readGiven } from "../../io/files/debugArchive.ts";
+import { readStartFiles } from "../../io/files/startFiles.ts";
+import { openText, UnreadableText } from "../../io/files/readText.ts";
+import { terminalOf } from "../terminal.ts";
+import type { Command } from "commander";
+import { formatOption } from "../options.ts";
+
+export interface DiagnoseOptions {
+  /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
+  readonly lane: readonly string[];
+  readonly output: "json" | "text";
+}
+
+export interface DiagnoseStreams {
+  readonly stdin: Readable;
+  readonly stdout: Writable;
+  readonly stderr: Writable;
+}
+
+const EXIT_CODES: Readonly<Record<Verdict, number>> = { apart: 0, mix: 1, problem: 1, unknown: 2 };
+
+export function addCommand(program: Command): void {
+  program
+    .command("diagnose")
+    .argument(
+      "<file...>",
+      "output of `members` or `raft list-peers`, logs, or what `consul debug` or `nomad operator debug` wrote, up to 8 GB each; - for standard input; an agent's data folder shows which members it rejoins when it starts",
+    )
+    .description("find out from pasted output whether pools have merged, and what to do first")
+    .option(
+      "--lane <what>",
+      "IP ranges, datacenters or names that should form one pool, such as 10.1.0.0/16, dc1 or 'dev-*'; repeat it for each pool",
+      (lane: string, lanes: readonly string[]) => [...lanes, lane],
+      [],
+    )
+    .addOption(formatOption())
+    .action(async (files: string[], options: DiagnoseOptions) => {
+      process.exitCode = await runDiagnose(files, options);
+    });
+}
+
+/** Runs the command and returns its exit code; `-` reads standard input. */
+export async function runDiagnose(
+  files: readonly string[],
+  { lane, output }: DiagnoseOptions,
+  streams: DiagnoseStreams = process,
+): Promise<number> {
+  // Node opens each of the three when it is first asked for.
+  const { stdout } = streams;
+  const lanes = lanesOf(lane);
+  const folders = await readDebugFolders(files);
+  const starts = readStartFiles(files.filter((file) => !folders.some(({ name }) => name === file)));
+  const given = starts.ok ? await readAll(starts.value.others, streams) : starts;
+  const texts = given.ok ? ok([...folders, ...given.value]) : given;
+  const problem = !lanes.ok ? lanes.error : !texts.ok ? texts.error : undefined;
+  if (!lanes.ok || !starts.ok || !texts.ok) {
+    streams.stderr.write(`lanekeeper diagnose: ${visible(problem ?? "")}\n`);
+    return 2;
+  }
+  const isOnlyStart = texts.value.length === 0 && starts.value.files.length > 0;
+  const diagnosis = isOnlyStart ? undefined : diagnoseRead(texts.value, lanes.value);
+  const start =
+    starts.value.files.length === 0
+      ? undefined
+      : nextStart(starts.value.files, lanes.value, presentIn(texts.value));
+  stdout.write(
+    output === "json"
+      ? `${jsonText(resultJson(diagnosis ?? diagnoseRead([], lanes.value), start, starts.value.files))}\n`
+      : inOrder(
+          diagnosis === undefined ? "" : diagnosisText(diagnosis, starts.value.others, terminalOf(stdout)),
+          start,
+        ),
+  );
+  return worst([diagnosis?.verdict, start?.verdict]);
+}
+
+/** A problem comes first. */
+function inOrder(diagnosis: string, start: NextStart | undefined): string {
+  if (start === undefined) return diagnosis;
+  const text = start.lines.map((line) => `${visible(line)}\n`).join("");
+  const parts = start.verdict === "problem" ? [text, diagnosis] : [diagnosis, text];
+  return parts.filter((part) => part !== "").join("\n");
+}
+
+/** A pool that is merged, or will be, counts more than what is not known. */
+function worst(verdicts: readonly (Verdict | undefined)[]): number {
+  const codes = verdicts.flatMap((verdict) => (verdict === undefined ? [] : [EXIT_CODES[verdict]]));
+  return codes.includes(1) ? 1 : Math.max(...codes);
+}
+
+/** Names that a list of today shows as alive. */
+function presentIn(texts: readonly ReadText[]): ReadonlySet<string> {
+  const lists = texts.flatMap(({ evidence }) => evidence.lists);
+  return new Set(lists.flatMap(({ members }) => members.filter(isPresent).map(({ name }) => name)));
+}
+
+function resultJson(
+  diagnosis: Diagnosis,
+  start: NextStart | undefined,
+  files: readonly StartFile[],
+): unknown {
+  const json = diagnosisJson(diagnosis);
+  if (start === undefined) return json;
+  const verdict = diagnosis.read.lines === 0 ? start.verdict : diagnosis.verdict;
+  return { ...json, verdict, nextStart: { verdict: start.verdict, files } };
+}
+
+function lanesOf(texts: readonly string[]): Result<Lane[], string> {
+  const lanes: Lane[] = [];
+  for (const text of texts) {
+    const lane = parseLane(text);
+    if (!lane.ok) return fail(`--lane: ${lane.error}`);
+    lanes.push(lane.value);
+  }
+  return ok(lanes);
+}
+
+async function readAll(
+  files: readonly string[],
+  streams: DiagnoseStreams,
+): Promise<Result<ReadText[], string>> {
+  const texts: ReadText[] = [];
+  for (const file of files) {
+    const name = file === "-" ? "standard input" : file;
+    try {
+      const given = file === "-" ? streams.stdin : openText(file);
+      texts.push({ name, argument: file, ...(await readGiven(name, given)) });
+    } catch (cause) {
+      return fail(
+        `cannot read ${name}: ${cause instanceof UnreadableText ? cause.message : reasonOf(cause)}`,
+      );
+    }
+  }
+  return ok(texts);
+}
+
+/** The published shape; `version` grows when it changes. */
+function diagnosisJson(diagnosis: Diagnosis): object {
+  const { verdict, findings, notes, gaps, unknowns, read, unread, unreadCount, cutOff } = diagnosis;
+  return {
+    version: 1,
+    verdict,
+    findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
+      ...rest,
+      toBeCertain: checksText(checks),
+      firstStep: FIRST[rest.step],
+      members: members.map(({ name, ip, port, state, agent }) => ({
+        name,
+        ip,
+        port,
+        state,
+        datacenter: agent.datacenter,
+      })),
+      // Lines without a year count from 1970.
+      since: sinceMs === undefined || sinceMs < Date.UTC(1971) ? null : new Date(sinceMs).toISOString(),
+    })),
+    notes,
+    /** What would settle an unknown verdict, the first step first. */
+    settledBy: gaps.map(({ ask }) => ask),
+    unknowns: [
+      ...gaps.map(({ what, ask }) => ({ what, run: inWords(ask) })),
+      ...unknowns.map(({ what, check }) => ({ what, run: checkText(check) })),
+    ],
+    read,
+    unread,
+    unreadCount,
+    cutOff,
+  };
+}

@@ -1,0 +1,162 @@
+/**
+ * `lanekeeper explain [TEXT|FILE|-]`: says what a log line, an error or a whole log means. Uses no network. Exit codes:
+ * 0 all known, 1 something is not known, 2 wrong use.
+ */
+import { jsonText } from "../../base/json.ts";
+import { stat } from "node:fs/promises";
+import type { Readable, Writable } from "node:stream";
+import { openText, textParts, UnreadableText, type Bytes } from "../../io/files/readText.ts";
+import { reasonOf } from "../../io/files/fileReason.ts";
+import { explain, Explainer, type ExplainedText } from "../../diagnose/explain/explain.ts";
+import { explainText } from "../../diagnose/explain/explainText.ts";
+import { speakerOf } from "../../diagnose/explain/explanation.ts";
+import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
+import { PasteStream, readPaste } from "../../diagnose/input/paste.ts";
+import { diagnosisText, findingsText } from "../../diagnose/verdict/diagnosisText.ts";
+import { FIRST } from "../../diagnose/verdict/steps.ts";
+import { terminalOf } from "../terminal.ts";
+import type { Command } from "commander";
+import { formatOption } from "../options.ts";
+
+export interface ExplainStreams {
+  readonly stdin: Readable;
+  readonly stdout: Writable;
+  readonly stderr: Writable;
+}
+
+export interface ExplainOptions {
+  readonly output: "json" | "text";
+  readonly all?: boolean;
+}
+
+export function addCommand(program: Command): void {
+  program
+    .command("explain")
+    .argument(
+      "[text...]",
+      "a log line, an error message, or a log file of up to 8 GB (default: standard input)",
+    )
+    .description("explain log lines of Consul, Serf, Nomad or memberlist, and what to do")
+    .addOption(formatOption())
+    .option(
+      "--all",
+      "also list routine lines, every unknown line, and the upstream source of each line",
+      false,
+    )
+    .action(async (words: string[], options: ExplainOptions) => {
+      process.exitCode = await runExplain(words, options);
+    });
+}
+
+/** Runs the command and returns its exit code. `words` are a text or the name of a file; none or `-`: standard input. */
+export async function runExplain(
+  words: readonly string[],
+  { output, all = false }: ExplainOptions,
+  { stdin, stdout, stderr }: ExplainStreams = process,
+): Promise<number> {
+  const given = await explainGiven(words.join(" "), { stdin, stderr }).catch((cause: unknown) =>
+    cause instanceof UnreadableText ? cause.message : reasonOf(cause),
+  );
+  if (typeof given === "string") {
+    stderr.write(`lanekeeper explain: cannot read the log: ${given}\n`);
+    return 2;
+  }
+  const { explained } = given;
+  if (explained.messages === 0) {
+    stderr.write("lanekeeper explain: give a log line or an error, or pipe a log in\n");
+    return 2;
+  }
+  const { lists, stores } = given.log.evidence;
+  // What a single line says is told by its explanation, unless it is a whole page in JSON.
+  const together = diagnoseRead(
+    explained.messages > 1 || lists.some(({ ring }) => ring !== undefined) ? [given.log] : [],
+  );
+  // A member list or a Raft configuration has no messages: `diagnose` reads those.
+  const isList =
+    explained.unknown === explained.messages &&
+    together.read.lists + together.read.raftConfigurations + stores.length > 0;
+  const terminal = terminalOf(stdout);
+  if (isList && output === "text") {
+    stdout.write(diagnosisText(together, [], terminal));
+    return 0;
+  }
+  stdout.write(
+    output === "json"
+      ? `${jsonText(explainJson(explained, together))}\n`
+      : `${findingsText(together, terminal)}${explainText(explained, all, terminal)}`,
+  );
+  return explained.unknown === 0 ? 0 : 1;
+}
+
+/** What is more likely a mistyped file than a log line. */
+const FILE_NAME = /^[\w./~-]+\.(log|txt|json)$/;
+
+interface Given {
+  readonly explained: ExplainedText;
+  readonly log: ReadText;
+}
+
+async function explainGiven(
+  given: string,
+  { stdin, stderr }: Pick<ExplainStreams, "stdin" | "stderr">,
+): Promise<Given> {
+  if (given === "" || given === "-") return explainStream(stdin, "standard input");
+  const found = await stat(given).catch(() => undefined);
+  // A pipe of the shell, such as `<(journalctl -u consul)`, is no regular file.
+  const isReadable = found !== undefined && !found.isDirectory();
+  if (isReadable) return explainStream(openText(given), given);
+  if (FILE_NAME.test(given)) stderr.write(`lanekeeper explain: no file ${given}; treated as a log line\n`);
+  const name = "the text";
+  return { explained: explain(given), log: { name, ...readPaste(given, name) } };
+}
+
+/** Reads the log in pieces, because a journal may be larger than memory. */
+async function explainStream(log: Bytes, name: string): Promise<Given> {
+  const explainer = new Explainer();
+  const together = new PasteStream(name);
+  for await (const part of textParts(log)) {
+    explainer.add(part);
+    together.add(part);
+  }
+  return { explained: explainer.end(), log: { name, ...together.end() } };
+}
+
+/** The published shape; `version` grows when it changes. */
+function explainJson(
+  { explained, messages, unknown, isCutOff }: ExplainedText,
+  { findings }: Diagnosis,
+): unknown {
+  return {
+    version: 1,
+    /** What the lines show together, as `diagnose` says it. */
+    together: findings.map(({ kind, certainty, sentence, step }) => ({
+      kind,
+      certainty,
+      sentence,
+      firstStep: FIRST[step],
+    })),
+    messages,
+    unknown,
+    cutOff: isCutOff,
+    explained: explained.map(({ entry, count, others, answer, causes }) => ({
+      line: entry.line,
+      count,
+      others,
+      level: entry.level,
+      logger: entry.logger,
+      message: entry.message,
+      known: answer.kind === "known",
+      ...(answer.kind === "known"
+        ? {
+            id: answer.explanation.of.id,
+            saidBy: speakerOf(answer.explanation.of, entry.logger),
+            weight: answer.explanation.of.weight,
+            means: answer.explanation.means,
+            todo: answer.explanation.todo,
+            source: answer.explanation.of.source,
+          }
+        : { nearest: answer.nearest.map(({ id, example, source }) => ({ id, example, source })) }),
+      reasons: causes.map(({ of, means, todo }) => ({ id: of.id, means, todo, source: of.source })),
+    })),
+  };
+}

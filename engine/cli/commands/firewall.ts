@@ -1,0 +1,169 @@
+/** `lanekeeper firewall`: writes a rule set for two sides of a pool. Exit codes: 0 written, 1 refused, 2 wrong use. */
+import { mkdir, stat, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { fail, type Result } from "../../base/result.ts";
+import { utcText } from "../../base/time.ts";
+import { t } from "../../base/sentence.ts";
+import type { Widening } from "../../remediate/firewall/cidrs.ts";
+import type { RuleFile } from "../../remediate/firewall/dialect.ts";
+import { DIALECTS, dialectOf } from "../../remediate/firewall/formats/index.ts";
+import { buildPolicy, CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
+import { setReadme } from "../../remediate/runbook/ruleSet.ts";
+import type { Policy } from "../../remediate/firewall/policy.ts";
+import {
+  readRoster,
+  readSides,
+  sourcesOf,
+  type RosterOptions,
+  type SideOptions,
+} from "../input/rosterSource.ts";
+import type { GossipProduct } from "../../lint/model/agent.ts";
+import { VERSION } from "../../base/version.ts";
+import { talk, type CommandProblem } from "../terminal.ts";
+import { Option, type Command } from "commander";
+import { apiOptions, rosterOptions } from "../options.ts";
+
+export interface FirewallOptions extends RosterOptions, SideOptions {
+  /** Product whose agents count, if `from` is a folder of agent configs. */
+  readonly product?: GossipProduct;
+  readonly dialect: string;
+  readonly output?: string;
+  readonly wan: boolean;
+  readonly serverRpc: boolean;
+  readonly wholeAddresses: boolean;
+  readonly raftIsApart: boolean;
+  /** `24,64`: how short the prefixes of widened ranges may become, for IPv4 and IPv6. */
+  readonly widen?: string;
+  readonly confirmWithin: string;
+}
+
+export function addCommand(program: Command): void {
+  apiOptions(rosterOptions(program.command("firewall"), "a folder of agent configs"))
+    .description("write firewall rules that separate two sides of a pool; applies none")
+    .requiredOption(
+      "--a <side>",
+      "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'",
+    )
+    .requiredOption("--b <side>", "side B, in the same way")
+    .addOption(
+      new Option("--format, --dialect <format>", "format of the rules")
+        .choices(DIALECTS.map(({ id }) => id))
+        .default("nftables"),
+    )
+    .addOption(
+      new Option("--product <product>", "with a folder of configs: product whose agents to use").choices([
+        "consul",
+        "nomad",
+        "serf",
+        "memberlist",
+      ]),
+    )
+    .option(
+      "-o, --output <folder>",
+      "folder for the whole rule set with its scripts (default: print the rules)",
+    )
+    .option("--wan", "in a LAN pool: block the servers' WAN gossip port too", false)
+    .option("--server-rpc", "block the servers' RPC port too", false)
+    .option(
+      "--whole-addresses",
+      "block all traffic between the two sides, including SSH, not only gossip",
+      false,
+    )
+    .option(
+      "--raft-is-apart",
+      "confirm that you ran `raft list-peers` on every server and saw no server of the other side",
+      false,
+    )
+    .option(
+      "--widen <bits>",
+      "allow wider IP ranges, which may include unknown hosts: shortest IPv4,IPv6 prefix, such as 24,64",
+    )
+    .option(
+      "--confirm-within <seconds>",
+      "seconds until applied rules are rolled back unless you confirm them on the host; 0 turns this off",
+      "60",
+    )
+    .action(async (options: FirewallOptions) => {
+      process.exitCode = await firewall(options);
+    });
+}
+
+export async function firewall(options: FirewallOptions): Promise<number> {
+  const dialect = dialectOf(options.dialect);
+  if (dialect === undefined)
+    return talk(
+      2,
+      `"${options.dialect}" isn't a firewall format; choose one of ${DIALECTS.map(({ id }) => id).join(", ")}`,
+    );
+  const policy = await readPolicy(options);
+  if (!policy.ok) return talk(policy.error.code, policy.error.text);
+  for (const warning of policy.value.warnings) talk(0, `note: ${warning}`);
+  const files = dialect.render(policy.value);
+  if (options.output === undefined) {
+    process.stdout.write(files[0]?.text ?? "");
+    return 0;
+  }
+  const readme = { name: "README.md", text: setReadme(policy.value, dialect) };
+  return write(options.output, [...files, readme]);
+}
+
+async function readPolicy(options: FirewallOptions): Promise<Result<Policy, CommandProblem>> {
+  const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
+  const widening = options.widen === undefined ? CAREFUL.widening : readWidening(options.widen);
+  if (widening === undefined)
+    return wrong(`--widen needs two prefix lengths such as 24,64, not "${options.widen ?? ""}"`);
+  if (!/^\d{1,5}$/.test(options.confirmWithin))
+    return wrong("--confirm-within needs a number of seconds; 0 turns the rollback off");
+  const [from, ...others] = sourcesOf(options);
+  const isConfigs = from !== undefined && others.length === 0 && (await isFolder(from));
+  const source = await (isConfigs
+    ? (await import("../input/configSource.ts")).readConfigRoster({ ...options, from })
+    : readRoster(options));
+  if (!source.ok) return wrong(source.error);
+  const { roster, observerIps } = source.value;
+  const sides = readSides(roster, options);
+  if (!sides.ok) return sides;
+  const policy = buildPolicy(roster, sides.value, {
+    ports: { wan: options.wan, serverRpc: options.serverRpc, everything: options.wholeAddresses },
+    widening,
+    observerIps,
+    confirmWithinSeconds: Number(options.confirmWithin),
+    raftIsApart: options.raftIsApart,
+    written: `${utcText(Date.now())} by Lanekeeper ${VERSION}`,
+  });
+  if (policy.ok) return policy;
+  const { kind, message, advice, members } = policy.error;
+  const how =
+    members.length === 0
+      ? ""
+      : kind === "noAddress"
+        ? " To leave a member out, use --assign NAME=apart."
+        : " For each, add --assign NAME=a, NAME=b or NAME=apart.";
+  return fail({ code: 1, text: t`${message} ${advice}${how}` });
+}
+
+async function isFolder(place: string): Promise<boolean> {
+  return stat(place).then(
+    (found) => found.isDirectory(),
+    () => false,
+  );
+}
+
+async function write(folder: string, files: readonly Pick<RuleFile, "name" | "text">[]): Promise<number> {
+  await mkdir(folder, { recursive: true });
+  for (const { name, text } of files) {
+    await writeFile(path.join(folder, name), text, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
+  }
+  return talk(0, `wrote ${files.map(({ name }) => path.join(folder, name)).join(", ")}`);
+}
+
+function readWidening(text: string): Widening | undefined {
+  const match = /^(\d{1,2}),(\d{1,3})$/.exec(text);
+  const widening = { prefixBitsV4: Number(match?.[1]), prefixBitsV6: Number(match?.[2]) };
+  const isSane =
+    widening.prefixBitsV4 >= 8 &&
+    widening.prefixBitsV4 <= 32 &&
+    widening.prefixBitsV6 >= 16 &&
+    widening.prefixBitsV6 <= 128;
+  return isSane ? widening : undefined;
+}

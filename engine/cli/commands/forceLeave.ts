@@ -1,0 +1,176 @@
+/** `lanekeeper force-leave`: writes a script for each side. Exit codes: 0 written, 1 nobody may be, 2 wrong use. */
+import { mkdir, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t, textOf } from "../../base/sentence.ts";
+import { placed, type Roster } from "../../remediate/firewall/roster.ts";
+import {
+  membersAgainstRest,
+  splitMembers,
+  type SideKey,
+  type SidesRule,
+} from "../../remediate/firewall/sides.ts";
+import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
+import { RING_WAY, RUN } from "../../diagnose/verdict/steps.ts";
+import { agentLists, toldLists } from "../../remediate/runbook/observation.ts";
+import { LEAVE_DEFAULTS, planForceLeave } from "../../remediate/runbook/forceLeave.ts";
+import { forceLeaveScript } from "../../remediate/runbook/forceLeaveScript.ts";
+import { defaultStyle, LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
+import { parseFilter } from "../../view/filter.ts";
+import type { PoolView } from "../../view/view.ts";
+import {
+  forgottenText,
+  readRoster,
+  readSides,
+  type RosterOptions,
+  type RosterSource,
+} from "../input/rosterSource.ts";
+import { talk, type CommandProblem } from "../terminal.ts";
+import { Option, type Command } from "commander";
+import { apiOptions, bothSidesOptions } from "../options.ts";
+
+export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
+  /** One source, or one of each side. Not needed if an API is asked. */
+  readonly from?: readonly string[];
+  readonly a?: string;
+  readonly b?: string;
+  readonly assign: readonly string[];
+  readonly filter?: string;
+  readonly style?: string;
+  readonly output?: string;
+  readonly batchSize: string;
+  readonly pause: string;
+}
+
+export function addCommand(program: Command): void {
+  apiOptions(bothSidesOptions(program.command("force-leave")))
+    .description("write force-leave commands that remove each side's members from the other side; runs none")
+    .option("--a <side>", "side A: a datacenter, IP ranges, or names such as 'dev-*'")
+    .option("--b <side>", "side B, in the same way")
+    .option(
+      "--filter <filter>",
+      "instead of naming sides: force-leave the members that match, such as 'state:failed dc:dc2'",
+    )
+    .addOption(
+      new Option("--format, --style <format>", "format of the commands (default: fits the product)").choices([
+        ...LEAVE_STYLES,
+      ]),
+    )
+    .option("-o, --output <folder>", "folder for one script per side (default: print them)")
+    .option("--batch-size <number>", "members to force-leave before each pause", "5")
+    .option("--pause <seconds>", "length of each pause, in seconds", "10")
+    .action(async (options: ForceLeaveOptions) => {
+      process.exitCode = await forceLeave(options);
+    });
+}
+
+export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
+  const style = options.style as LeaveStyle | undefined;
+  if (style !== undefined && !LEAVE_STYLES.includes(style))
+    return talk(2, `"${style}" isn't a style; choose one of ${LEAVE_STYLES.join(", ")}`);
+  const [batchSize, pauseSeconds] = [Number(options.batchSize), Number(options.pause)];
+  if (!Number.isInteger(batchSize) || batchSize < 1) return talk(2, "--batch-size needs a number above 0");
+  if (!Number.isInteger(pauseSeconds) || pauseSeconds < 0)
+    return talk(2, "--pause needs a number of seconds");
+  const source = await readSource(options);
+  if (!source.ok) return talk(2, source.error);
+  const { roster, view } = source.value;
+  if (roster.kind === "ring") return talk(1, RING_WAY);
+  if (roster.isPartial === true)
+    talk(
+      0,
+      t`note: ACLs hide members from this list, and these commands don't force-leave hidden members: ${RUN.allNames}`,
+    );
+  const unread = unreadRows(roster);
+  if (unread !== undefined) return talk(1, t`${unread.message} ${unread.advice}`);
+  const sides = sidesRule(roster, view, options);
+  if (!sides.ok) return talk(sides.error.code, sides.error.text);
+  const split = splitMembers(roster.members, sides.value);
+  const undecided = [...split.unassigned, ...split.contested];
+  if (undecided.length > 0)
+    return talk(
+      1,
+      t`These have no side: ${namesText(undecided)}. ${forgottenText(undecided)}Name one with --assign NAME=a, NAME=b or NAME=apart.`,
+    );
+  const isOneSided = options.filter !== undefined;
+  const empty = (["a", "b"] as const).find((key) => split[key].length === 0);
+  if (empty !== undefined) return talk(1, emptyText(isOneSided, empty, sides.value[empty].name));
+  const names = { a: sides.value.a.name, b: sides.value.b.name };
+  const lists = view === undefined ? toldLists(source.value.lists, split) : agentLists(view, split);
+  const plan = planForceLeave(roster, split, names, { ...LEAVE_DEFAULTS, lists, batchSize, pauseSeconds });
+  const sets = plan.sets.filter(({ on }) => !isOneSided || on === "a");
+  for (const { sideName, targets, refused } of sets) {
+    talk(0, `${sideName}: ${targets.length} to force-leave, ${refused.length} left out`);
+    for (const { name, reason } of refused.slice(0, 20)) talk(0, `  left out: ${name}: ${textOf(reason)}`);
+  }
+  const texts = sets.map((set) => ({
+    name: `force-leave-${set.on}.sh`,
+    text: forceLeaveScript(plan, set, style ?? defaultStyle(roster.kind)),
+  }));
+  await write(texts, options.output);
+  return sets.some(({ targets }) => targets.length > 0) ? 0 : 1;
+}
+
+async function readSource(options: ForceLeaveOptions): Promise<Result<RosterSource, string>> {
+  const { from: [first, ...others] = [], ...access } = options;
+  const source = await readRoster(first === undefined ? access : { ...access, from: first });
+  if (!source.ok) return source;
+  const rosters: Roster[] = [];
+  for (const from of others) {
+    const other = await readRoster({ ...access, from });
+    if (!other.ok) return other;
+    rosters.push(other.value.roster);
+  }
+  return ok({ ...source.value, roster: placed(source.value.roster, rosters) });
+}
+
+/** Says why a side is empty. To go on would be dangerous: after a mistyped name, everybody else would be forced out. */
+function emptyText(isOneSided: boolean, side: SideKey, name: string): string {
+  if (!isOneSided) return `side "${name}" has no members; \`lanekeeper observe\` shows the datacenters`;
+  return side === "b"
+    ? `no member matches "${name}"; write a condition like state:failed`
+    : `all members match "${name}", so no member would be left to run the commands`;
+}
+
+/** Two sides by name; or the members that a filter finds, against everybody else. */
+function sidesRule(
+  roster: Roster,
+  view: PoolView | undefined,
+  options: ForceLeaveOptions,
+): Result<SidesRule, CommandProblem> {
+  const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
+  const { a, b, filter: text } = options;
+  if (text === undefined) {
+    if (a === undefined || b === undefined)
+      return wrong("name both sides with --a and --b, or members with --filter");
+    return readSides(roster, { a, b, assign: options.assign });
+  }
+  if (view === undefined)
+    return wrong(
+      "--filter needs a live pool (--from HOST:PORT); with a file name the sides with --a and --b",
+    );
+  const filter = parseFilter(text);
+  const [problem] = filter.problems;
+  if (problem !== undefined) return wrong(`--filter: ${problem}`);
+  if (filter.isEmpty) return wrong("--filter is empty");
+  return ok(
+    membersAgainstRest(
+      text,
+      roster.members.map(({ id }) => id).filter((id) => filter.matches(view, id)),
+    ),
+  );
+}
+
+async function write(
+  texts: readonly { name: string; text: string }[],
+  output: string | undefined,
+): Promise<void> {
+  if (output === undefined) {
+    for (const { name, text } of texts)
+      process.stdout.write(`${texts.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
+    return;
+  }
+  await mkdir(output, { recursive: true });
+  for (const { name, text } of texts) await writeFile(path.join(output, name), text, { mode: 0o755 });
+  talk(0, `wrote ${texts.map(({ name }) => path.join(output, name)).join(", ")}`);
+}

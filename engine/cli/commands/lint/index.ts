@@ -1,0 +1,67 @@
+/** The options of `lanekeeper lint`. */
+import { Option, type Command } from "commander";
+import { LINT_FORMATS } from "../../options.ts";
+import type { LintArguments } from "./prepareRun.ts";
+
+type GivenOptions = Omit<LintArguments, "places" | "show"> & { readonly show?: LintArguments["show"] };
+
+export function addCommand(program: Command): void {
+  program
+    .command("lint")
+    .argument("[places...]", "folders and files with agent configs, or - for standard input", ["."])
+    .description("check agent configs for mistakes that would merge two gossip pools")
+    .addOption(new Option("--format <format>", "output format").choices(LINT_FORMATS).default("stylish"))
+    .addOption(
+      new Option("--fail-on <severity>", "exit with 1 if there are findings of this severity or higher")
+        .choices(["error", "warning"])
+        .default("warning"),
+    )
+    .addOption(
+      new Option(
+        "--show <severity>",
+        "lowest severity to print (default: warning; for json: information)",
+      ).choices(["error", "warning", "information", "hint"]),
+    )
+    .option("--baseline <file>", "file with accepted findings, which aren't reported again")
+    .option("--write-baseline <file>", "accept all current findings: save them to this file and report none")
+    .option("--fix", "apply the fixes that are safe without a choice; findings in the baseline stay", false)
+    .option("--dry-run", "with --fix: print the changes as a diff and write nothing")
+    .option("--config <file>", "lanekeeper.yaml to use (default: the nearest one)")
+    .option(
+      "--resolve",
+      "look up the names in join lists in DNS; without it, nothing leaves this machine",
+      false,
+    )
+    .option(
+      "--against <host:port>",
+      "compare join addresses and keys with a live pool, which is read once, as a guest",
+    )
+    .addOption(
+      new Option("--plane <plane>", "with --against: which gossip pool uses that address")
+        .choices(["lan", "wan"])
+        .default("lan"),
+    )
+    .option("--key-file <file>", "with --against: file with gossip keys in base64, one per line")
+    .option("--label <label>", "with --against: memberlist label of the pool")
+    .option("--stdin-filename <path>", "file name to use for standard input", "stdin.hcl")
+    .addHelpText("after", EXAMPLES)
+    .action(async (places: string[], options: GivenOptions) => {
+      const show = options.show ?? (options.format === "json" ? "information" : "warning");
+      const { runLint } = await import("./lint.ts");
+      process.exitCode = await runLint({ places, ...options, show });
+    });
+}
+
+const EXAMPLES = `
+Examples:
+  lanekeeper lint consul.d nomad.d
+  lanekeeper lint . --format sarif > lanekeeper.sarif
+  lanekeeper lint . --write-baseline lanekeeper-baseline.json
+  lanekeeper lint . --baseline lanekeeper-baseline.json
+  lanekeeper lint . --fix --dry-run
+  lanekeeper lint . - --stdin-filename consul.d/join.hcl < edited.hcl
+
+  lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt
+
+Exit codes: 0 nothing found, 1 findings, 2 wrong use or something could not be read.
+`;

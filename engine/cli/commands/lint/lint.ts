@@ -1,0 +1,171 @@
+/**
+ * `lanekeeper lint`: reads config files and prints findings. Data goes to stdout, messages for people to stderr. Exit
+ * codes: 0 nothing at or above `--fail-on`, 1 findings, 2 wrong use or something that could not be read.
+ */
+import { reasonOf } from "../../../io/files/fileReason.ts";
+import { readFile, writeFile } from "node:fs/promises";
+import type { Readable, Writable } from "node:stream";
+import { hideSecretsOf } from "../../../base/hideSecrets.ts";
+import { ok, type Result } from "../../../base/result.ts";
+import { visible } from "../../../base/visible.ts";
+import { newerBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
+import { judge, oncePerCause, type Judgement } from "../../../lint/config/judge.ts";
+import type { LintFinding, Severity } from "../../../lint/finding.ts";
+import { computedJoins } from "../../../lint/model/fleet.ts";
+import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
+import { sessionOf, type FleetSession } from "../../../lint/session.ts";
+import { prepareRun, type LintArguments, type LintRun } from "./prepareRun.ts";
+import { statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import type { FixedWorkspace } from "./fixes.ts";
+import { render, shownFrom } from "./render.ts";
+import { ALL_RULES } from "../../../io/files/rulePages.ts";
+
+export interface LintStreams {
+  readonly stdin: Readable;
+  readonly stdout: Writable & { readonly isTTY?: boolean };
+  readonly stderr: Writable;
+}
+
+const LOUDNESS: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
+
+/** Runs the command and returns its exit code; never throws because of what a file holds. */
+export async function runLint(args: LintArguments, streams: LintStreams = process): Promise<number> {
+  const prepared = await prepareRun(args, streams);
+  if (!prepared.ok) return misuse(streams, prepared.error);
+  const shownPath = shownFrom(prepared.value.workspace.root, args.format);
+  const whole = { ...prepared.value, options: { ...prepared.value.options, shownPath } };
+  try {
+    const { run, hasFailed } = args.fix
+      ? await fixed(whole, args, streams)
+      : { run: whole, hasFailed: false };
+    const live = await liveOf(run, args);
+    if (!live.ok) return misuse(streams, `--against: ${live.error}`);
+    const session = sessionOf(run.workspace.texts, run.options);
+    const judged = judge(session, live.value, run);
+    const code = await report(judged, session, run, args, streams);
+    return hasFailed ? 2 : code;
+  } catch (cause) {
+    if ((cause as { syscall?: unknown }).syscall === undefined) throw cause;
+    return misuse(streams, reasonOf(cause));
+  }
+}
+
+async function liveOf(
+  { workspace, options }: LintRun,
+  { against, plane = "lan", keyFile, label }: LintArguments,
+): Promise<Result<readonly LintFinding[], string>> {
+  if (against === undefined) return ok([]);
+  const { findAgainst } = await import("./against.ts");
+  return findAgainst({ place: against, plane, keyFile, label }, workspace.texts, options);
+}
+
+function misuse({ stderr }: LintStreams, message: string): 2 {
+  stderr.write(`${message}\n`);
+  return 2;
+}
+
+/** Applies all fixes that need no choice, writes them to disk, and returns the run with the new texts. */
+async function fixed(
+  run: LintRun,
+  { dryRun, format }: LintArguments,
+  { stdout, stderr }: LintStreams,
+): Promise<{ readonly run: LintRun; readonly hasFailed: boolean }> {
+  const { workspace } = run;
+  const { fixAll, writeFixes } = await import("./fixes.ts");
+  const fixes = fixAll(run);
+  if (dryRun === true) {
+    // A program that reads the report finds nothing else on standard output.
+    (format === "stylish" ? stdout : stderr).write(differences(fixes, workspace.texts));
+    return { run, hasFailed: false };
+  }
+  const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
+  stderr.write(`${lines.map(visible).join("\n")}\n`);
+  return {
+    run: { ...run, workspace: { ...workspace, texts: new Map([...workspace.texts, ...texts]) } },
+    hasFailed,
+  };
+}
+
+function differences({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>): string {
+  return [...texts]
+    .map(([name, text]) => {
+      const old = before.get(name) ?? "";
+      const hide = hideSecretsOf([old, text]);
+      const show = (line: string): string => hide(line).replace(/[^\t\r\n]+/g, visible);
+      return unifiedDiff(visible(name), old, text, show);
+    })
+    .join("");
+}
+
+async function report(
+  { all, fresh, stale, fingerprints: prints, excused }: Judgement,
+  session: FleetSession,
+  run: LintRun,
+  args: LintArguments,
+  { stdout, stderr }: LintStreams,
+): Promise<number> {
+  const { workspace } = run;
+  const causes = oncePerCause(
+    fresh.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]),
+    session.fleet,
+  );
+  const shown = [...causes.keys()];
+  const fingerprints = new Map([...causes].map(([shown, made]) => [shown, prints.get(made) ?? ""]));
+  if (stale.length > 0) stderr.write(staleText(stale, args.baseline ?? ""));
+  for (const line of workspace.skipped) stderr.write(`skipped ${line}\n`);
+  for (const line of workspace.unreadable) stderr.write(`cannot read ${line}\n`);
+  if (args.writeBaseline !== undefined) {
+    const kept = all.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]);
+    // A pipe, such as /dev/stdout, would be waited for.
+    const isFile = statOf(args.writeBaseline)?.isFile() === true;
+    const before = isFile ? await readFile(args.writeBaseline, "utf8").catch(() => "") : "";
+    const problem =
+      newerBaseline(before) ??
+      (await writeFile(args.writeBaseline, writeBaseline(kept, prints)).then(() => undefined, reasonOf));
+    if (problem !== undefined) {
+      stderr.write(`lanekeeper lint: cannot write ${args.writeBaseline}: ${problem}\n`);
+      return 2;
+    }
+    stderr.write(`${kept.length} findings written to ${args.writeBaseline}\n`);
+    return workspace.unreadable.length > 0 || workspace.lacksAgents ? 2 : 0;
+  }
+  const { shownPath = (name: string) => name } = run.options;
+  const unread = session
+    .unread()
+    .map(({ path, line, what }) => ({ place: visible(`${shownPath(path)}:${line}`), what }));
+  for (const { place, what } of unread) stderr.write(`not read ${place}: ${visible(what)}\n`);
+  const counts = {
+    files: workspace.texts.size,
+    agents: session.fleet.agents.length,
+    known: all.length - fresh.length,
+    minor: fresh.filter(({ severity }) => severity !== "hint" && LOUDNESS[severity] < LOUDNESS[args.show])
+      .length,
+    excused,
+    unread: unread.map(({ place }) => place),
+    computed: computedJoins(session.fleet).map(visible),
+  };
+  // A proof reads the whole repository, so only the fixes that this format mentions are proven.
+  const offered = shown.filter(({ fix }) =>
+    args.format === "sarif" ? fix !== undefined : args.format === "stylish" && fix?.isSafe === true,
+  );
+  const fixes =
+    offered.length > 0 ? (await import("./fixes.ts")).provenFixes(run, session, offered) : new Set<never>();
+  const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
+  stdout.write(render(found, args.format, stdout));
+  return exitCode(shown, workspace, args);
+}
+
+function staleText(stale: readonly BaselineEntry[], file: string): string {
+  const places = stale.map(({ path, rule }) => `  ${path}  ${rule}`).join("\n");
+  const what = stale.length === 1 ? "1 entry is" : `${stale.length} entries are`;
+  return `${what} no longer found; renew ${file} with --write-baseline:\n${places}\n`;
+}
+
+function exitCode(
+  shown: readonly LintFinding[],
+  { unreadable, lacksAgents }: Workspace,
+  { failOn }: LintArguments,
+): number {
+  if (unreadable.length > 0 || lacksAgents) return 2;
+  return shown.some(({ severity }) => LOUDNESS[severity] >= LOUDNESS[failOn]) ? 1 : 0;
+}

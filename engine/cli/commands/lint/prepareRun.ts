@@ -1,0 +1,165 @@
+/** What one run of `lanekeeper lint` works on: the files, how to judge them, and the baseline. */
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import type { Readable } from "node:stream";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { reasonOf } from "../../../io/files/fileReason.ts";
+import { readBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
+import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../../lint/config/config.ts";
+import { ignores, refiner, type Refine } from "../../../lint/config/judge.ts";
+import type { Severity } from "../../../lint/finding.ts";
+import { resolvableNames } from "../../../lint/model/fleet.ts";
+import { Source } from "../../../lint/model/source.ts";
+import { parseYaml } from "../../../lint/parse/yaml.ts";
+import { RULES } from "../../../lint/rules/index.ts";
+import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
+import { readStream } from "../../../io/files/decodeText.ts";
+import { discover, foldersAbove, rootOf, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import type { Format } from "./render.ts";
+import { RULE_NAMES } from "../../../io/files/rulePages.ts";
+
+export interface LintArguments {
+  /** Folders and files; `-` is standard input. */
+  readonly places: readonly string[];
+  readonly format: Format;
+  readonly failOn: "error" | "warning";
+  /** Less severe findings are not shown. */
+  readonly show: Severity;
+  readonly baseline?: string | undefined;
+  readonly writeBaseline?: string | undefined;
+  readonly fix: boolean;
+  /** With `fix`: print the differences, and write nothing. */
+  readonly dryRun?: boolean | undefined;
+  readonly config?: string | undefined;
+  /** The path that standard input stands for. */
+  readonly stdinFilename: string;
+  /** Gossip address of a member of a live pool to compare with, and how to read it. */
+  readonly against?: string | undefined;
+  readonly plane?: "lan" | "wan" | undefined;
+  readonly keyFile?: string | undefined;
+  readonly label?: string | undefined;
+  /** Ask DNS for the names in join lists. */
+  readonly resolve: boolean;
+}
+
+export interface LintRun {
+  readonly workspace: Workspace;
+  readonly options: SessionOptions;
+  /** What `lanekeeper.yaml` leaves out, by path relative to the workspace's root. */
+  readonly isIgnored: (name: string) => boolean;
+  readonly refine: Refine;
+  readonly baseline: readonly BaselineEntry[];
+}
+
+/** Reads the places as the linter does, for commands that need the fleet and no findings. */
+export function prepareReading(places: readonly string[], config?: string): Promise<Result<LintRun, string>> {
+  const quiet = { format: "stylish", failOn: "error", show: "error", fix: false } as const;
+  return prepareRun({ places, config, ...quiet, stdinFilename: "", resolve: false }, process);
+}
+
+/** Reads everything; the error says what could not be used, and why. */
+export async function prepareRun(
+  args: LintArguments,
+  streams: { readonly stdin: Readable },
+): Promise<Result<LintRun, string>> {
+  const places = args.places.filter((place) => place !== "-");
+  const readsStdin = places.length < args.places.length;
+  if (readsStdin && args.fix) return fail("--fix has no file to write to when it reads standard input");
+  if (args.dryRun === true && !args.fix) return fail("--dry-run shows what --fix would do; give both");
+  const root = rootOf(places);
+  const config = await loadConfig(args.config, root);
+  if (!config.ok) return config;
+  const baseline = await loadBaseline(args.baseline);
+  if (!baseline.ok) return baseline;
+  const globPath = globPathOf(config.value, root);
+  const ignoresPath = ignores(config.value.config);
+  const isIgnored = (name: string): boolean => ignoresPath(globPath(name));
+  const found = discover(places, isIgnored);
+  const workspace = readsStdin ? await withStdin(found, args.stdinFilename, streams.stdin) : found;
+  const { texts } = workspace;
+  const options = { rules: RULES, settings: config.value.config.settings, named: found.named };
+  return ok({
+    workspace,
+    isIgnored,
+    options: args.resolve
+      ? { ...options, settings: { ...options.settings, resolved: await resolveNames(texts, options) } }
+      : options,
+    refine: refiner(config.value.config, RULE_NAMES, globPath),
+    baseline: baseline.value,
+  });
+}
+
+/** Globs are relative to the folder of lanekeeper.yaml, file names to the linted folder. */
+function globPathOf({ folder }: ConfigFile, root: string): (name: string) => string {
+  const prefix = path.relative(folder, root).split(path.sep).join("/");
+  return (name) => path.posix.join(prefix, name);
+}
+
+async function loadBaseline(file: string | undefined): Promise<Result<readonly BaselineEntry[], string>> {
+  if (file === undefined) return ok([]);
+  const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
+  if (typeof text !== "string") return fail(`cannot read the baseline ${file}: ${reasonOf(text)}`);
+  const entries = readBaseline(text);
+  return entries.ok ? entries : fail(`${file}: ${entries.error}`);
+}
+
+/** Adds standard input as one file, in place of the one on disk: an editor may send an unsaved text. */
+async function withStdin(workspace: Workspace, filename: string, stdin: Readable): Promise<Workspace> {
+  const text = (await readStream(stdin)).toString("utf8");
+  const { texts, root, named } = workspace;
+  const name = path.relative(root, path.resolve(filename)).split(path.sep).join("/");
+  return { ...workspace, texts: new Map([...texts, [name, text]]), named: new Set([...named, name]) };
+}
+
+const NAMES = ["lanekeeper.yaml", "lanekeeper.yml"];
+
+interface ConfigFile {
+  readonly config: LintConfig;
+  /** The folder that globs are relative to: the file's own, or the workspace if there is no file. */
+  readonly folder: string;
+}
+
+/** The named file, else the nearest one from the workspace upwards; problems are lines of `file:line:column: what`. */
+async function loadConfig(named: string | undefined, root: string): Promise<Result<ConfigFile, string>> {
+  const file = named ?? nearestConfig(root);
+  if (file === undefined) return ok({ config: DEFAULT_CONFIG, folder: root });
+  const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
+  if (typeof text !== "string") return fail(`cannot read ${file}: ${reasonOf(text)}`);
+  const source = new Source(file, text);
+  const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
+  const lines = problems.map(({ message, span }) => {
+    const { line, column } = source.position(span.start);
+    return `${file}:${line}:${column}: ${message}`;
+  });
+  return lines.length === 0
+    ? ok({ config, folder: path.dirname(path.resolve(file)) })
+    : fail(lines.join("\n"));
+}
+
+/** Configs above the root of a repository don't count. */
+function nearestConfig(root: string): string | undefined {
+  return foldersAbove(root)
+    .flatMap((folder) => NAMES.map((name) => path.join(folder, name)))
+    .find((file) => statOf(file)?.isFile());
+}
+
+/** Each name has its own round trip; more at once only fill a resolver's queue. */
+const NAMES_AT_ONCE = 8;
+
+/** What DNS answers for each name that no file explains: all its addresses, IPv4 first, or none. */
+async function resolveNames(
+  texts: ReadonlyMap<string, string>,
+  options: SessionOptions,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const { resolveHost } = await import("../../../io/network/addresses.ts");
+  const names = [...resolvableNames(sessionOf(texts, { ...options, rules: [] }).fleet)];
+  const answers = new Map<string, readonly string[]>();
+  const ask = async (): Promise<void> => {
+    for (let name = names.shift(); name !== undefined; name = names.shift()) {
+      const found = await resolveHost(name);
+      answers.set(name, found.ok ? found.value : []);
+    }
+  };
+  await Promise.all(Array.from({ length: NAMES_AT_ONCE }, ask));
+  return answers;
+}

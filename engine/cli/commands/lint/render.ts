@@ -1,0 +1,103 @@
+/** Picks the report format, and names files so that a click finds them, whichever folders were linted. */
+import type { Writable } from "node:stream";
+import path from "node:path";
+import { unreachable } from "../../../base/assert.ts";
+import { hideSecrets } from "../../../base/hideSecrets.ts";
+import { visible } from "../../../base/visible.ts";
+import type { LintFinding, PlacedFix } from "../../../lint/finding.ts";
+import { githubReport } from "../../../lint/report/github.ts";
+import { jsonReport } from "../../../lint/report/json.ts";
+import { junitReport } from "../../../lint/report/junit.ts";
+import type { LintReport } from "../../../lint/report/report.ts";
+import { sarifReport } from "../../../lint/report/sarif.ts";
+import { stylishReport } from "../../../lint/report/stylish.ts";
+import type { LINT_FORMATS } from "../../options.ts";
+import { terminalOf } from "../../terminal.ts";
+import { VERSION } from "../../../base/version.ts";
+import { repositoryOf } from "../../../io/files/workspaceFiles.ts";
+import { withPage } from "../../../io/files/rulePages.ts";
+
+export type Format = (typeof LINT_FORMATS)[number];
+
+interface Found extends Omit<LintReport, "version"> {
+  readonly fixes: ReadonlySet<PlacedFix>;
+  readonly shownPath: (path: string) => string;
+}
+
+export function render(found: Found, format: Format, stdout: Writable): string {
+  const findings = found.findings.map((finding) => placed(printable(finding, found.fixes), found.shownPath));
+  const prints = findings.map(
+    (finding, i) => [finding, found.fingerprints.get(found.findings[i] ?? finding) ?? ""] as const,
+  );
+  const report: LintReport = { ...found, findings, fingerprints: new Map(prints), version: VERSION };
+  switch (format) {
+    case "stylish":
+      return stylishReport(report, terminalOf(stdout));
+    case "json":
+      return jsonReport(report);
+    case "sarif":
+      return sarifReport({ ...report, rules: report.rules.map(withPage) });
+    case "github":
+      return githubReport(report);
+    case "junit":
+      return junitReport(report);
+    default:
+      return unreachable(format);
+  }
+}
+
+/** The finding with the paths that its reader knows. */
+function placed(finding: LintFinding, shownPath: (path: string) => string): LintFinding {
+  const inside = <T extends { readonly path: string }>(each: T): T => ({
+    ...each,
+    path: shownPath(each.path),
+  });
+  const inFix = (fix: PlacedFix): PlacedFix => ({ ...fix, edits: fix.edits.map(inside) });
+  const { fix, choices, related } = finding;
+  return {
+    ...inside(finding),
+    related: related.map(inside),
+    ...(fix === undefined ? {} : { fix: inFix(fix) }),
+    ...(choices === undefined ? {} : { choices: choices.map(inFix) }),
+  };
+}
+
+/**
+ * A report is printed into build logs and kept by services: nothing that a file says becomes a command or a colour there,
+ * and a fix that would insert a key is left to the editor.
+ */
+function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFinding {
+  const { fix, choices, ...rest } = finding;
+  const isShown = (each: PlacedFix): boolean =>
+    proven.has(each) && each.edits.every(({ text }) => hideSecrets(text) === text);
+  const shown = choices?.filter(isShown) ?? [];
+  return {
+    ...rest,
+    path: visible(rest.path),
+    message: visible(rest.message),
+    related: rest.related.map((place) => ({
+      ...place,
+      path: visible(place.path),
+      message: visible(place.message),
+    })),
+    ...(fix === undefined || !isShown(fix) ? {} : { fix: { ...fix, title: visible(fix.title) } }),
+    ...(shown.length === 0 ? {} : { choices: shown }),
+  };
+}
+
+/** A terminal opens paths from its own folder on, and a service that shows the code those of the repository. */
+export function shownFrom(folder: string, format: Format): (name: string) => string {
+  if (format === "json" || format === "junit") return (name) => name;
+  const place =
+    format === "stylish"
+      ? path.relative(process.cwd(), folder).split(path.sep).join("/")
+      : placeInRepository(folder);
+  return (name) => path.posix.join(place, name);
+}
+
+/** The folder's path in its repository; outside of one, its path from the current folder if it is below that. */
+function placeInRepository(folder: string): string {
+  const top = repositoryOf(folder) ?? process.cwd();
+  const place = path.relative(top, folder).split(path.sep).join("/");
+  return place === ".." || place.startsWith("../") || path.isAbsolute(place) ? "" : place;
+}

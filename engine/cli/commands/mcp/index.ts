@@ -1,0 +1,28 @@
+/**
+ * `lanekeeper mcp [POOL…]`: answers an assistant's questions by the Model Context Protocol. Reaches only pools that the command
+ * names. Exit codes: 0 the client has ended it, 2 wrong use.
+ */
+import type { Command } from "commander";
+import type { PoolAccess } from "../../../io/network/attachRequest.ts";
+import { keyFileOption, planeOption } from "../../options.ts";
+
+export function addCommand(program: Command): void {
+  program
+    .command("mcp")
+    .argument("[pool...]", "pools that the assistant may ask about: HOST:PORT, or the URL of an HTTP API")
+    .description(
+      "answer questions of an assistant over standard input and output (MCP); every tool only reads",
+    )
+    .addOption(keyFileOption())
+    .option("--label <label>", "memberlist label of the pools")
+    .option(
+      "--token-file <file>",
+      "file with the ACL token for HTTP APIs (default: as `consul` and `nomad` read it)",
+    )
+    .option("--ca-file <file>", "CA certificate for https addresses, PEM")
+    .addOption(planeOption("which gossip pool uses these addresses"))
+    .action(async (places: string[], options: Omit<PoolAccess, "cidr">) => {
+      const { serveMcp } = await import("./server.ts");
+      await serveMcp(places, { ...options, cidr: [] });
+    });
+}

@@ -1,0 +1,215 @@
+/**
+ * The questions that an assistant may ask, as tools of the Model Context Protocol. Each only reads. Tools that ask a live pool
+ * reach the pools that the user named when the server was started, and no others.
+ */
+import { Readable, Writable } from "node:stream";
+import * as v from "valibot";
+import { hideSecrets } from "../../../base/hideSecrets.ts";
+import { joined, textOf } from "../../../base/sentence.ts";
+import { visible } from "../../../base/visible.ts";
+import { explain } from "../../../diagnose/explain/explain.ts";
+import { explainText } from "../../../diagnose/explain/explainText.ts";
+import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
+import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../diagnose/verdict/diagnosisText.ts";
+import { boardOf } from "../../../remediate/runbook/runbook.ts";
+import { stepText } from "../../../remediate/runbook/runbookText.ts";
+import { attachPool } from "../../../io/network/attach.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { runLint } from "../lint/lint.ts";
+import { findingLines, poolText } from "../../poolOutput.ts";
+import { nothingRead } from "../unmix/runbookSource.ts";
+import { readJoinSide, withoutLogins } from "../../input/joinSide.ts";
+import { problemText } from "../../terminal.ts";
+import { readJournal } from "../../../io/files/runbookFolder.ts";
+
+/** The pools that the user named, and how to reach them. */
+export interface AllowedPools {
+  readonly places: readonly string[];
+  readonly access: PoolAccess;
+}
+
+export interface ToolAnswer {
+  readonly isError: boolean;
+  readonly text: string;
+}
+
+export interface Tool {
+  readonly name: string;
+  readonly title: string;
+  readonly description: string;
+  /** The arguments by name, each with what it is; all are needed. */
+  readonly takes: Readonly<Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>>;
+  readonly run: (given: Given, pools: AllowedPools) => Promise<ToolAnswer>;
+}
+
+type Given = Readonly<Record<string, string | readonly string[]>>;
+
+const POOL = {
+  is: "pool",
+  what: "a pool that the user named for this server, written as it is there",
+} as const;
+
+export const TOOLS: readonly Tool[] = [
+  {
+    name: "lint_configs",
+    title: "Lint agent configs",
+    description:
+      "Find what would merge two gossip pools in configs of Consul, Serf, Nomad, Loki, Tempo or Mimir. Prints findings as JSON; reads files only.",
+    takes: { paths: { is: "texts", what: "files and folders on this machine" } },
+    run: lintConfigs,
+  },
+  {
+    name: "list_members",
+    title: "List the members of a pool",
+    description:
+      "Show who is in a live gossip pool, and whether it has merged with another one. Joins nothing.",
+    takes: { pool: POOL },
+    run: listMembers,
+  },
+  {
+    name: "diagnose_output",
+    title: "Diagnose pasted output",
+    description:
+      "Find out from output of `consul members`, `serf members`, `raft list-peers` or from logs whether pools have merged, and what to do first.",
+    takes: { text: { is: "text", what: "the output, with the command lines if possible" } },
+    run: ({ text }) =>
+      Promise.resolve(answer(diagnosisText(diagnose([{ name: "the text", text: String(text) }])))),
+  },
+  {
+    name: "explain_log",
+    title: "Explain log lines",
+    description:
+      "Explain log lines or errors of Consul, Serf, Nomad or memberlist, and what to do about them.",
+    takes: { text: { is: "text", what: "one or more log lines" } },
+    run: ({ text }) => Promise.resolve(answer(explainText(explain(String(text)), false))),
+  },
+  {
+    name: "check_join",
+    title: "Check a join",
+    description:
+      "Before one agent joins another: would the join merge two clusters? Asks both sides, joins nothing.",
+    takes: { from: POOL, to: POOL },
+    run: checkJoinOf,
+  },
+  {
+    name: "runbook_step",
+    title: "Show the open step of a runbook",
+    description:
+      "Show the open step of a runbook that `lanekeeper unmix plan` made: why, who, and when it is done. Changes nothing.",
+    takes: { folder: { is: "text", what: "the runbook's folder on this machine" } },
+    run: runbookStep,
+  },
+];
+
+/** Answers a call with arguments of any form. */
+export async function callTool(name: string, given: unknown, pools: AllowedPools): Promise<ToolAnswer> {
+  const tool = TOOLS.find((each) => each.name === name);
+  if (tool === undefined) return refusal(`There is no tool ${name}.`);
+  const wanted = Object.fromEntries(
+    Object.entries(tool.takes).map(([key, { is }]) => [
+      key,
+      is === "texts" ? v.array(v.string()) : v.string(),
+    ]),
+  );
+  const read = v.safeParse(v.strictObject(wanted), given ?? {});
+  return read.success
+    ? tool.run(read.output, pools)
+    : refusal(`${name} takes ${Object.keys(tool.takes).join(", ")}: ${v.summarize(read.issues)}`);
+}
+
+async function lintConfigs({ paths = [] }: Given): Promise<ToolAnswer> {
+  const out = new Collected();
+  const errors = new Collected();
+  const quiet = {
+    failOn: "error",
+    show: "information",
+    fix: false,
+    stdinFilename: "",
+    resolve: false,
+  } as const;
+  const places = [paths].flat().filter((place) => place !== "-");
+  if (places.length === 0) return refusal("Name at least one file or folder.");
+  const streams = { stdin: Readable.from([]), stdout: out, stderr: errors };
+  const code = await runLint({ places, format: "json", ...quiet }, streams);
+  return { ...answer(`${out.text}${errors.text}`), isError: code === 2 };
+}
+
+async function listMembers({ pool = "" }: Given, { places, access }: AllowedPools): Promise<ToolAnswer> {
+  const place = String(pool);
+  if (!places.includes(place)) return notNamed(place, places);
+  const isApi = /^https?:\/\//.test(place);
+  const request = await attachRequest(isApi ? undefined : place, {
+    ...access,
+    ...(isApi ? { http: place } : {}),
+  });
+  if (!request.ok) return refusal(request.error);
+  const attached = await attachPool(request.value);
+  if (!attached.ok) return refusal(problemText(attached.error));
+  try {
+    const view = attached.value.snapshot();
+    const [head = "", ...rows] = poolText(view).split("\n");
+    const hidden = rows.length - ROWS_MAX;
+    const more = hidden > 0 ? [`and ${hidden} more members`] : [];
+    return answer([head, ...rows.slice(0, ROWS_MAX), ...more, ...findingLines(view.findings)].join("\n"));
+  } finally {
+    await attached.value.detach();
+  }
+}
+
+/** More than an assistant can use. */
+const ROWS_MAX = 500;
+
+async function checkJoinOf(
+  { from = "", to = "" }: Given,
+  { places, access }: AllowedPools,
+): Promise<ToolAnswer> {
+  const [here, there] = [String(from), String(to)];
+  const stranger = [here, there].find((place) => !places.includes(place));
+  if (stranger !== undefined) return notNamed(stranger, places);
+  const own = await readJoinSide(here, access, process.env);
+  if (!own.ok) return answer(textOf(unreadSide(here, own.error).sentence));
+  const other = await readJoinSide(there, access, withoutLogins(process.env));
+  if (!other.ok) return answer(textOf(unreadSide(there, other.error).sentence));
+  const { sentence, advice } = checkJoin(own.value, other.value);
+  return answer(textOf(joined([sentence, advice], "\n")));
+}
+
+async function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
+  const journal = await readJournal(String(folder));
+  if (!journal.ok) return refusal(journal.error);
+  const nowMs = Date.now();
+  return answer(stepText(journal.value, boardOf(journal.value, nothingRead(nowMs), nowMs), [], nowMs));
+}
+
+function notNamed(place: string, places: readonly string[]): ToolAnswer {
+  const named = places.length === 0 ? "none" : places.join(", ");
+  return refusal(
+    `Nothing was sent: the user has not named ${place} for this server. Named: ${named}. The user can add it to the command: lanekeeper mcp HOST:PORT`,
+  );
+}
+
+function answer(text: string): ToolAnswer {
+  return { isError: false, text: shown(text) };
+}
+
+function refusal(text: string): ToolAnswer {
+  return { isError: true, text: shown(text) };
+}
+
+function shown(text: string): string {
+  return hideSecrets(text)
+    .split("\n")
+    .map((line) => visible(line))
+    .join("\n")
+    .trim();
+}
+
+class Collected extends Writable {
+  text = "";
+
+  override _write(chunk: Buffer | string, _encoding: string, done: () => void): void {
+    this.text += chunk.toString();
+    done();
+  }
+}

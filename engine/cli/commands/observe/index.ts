@@ -1,0 +1,38 @@
+/** The options of `lanekeeper observe`. */
+import { Option, type Command } from "commander";
+import { untilStopped } from "../../terminal.ts";
+import type { ObserveOptions } from "./observe.ts";
+import { formatOption, poolOptions } from "../../options.ts";
+
+export function addCommand(program: Command): void {
+  poolOptions(program.command("observe"))
+    .argument("[host:port...]", "gossip address of one member; for several pools, one address per pool")
+    .description("show the members of one or more pools without joining them")
+    .addOption(
+      new Option("--attach <how>", "observe as a guest (shadow), or join as a member that the pool lists")
+        .choices(["shadow", "member"])
+        .default("shadow"),
+    )
+    .option(
+      "--yes-join <name>",
+      "with --attach member: name to join under; without it, nothing joins and the effects are explained",
+    )
+    .option("--bind <ip:port>", "with --attach member: address to listen on (default: chosen automatically)")
+    .option("--once", "print the members and exit (exit code 3: pools have merged)")
+    .option("--record <file>", "save a recording (*.lkrec) with pseudonyms for names, addresses and tags")
+    .option("--no-redact", "record real names, addresses and tags")
+    .option(
+      "--metrics <ip:port>",
+      "serve OpenMetrics at /metrics; a port without an address listens on 127.0.0.1",
+    )
+    .option("--metrics-members", "also export metrics for each member (many more series)")
+    .option(
+      "--webhook [url]",
+      "call this address with JSON when a pool has merged with another one (default: LANEKEEPER_WEBHOOK)",
+    )
+    .addOption(formatOption())
+    .action(async (places: string[], options: ObserveOptions) => {
+      const { runObserve } = await import("./observe.ts");
+      process.exitCode = await untilStopped((stopped) => runObserve(places, options, stopped));
+    });
+}

@@ -1,0 +1,80 @@
+/** Calls a webhook when an observed pool has merged with another one: once, and again when that becomes certain. */
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { t } from "../../../base/sentence.ts";
+import { postJson } from "../../../io/network/webhook.ts";
+import { isMix } from "../../../diagnose/verdict/finding.ts";
+import { onePool, type NamedPool, type OnePoolFinding } from "../../../diagnose/verdict/mix.ts";
+import type { PoolView } from "../../../view/view.ts";
+import { namedFinding } from "../../poolOutput.ts";
+
+/** A merge that was gone for this long, ms, is a new one when it comes back. */
+const UNDONE_MS = 60_000;
+
+interface Told {
+  readonly isCertain: boolean;
+  /** Since when it is no longer seen; undefined while it is. */
+  readonly goneAtMs?: number;
+}
+
+export class MergeAlarm {
+  private readonly told = new Map<string, Told>();
+
+  /** `report` is called with a sentence when the receiver did not take a message. */
+  constructor(
+    private readonly url: URL,
+    private readonly pool: string,
+    private readonly report: (message: string) => void,
+    private readonly post: typeof postJson = postJson,
+  ) {}
+
+  /** Looks at the latest view. What is only possible raises no alarm. */
+  look(view: PoolView, nowMs: number): void {
+    const merges = view.findings.filter((finding) => isMix(finding) && finding.certainty !== "possible");
+    const seen = new Set(merges.map(({ id }) => id));
+    for (const [id, { isCertain, goneAtMs = nowMs }] of this.told) {
+      if (nowMs - goneAtMs >= UNDONE_MS) this.told.delete(id);
+      else if (!seen.has(id)) this.told.set(id, { isCertain, goneAtMs });
+    }
+    for (const finding of merges) {
+      const before = this.told.get(finding.id);
+      const isCertain = finding.certainty === "certain" || before?.isCertain === true;
+      this.told.set(finding.id, { isCertain });
+      if (before?.isCertain === isCertain) continue;
+      const { sentence, firstStep } = finding;
+      // Chats such as Slack and Mattermost show the field `text`.
+      const text = t`${this.pool}: ${sentence} First safe step: ${firstStep}`;
+      const message = { version: 1, text, pool: this.pool, finding: namedFinding(view, finding) };
+      void this.post(this.url, message).then((sent) => {
+        if (!sent.ok) this.report(`the webhook was not called: ${sent.error}`);
+      });
+    }
+  }
+}
+
+/** Reads the address. The error doesn't repeat it. */
+export function parseWebhook(text: string): Result<URL, string> {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  return url?.protocol === "https:" || url?.protocol === "http:"
+    ? ok(url)
+    : fail("--webhook needs an address that begins with https:// or http://");
+}
+
+// Compares the pools that one command watches with each other.
+
+export class NamedPools {
+  private readonly pools = new Map<string, NamedPool>();
+  private readonly told = new Set<string>();
+
+  /** Takes a pool as it is now; returns new findings about it and the others. */
+  take(pool: NamedPool): OnePoolFinding[] {
+    const others = [...this.pools.values()].filter(({ name }) => name !== pool.name);
+    this.pools.set(pool.name, pool);
+    return others.flatMap((other) => {
+      const finding = onePool(other, pool);
+      const key = JSON.stringify([other.name, pool.name].sort());
+      if (finding === undefined || this.told.has(key)) return [];
+      this.told.add(key);
+      return [finding];
+    });
+  }
+}

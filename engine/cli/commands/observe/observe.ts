@@ -1,0 +1,325 @@
+/**
+ * `lanekeeper observe HOST:PORT`, `--http`, `--rpc`: prints the members of a live pool, once or as they change.
+ * Adds nobody to it.
+ */
+import { hostname } from "node:os";
+import { parseHostPort } from "../../../base/address.ts";
+import { jsonText } from "../../../base/json.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { visible } from "../../../base/visible.ts";
+import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { MergeAlarm, NamedPools, parseWebhook } from "./mergeAlarm.ts";
+import { MetricsBoard, parseMetricsPlace } from "./poolMetrics.ts";
+import { record, type RunningRecording } from "../../../io/files/recordings.ts";
+import { isMix, KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
+import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
+import type { PoolSource } from "../../../observe/client/source.ts";
+import { WatchedSource } from "../../../observe/recording/tape.ts";
+import type { AttachRequest } from "../../../view/poolProtocol.ts";
+import { isRingView } from "../../../view/ring.ts";
+import type { PoolProblem, PoolView } from "../../../view/view.ts";
+import { datacenterWords, metSideWords, PoolWords, withoutLogin } from "../../input/accessArguments.ts";
+import { eventText, findingLines, namedFinding, poolJson, poolText, verdictLines } from "../../poolOutput.ts";
+import { problemText, talk, terminalOf } from "../../terminal.ts";
+
+/** Time between two attempts to reach a pool that is down, ms. */
+const RETRY_MS = 30_000;
+/** Problems that may go away by themselves; a wrong key stays wrong. */
+const SILENT: readonly PoolProblem["kind"][] = [
+  "unresolved",
+  "noListener",
+  "unreachable",
+  "timeout",
+  "stalled",
+];
+
+export interface ObserveOptions extends PoolAccess {
+  readonly attach?: "shadow" | "member";
+  /** The name to join under; giving it is the user's consent. */
+  readonly yesJoin?: string;
+  /** `ip:port` to listen at as a member. */
+  readonly bind?: string;
+  readonly once?: boolean;
+  /** File to write a recording to; with pseudonyms unless `redact` is false. */
+  readonly record?: string;
+  readonly redact?: boolean;
+  /** Address to serve metrics at, as `parseMetricsPlace` reads it. */
+  readonly metrics?: string;
+  /** Whether to serve series for each member too. */
+  readonly metricsMembers?: boolean;
+  /** Address to call when a pool merges; `true` takes it from the environment. */
+  readonly webhook?: string | true;
+  readonly output: "json" | "text";
+}
+
+/** One of the pools that a command watches. */
+export interface Watch {
+  /** Printed in front of each line; "" if this is the only pool. */
+  readonly title: string;
+  readonly metered?: MeteredPool | undefined;
+  readonly words?: PoolWords;
+  /** Compares this pool with the others; absent if it is the only one. */
+  readonly named?: NamedPools | undefined;
+  readonly alarm?: MergeAlarm | undefined;
+}
+
+/** Exit code with `--once` when a mix was seen; 1 already means that the pool was not seen. */
+const MIXED = 3;
+
+/**
+ * Exit code: 0 seen, 1 not seen, 2 wrong use; with `--once`, 3 when a mix was seen. With `--once` it ends by itself,
+ * otherwise when `stopped` resolves.
+ */
+export async function observeOnePool(
+  place: string | undefined,
+  options: ObserveOptions,
+  stopped: Promise<void>,
+  watch: Watch = { title: "" },
+): Promise<number> {
+  const request = await attachRequest(place, options);
+  if (!request.ok) return talk(2, request.error);
+  if (options.attach !== "member" && options.yesJoin !== undefined)
+    return talk(2, "--yes-join needs --attach member");
+  const attached = await (options.attach === "member"
+    ? joinPool(request.value, options)
+    : watch.metered === undefined && watch.alarm === undefined
+      ? attachPool(request.value)
+      : attachAtLast(request.value, stopped));
+  const lacksConsent = options.attach === "member" && options.yesJoin === undefined;
+  if (attached === undefined) return 1;
+  if (!attached.ok) return talk(lacksConsent ? 2 : 1, problemText(attached.error));
+  const pool = new WatchedSource(attached.value);
+  if (watch.metered !== undefined) pool.add(watch.metered);
+  const recording = startRecording(pool, options);
+  if (!recording.ok) {
+    await pool.detach();
+    return talk(2, recording.error);
+  }
+  try {
+    const view = pool.snapshot();
+    for (const problem of view.problems) talk(0, problemText(problem));
+    const words = new PoolWords(place, options);
+    print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
+    watch.alarm?.look(view, Date.now());
+    const isOne = compare(view, options, watch);
+    if (options.once === true) return isOne || view.findings.some(isMix) ? MIXED : 0;
+    await follow(pool, options, stopped, { ...watch, words });
+    return 0;
+  } finally {
+    recording.value?.stop();
+    await pool.detach();
+  }
+}
+
+/** Metrics must also show that a pool is down, and an alarm must not end with it: asks again until the pool answers or we are stopped. */
+async function attachAtLast(
+  request: AttachRequest,
+  stopped: Promise<void>,
+): Promise<Result<PoolSource, PoolProblem> | undefined> {
+  let isStopped = false;
+  let wake = (): void => undefined;
+  void stopped.then(() => {
+    isStopped = true;
+    wake();
+  });
+  for (let tries = 0; !isStopped; tries += 1) {
+    const attached = await attachPool(request);
+    if (attached.ok || !SILENT.includes(attached.error.kind)) return attached;
+    if (tries === 0)
+      talk(0, `${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, RETRY_MS);
+      wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+      if (isStopped) wake();
+    });
+  }
+  return undefined;
+}
+
+function startRecording(
+  pool: WatchedSource,
+  { record: path, redact }: ObserveOptions,
+): Result<RunningRecording | undefined, string> {
+  return path === undefined
+    ? ok(undefined)
+    : record(pool, path, redact !== false, Date.now(), (message) => talk(0, message));
+}
+
+/** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
+async function joinPool(
+  request: AttachRequest,
+  { yesJoin, bind }: ObserveOptions,
+): Promise<Result<PoolSource, PoolProblem>> {
+  if (request.api !== undefined)
+    return fail(
+      notJoining("Joining as a member needs a gossip port, not an API.", "Leave out --http and --rpc."),
+    );
+  const name = yesJoin ?? `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`;
+  const place = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
+  if (!place.ok) return fail(notJoining(`--bind: ${place.error}.`, "Write it like 10.0.0.9:7946."));
+  const access =
+    place.value === undefined ? { name } : { name, ip: place.value.host, port: place.value.port };
+  const plan = await planMember(request, access);
+  if (!plan.ok) return plan;
+  for (const line of plan.value.consequences.split("\n")) talk(0, line);
+  if (yesJoin !== undefined) return attachMember(request, plan.value);
+  return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
+}
+
+function notJoining(message: string, advice: string): PoolProblem {
+  return { kind: "refused", message, advice };
+}
+
+/** Prints a line for each change until told to stop. */
+async function follow(
+  pool: PoolSource,
+  options: ObserveOptions,
+  stopped: Promise<void>,
+  watch: Watch,
+): Promise<void> {
+  pool.takeEvents();
+  const first = pool.snapshot();
+  let { revision } = first;
+  let toldWayOut = wayOutOf(first, watch);
+  pool.onChange(() => {
+    const delta = pool.takeDelta();
+    if (delta !== undefined)
+      revision = delta.revision === revision + 1 ? delta.revision : pool.snapshot().revision;
+    const events = pool.takeEvents();
+    const isCompared = watch.named !== undefined && events.some(({ kind }) => kind === "memberJoined");
+    const view =
+      isCompared || delta?.findings !== undefined || events.some(({ finding }) => finding !== undefined)
+        ? pool.snapshot()
+        : undefined;
+    for (const event of events) {
+      const finding = view?.findings.find(({ id }) => id === event.finding);
+      const told = view === undefined || finding === undefined ? undefined : namedFinding(view, finding);
+      print(eventText(event, options.output, watch.title, told));
+    }
+    if (view === undefined) return;
+    ({ revision } = view);
+    watch.alarm?.look(view, Date.now());
+    const wayOut = options.output === "text" ? wayOutOf(view, watch) : "";
+    // Within seconds more members are known to have come. In a ring, the member to ask changes with each restart.
+    const news = isRingView(view) ? wayOut.replace(/--from \S+/, "") : wayOut;
+    if (wayOut !== "" && news !== toldWayOut) print(wayOut);
+    toldWayOut = news;
+    if (isCompared) compare(view, options, watch);
+  });
+  await stopped;
+}
+
+/** The command that starts the runbook, with both sides; "" if they are not known. */
+function wayOutOf(view: PoolView, { words }: Watch): string {
+  const met = view.findings.filter(isMix).find((finding) => namedFinding(view, finding).sides !== undefined);
+  const sides = met === undefined ? datacenterWords(view) : metSideWords(view);
+  if (sides === undefined) return "";
+  const kind = met === undefined ? "" : ` --kind ${KIND_NAMES[met.kind]}`;
+  return visible(
+    `  Then      lanekeeper unmix plan ${words?.reading(view) ?? "--from HOST:PORT"} ${sides}${kind} -o unmix`,
+  );
+}
+
+/** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
+function compare(view: PoolView, { output }: ObserveOptions, { title, named }: Watch): boolean {
+  const findings = named?.take({ name: title, view }) ?? [];
+  if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
+  else if (findings.length > 0) print(findingLines(findings, terminalOf(process.stdout)).join("\n"));
+  return findings.length > 0;
+}
+
+/** The answer follows the table, because a terminal shows the end of a long text. */
+function firstText(view: PoolView, watch: Watch): string {
+  const terminal = terminalOf(process.stdout);
+  const wayOut = wayOutOf(view, watch);
+  return [
+    ...(watch.title === "" ? [] : [visible(watch.title)]),
+    poolText(view),
+    // A pool that looks fine by itself may still be the same as the next one.
+    ...(watch.named === undefined ? verdictLines(view, terminal) : []),
+    ...findingLines(view.findings, terminal),
+    ...(wayOut === "" ? [] : [wayOut]),
+  ].join("\n");
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+// `lanekeeper observe A B …`: observes each pool, and serves `--metrics` for all of them.
+
+/** Returns the worst exit code of all pools. */
+export async function runObserve(
+  places: readonly string[],
+  options: ObserveOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const misuse = wrongUse(places, options);
+  if (misuse !== undefined) return talk(2, misuse);
+  const webhook = webhookOf(options);
+  if (webhook?.ok === false) return talk(2, webhook.error);
+  const board = options.metrics === undefined ? undefined : new MetricsBoard(options.metricsMembers === true);
+  const problem = await serve(board, options.metrics);
+  if (problem !== undefined) return talk(2, problem);
+  const given = places.length === 0 ? [undefined] : places;
+  const named = given.length > 1 ? new NamedPools() : undefined;
+  try {
+    const codes = given.map((place) => {
+      const title = named === undefined ? "" : (place ?? "");
+      const name = place ?? apiName(options);
+      const metered = board?.add(name);
+      const alarm =
+        webhook === undefined
+          ? undefined
+          : new MergeAlarm(webhook.value, name, (message) => talk(0, message));
+      return observeOnePool(place, options, stopped, { title, metered, named, alarm });
+    });
+    return Math.max(...(await Promise.all(codes)));
+  } finally {
+    await board?.end();
+  }
+}
+
+function wrongUse(places: readonly string[], options: ObserveOptions): string | undefined {
+  if (new Set(places).size < places.length) return "the same address is given twice";
+  if (options.metricsMembers === true && options.metrics === undefined)
+    return "--metrics-members needs --metrics";
+  if (options.metrics !== undefined && options.once === true)
+    return "--metrics needs a pool that is observed continuously; leave out --once";
+  if (options.webhook !== undefined && options.once === true)
+    return "--webhook is called while a pool is observed; with --once, use the exit code";
+  if (places.length < 2) return undefined;
+  if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";
+  if (options.attach === "member") return "--attach member joins one pool, never two";
+  return undefined;
+}
+
+async function serve(board: MetricsBoard | undefined, text = ""): Promise<string | undefined> {
+  if (board === undefined) return undefined;
+  const place = parseMetricsPlace(text);
+  if (!place.ok) return `--metrics: ${place.error}`;
+  const url = await board.serve(place.value);
+  if (!url.ok) return url.error;
+  talk(0, `metrics at ${url.value}`);
+  if (place.value.isOpen)
+    talk(
+      0,
+      "there is no password: anyone who can reach that address can read the names of pools and datacenters",
+    );
+  return undefined;
+}
+
+function webhookOf({ webhook }: ObserveOptions): Result<URL, string> | undefined {
+  if (webhook === undefined) return undefined;
+  return parseWebhook(webhook === true ? (process.env["LANEKEEPER_WEBHOOK"] ?? "") : webhook);
+}
+
+/** The API's address, if the command line has one; else `http` or `rpc`. */
+function apiName({ http, rpc }: ObserveOptions): string {
+  if (http !== undefined) return http === true ? "http" : withoutLogin(http);
+  return typeof rpc === "string" ? rpc : "rpc";
+}

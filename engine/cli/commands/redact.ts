@@ -1,0 +1,22 @@
+/** `lanekeeper redact FILE`: copies a recording with pseudonyms for names, addresses and tags. */
+import { Option, type Command } from "commander";
+import { redactRecording } from "../../io/files/recordings.ts";
+import { talk } from "../terminal.ts";
+
+export function addCommand(program: Command): void {
+  program
+    .command("redact")
+    .argument("<file>", "recording to read (*.lkrec)")
+    .description("copy a recording with pseudonyms for names, addresses and tags")
+    .option("-o, --output <file>", "output file (default: NAME.redacted.lkrec, next to the recording)")
+    .addOption(new Option("--out <file>").hideHelp())
+    .action((file: string, { output, out }: { output?: string; out?: string }) => {
+      const to = output ?? out ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
+      const written = redactRecording(file, to);
+      if (!written.ok) process.exitCode = talk(2, written.error);
+      else {
+        if (written.value !== undefined) talk(0, `${file}: ${written.value}`);
+        process.stdout.write(`${to}\n`);
+      }
+    });
+}

@@ -1,0 +1,48 @@
+/**
+ * `lanekeeper rehearse DIR…`: plays what the config files would do. Exit codes: 0 no pool reaches another, 1 pools
+ * would merge, or only a barrier such as a name or a key would keep them apart, 2 wrong use or something could not be
+ * read.
+ */
+import { jsonText } from "../../base/json.ts";
+import type { Writable } from "node:stream";
+import { rehearsalJson, rehearsalText } from "../../simulate/rehearse/report.ts";
+import { rehearseWithFixes } from "../../simulate/rehearse/rehearse.ts";
+import { prepareReading } from "./lint/prepareRun.ts";
+import type { Command } from "commander";
+import { formatOption } from "../options.ts";
+
+export interface RehearseOptions {
+  readonly config?: string;
+  readonly output: "json" | "text";
+}
+
+export function addCommand(program: Command): void {
+  program
+    .command("rehearse")
+    .argument("[places...]", "folders and files with agent configs", ["."])
+    .description("simulate a deployment of agent configs and report pools that would merge")
+    .option("--config <file>", "lanekeeper.yaml to use (default: the nearest one)")
+    .addOption(formatOption())
+    .action(async (places: string[], options: RehearseOptions) => {
+      process.exitCode = await runRehearse(places, options);
+    });
+}
+
+/** Runs the command and gives its exit code. */
+export async function runRehearse(
+  places: readonly string[],
+  { config, output }: RehearseOptions,
+  { stdout, stderr }: { readonly stdout: Writable; readonly stderr: Writable } = process,
+): Promise<number> {
+  const run = await prepareReading(places, config);
+  if (!run.ok) {
+    stderr.write(`lanekeeper rehearse: ${run.error}\n`);
+    return 2;
+  }
+  const { workspace, options, refine } = run.value;
+  for (const line of workspace.unreadable) stderr.write(`cannot read ${line}\n`);
+  const twice = rehearseWithFixes(workspace.texts, options, refine);
+  stdout.write(output === "json" ? `${jsonText(rehearsalJson(twice))}\n` : rehearsalText(twice));
+  if (workspace.unreadable.length > 0) return 2;
+  return twice.asIs.crossings.length === 0 ? 0 : 1;
+}

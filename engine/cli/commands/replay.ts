@@ -1,0 +1,138 @@
+/**
+ * `lanekeeper replay FILE`: prints the events of a recording at its own speed or faster, and checks statements about
+ * it. Exit codes: 0 shown, 1 a statement does not hold, 2 wrong use, an unreadable file, or statements about a
+ * recording that is cut off.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { jsonText } from "../../base/json.ts";
+import { parseAssertion, type Assertion } from "../../observe/recording/assertion.ts";
+import { Replay } from "../../observe/recording/replay.ts";
+import { MEMBER_STATES, type PoolView } from "../../view/view.ts";
+import { openRecording } from "../../io/files/recordings.ts";
+import { eventText } from "../poolOutput.ts";
+import { talk, untilStopped } from "../terminal.ts";
+import type { Command } from "commander";
+import { formatOption } from "../options.ts";
+
+export interface ReplayOptions {
+  /** A multiple of real time; "max" never waits. */
+  readonly speed?: string;
+  readonly assert: readonly string[];
+  /** Judges a recording that is cut off by what is left of it. */
+  readonly allowCut?: boolean;
+  readonly output: "json" | "text";
+}
+
+export function addCommand(program: Command): void {
+  program
+    .command("replay")
+    .argument("<file>", "recording to read (*.lkrec)")
+    .description("play a recording, and check statements about it")
+    .option("--speed <times>", "playback speed, such as 10, or max (default: 1; with --assert: max)")
+    .option(
+      "--assert <statement>",
+      'statement to check, such as "finally state:failed = 0", "ever state:suspect >= 3" or "events memberRefuted > 0"; repeatable',
+      (statement: string, statements: readonly string[]) => [...statements, statement],
+      [],
+    )
+    .option("--allow-cut", "evaluate --assert even if the recording is incomplete")
+    .addOption(formatOption())
+    .action(async (file: string, options: ReplayOptions) => {
+      process.exitCode = await untilStopped((stopped) => runReplay(file, options, stopped));
+    });
+}
+
+export async function runReplay(
+  path: string,
+  options: ReplayOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const speed = speedOf(options);
+  if (speed === undefined)
+    return talk(2, `--speed needs a number above 0, or max, not "${options.speed ?? ""}"`);
+  const assertions: Assertion[] = [];
+  for (const text of options.assert) {
+    const assertion = parseAssertion(text);
+    if (!assertion.ok) return talk(2, `--assert: ${assertion.error}`);
+    assertions.push(assertion.value);
+  }
+  const recording = openRecording(path);
+  if (!recording.ok) return talk(2, recording.error);
+  const { first, rest, report, close } = recording.value;
+  const replay = new Replay(first, rest);
+  const isWhole = await play(replay, speed, options.output, assertions, stopped);
+  close();
+  if (!isWhole) return 0;
+  const problem = report();
+  if (problem !== undefined) talk(0, `${path}: ${problem}`);
+  print(countsLine(replay.snapshot(), options.output));
+  for (const assertion of assertions) talk(0, assertion.verdict);
+  if (!assertions.every(({ isTrue }) => isTrue)) return 1;
+  if (problem === undefined || assertions.length === 0 || options.allowCut === true) return 0;
+  return talk(
+    2,
+    "the recording is incomplete, so this proves nothing; to judge by what is there, add --allow-cut",
+  );
+}
+
+/** With statements and no `--speed`, nobody needs to watch, so they are checked at once. */
+function speedOf({ speed, assert }: ReplayOptions): number | undefined {
+  const text = speed ?? (assert.length > 0 ? "max" : "1");
+  if (text === "max") return Infinity;
+  const number = Number(text);
+  return number > 0 && Number.isFinite(number) ? number : undefined;
+}
+
+const STEPS_AT_ONCE = 1_000;
+
+/** Shows everything until the end or until stopped; returns whether the end was reached. */
+async function play(
+  replay: Replay,
+  speed: number,
+  output: ReplayOptions["output"],
+  assertions: readonly Assertion[],
+  stopped: Promise<void>,
+): Promise<boolean> {
+  const stop = new AbortController();
+  void stopped.then(() => stop.abort());
+  let [shownMs, steps] = [replay.snapshot().atMs, 0];
+  for (const assertion of assertions) assertion.hearView(replay.snapshot());
+  for (let nextMs = replay.nextMs; nextMs !== undefined; nextMs = replay.nextMs) {
+    steps += 1;
+    const waitMs = Math.max(0, nextMs - shownMs) / speed;
+    // At full speed too, look for Ctrl-C now and then.
+    if (waitMs > 0 || steps % STEPS_AT_ONCE === 0)
+      await pause(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
+    if (stop.signal.aborted) return false;
+    shownMs = Math.max(shownMs, nextMs);
+    replay.moveTo(shownMs);
+    const events = replay.takeEvents();
+    for (const event of events) print(eventText(event, output));
+    while (replay.takeDelta() !== undefined) continue;
+    if (assertions.length === 0) continue;
+    const view = replay.snapshot();
+    for (const assertion of assertions) {
+      assertion.hearEvents(events);
+      assertion.hearView(view);
+    }
+  }
+  return true;
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+/** The end of a recording in one line: the number of members in each state. */
+function countsLine({ columns, count, atMs, findings }: PoolView, output: "json" | "text"): string {
+  const counts = MEMBER_STATES.map((state, code) => ({
+    state,
+    members: columns.state.subarray(0, count).filter((each) => each === code).length,
+  })).filter(({ members }) => members > 0);
+  const time = new Date(atMs).toISOString();
+  if (output === "json") {
+    const states = Object.fromEntries(counts.map(({ state, members }) => [state, members]));
+    return jsonText({ version: 1, end: { time, states, findings: findings.length } });
+  }
+  return `${time}  end  ${counts.map(({ state, members }) => `${members} ${state}`).join(", ")}`;
+}

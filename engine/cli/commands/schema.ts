@@ -1,0 +1,253 @@
+/**
+ * `lanekeeper schema`: a JSON Schema (2020-12) of what the commands print as JSON, one definition for each command.
+ * Fields may be added; `version` grows when one is removed or changes its meaning.
+ */
+import type { Command } from "commander";
+import { FIRST } from "../../diagnose/verdict/steps.ts";
+
+export interface Schema {
+  readonly description?: string;
+  readonly type?: string | readonly string[];
+  readonly format?: string;
+  readonly const?: number;
+  readonly enum?: readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+  readonly items?: Schema;
+  readonly additionalProperties?: Schema;
+}
+
+const text = { type: "string" };
+const whole = { type: "integer" };
+const flag = { type: "boolean" };
+const time = { type: "string", format: "date-time" };
+const seconds = { type: ["number", "null"] };
+const texts = list(text);
+const certainty = { enum: ["certain", "likely", "possible"] };
+const version = { const: 1 };
+
+function list(items: Schema): Schema {
+  return { type: "array", items };
+}
+
+/** Every field is always present, unless `optional` names it. */
+function record(properties: Readonly<Record<string, Schema>>, optional: readonly string[] = []): Schema {
+  const required = Object.keys(properties).filter((name) => !optional.includes(name));
+  return { type: "object", properties, required };
+}
+
+function about(description: string, schema: Schema): Schema {
+  return { description, ...schema };
+}
+
+const place = about("FILE:LINE", text);
+const lintFinding = record({
+  rule: about("id, as `lanekeeper rules` lists it", text),
+  code: text,
+  severity: { enum: ["error", "warning", "information", "hint"] },
+  path: text,
+  line: whole,
+  column: whole,
+  endLine: whole,
+  endColumn: whole,
+  message: text,
+  related: list(record({ path: text, line: whole, message: text })),
+});
+const incarnation = about("null if unknown, as through an API", { type: ["integer", "null"] });
+const eventKind = about(
+  "memberJoined, memberFailed and others; poolSilent when no member answers, until poolAnswers",
+  text,
+);
+const state = { enum: ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] };
+const member = record(
+  {
+    name: text,
+    address: text,
+    port: whole,
+    state,
+    incarnation,
+    datacenter: text,
+    tags: { type: "object", additionalProperties: text },
+    versions: about("protocol versions: memberlist's min, max and own, then the delegate's", list(whole)),
+    product: about("only for Loki, Tempo, Mimir and Alertmanager; empty if no key shows it", text),
+    role: about("with `product`: the rings that the member is in, separated by commas", text),
+  },
+  ["product", "role"],
+);
+const step = about("the first safe step, in one word that stays when its sentence changes", {
+  enum: Object.keys(FIRST),
+});
+const findingFields = {
+  kind: about("P R W M H B, or another finding's id", text),
+  certainty,
+  sentence: text,
+  evidence: texts,
+  firstStep: text,
+};
+const foundLive = record(
+  {
+    ...findingFields,
+    members: texts,
+    sides: about(
+      "where two pools merged while Lanekeeper observed: members of the first, of the second, and those that joined later",
+      record({ here: texts, came: texts, unknown: texts }),
+    ),
+  },
+  ["sides"],
+);
+const rehearsed = {
+  merges: list(
+    record({
+      pools: texts,
+      members: whole,
+      firstSeconds: seconds,
+      wholeSeconds: seconds,
+      slowestSeconds: seconds,
+      places: texts,
+      needsKeys: flag,
+    }),
+  ),
+  crossings: list(record({ place, text, from: text, to: text, outcome: text, barriers: texts })),
+  pools: list(record({ title: text, product: text, plane: text, members: whole, strangers: whole })),
+  unplayed: list(record({ place, text, why: text })),
+};
+const explained = record(
+  {
+    line: whole,
+    count: whole,
+    others: texts,
+    message: text,
+    known: flag,
+    reasons: list(record({ means: text })),
+    id: text,
+    saidBy: text,
+    means: text,
+    todo: text,
+    source: text,
+  },
+  ["id", "saidBy", "means", "todo", "source"],
+);
+
+export const OUTPUT_SCHEMA = {
+  $schema: "https://json-schema.org/draft/2020-12/schema",
+  title: "What lanekeeper prints as JSON",
+  $defs: {
+    lint: about("lint --format json", record({ version, findings: list(lintFinding) })),
+    observe: about(
+      "observe --format json: the first line, and the only one with --once",
+      record({
+        version,
+        pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
+        problems: list(record({ kind: text, message: text, advice: text })),
+        findings: list(foundLive),
+        edges: list(record({ from: text, to: text, expected: flag, members: texts })),
+        members: list(member),
+      }),
+    ),
+    event: about(
+      "observe, replay and cluster start --format json: each line that follows",
+      record(
+        {
+          version,
+          pool: about("only if several are observed", text),
+          event: record({ time, kind: eventKind, member: text, by: text, incarnation, detail: text }),
+          finding: about("of a mixFound", foundLive),
+        },
+        ["pool", "finding"],
+      ),
+    ),
+    finding: about(
+      "observe --format json with several pools: a line when two of them are one",
+      record({
+        version,
+        finding: record({ ...findingFields, toBeCertain: text }),
+      }),
+    ),
+    checkJoin: about(
+      "check-join --format json",
+      record({
+        version,
+        verdict: { enum: ["oneCluster", "meant", "twoClusters", "unknown"] },
+        effect: about("of the join", {
+          enum: ["nothing", "adds", "federates", "merges", "refused", "unknown"],
+        }),
+        sentence: text,
+        advice: text,
+        sides: list(
+          record({
+            place: text,
+            members: list(record({ name: text, ip: text, port: whole, state })),
+            leader: about("null if unknown", { type: ["string", "null"] }),
+            encrypted: { type: ["boolean", "null"] },
+          }),
+        ),
+      }),
+    ),
+    diagnose: about(
+      "diagnose --format json",
+      record(
+        {
+          version,
+          verdict: about("apart means as far as the texts show", {
+            enum: ["mix", "problem", "apart", "unknown"],
+          }),
+          findings: list(record({ ...findingFields, step })),
+          settledBy: about(
+            "what to run where the verdict is unknown",
+            list(record({ command: text, where: text })),
+          ),
+          unread: list(record({ text, from: text })),
+          cutOff: texts,
+          nextStart: about(
+            "only for a data folder or a Serf snapshot: the members that the agent rejoins when it starts",
+            record({
+              verdict: { enum: ["problem", "apart", "unknown"] },
+              files: list(
+                record({
+                  path: text,
+                  pool: text,
+                  members: list(record({ name: text, ip: text, port: whole, datacenter: text })),
+                  afterLeave: about("only with `rejoin_after_leave`", list(record({ name: text }))),
+                }),
+              ),
+            }),
+          ),
+        },
+        ["nextStart"],
+      ),
+    ),
+    explain: about(
+      "explain --format json",
+      record({
+        version,
+        together: about(
+          "what the lines show together, as `diagnose` says it",
+          list(record({ kind: text, certainty, sentence: text, firstStep: text })),
+        ),
+        messages: whole,
+        unknown: whole,
+        cutOff: flag,
+        explained: list(explained),
+      }),
+    ),
+    rehearse: about(
+      "rehearse --format json; `fixed` is the same after the quick fixes, where there are any",
+      record({ version, ...rehearsed, fixed: { type: ["object", "null"] } }),
+    ),
+    decode: about(
+      "decode --format json: the payload, or why it does not decode",
+      record({ version, framing: list({}), messages: list(record({ type: text })), error: {} }, [
+        "framing",
+        "messages",
+        "error",
+      ]),
+    ),
+  },
+} as const;
+
+export function addCommand(program: Command): void {
+  program
+    .command("schema")
+    .description("print the JSON Schema of all JSON output")
+    .action(() => void process.stdout.write(`${JSON.stringify(OUTPUT_SCHEMA, null, 2)}\n`));
+}

@@ -1,0 +1,186 @@
+/** The subcommands of `lanekeeper unmix`, and their options. */
+import {
+  apiOptions,
+  cidrOption,
+  formatOption,
+  keyFileOption,
+  labelOption,
+  planeOption,
+  rosterOptions,
+} from "../../options.ts";
+import { Argument, InvalidArgumentError, Option, type Command } from "commander";
+import { DIALECTS } from "../../../remediate/firewall/formats/index.ts";
+import { KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
+import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
+import type { Said } from "../../../remediate/runbook/journal.ts";
+import type { ReadOptions } from "./runbookSource.ts";
+import type { PlanOptions, SayOptions } from "./runbook.ts";
+import type { RehearseUnmixOptions } from "./rehearse.ts";
+import type { VerifyOptions } from "./verify.ts";
+
+export function addCommand(program: Command): void {
+  const unmix = program
+    .command("unmix")
+    .description("separate two merged pools, step by step; prints commands and runs none");
+  addRehearse(unmix);
+  addRunbook(unmix);
+  addVerify(unmix);
+}
+
+function addRunbook(unmix: Command): void {
+  apiOptions(rosterOptions(unmix.command("plan")))
+    .description("start a runbook in a folder, with its steps, journal and firewall rules")
+    .requiredOption(
+      "--a <side>",
+      "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'",
+    )
+    .requiredOption("--b <side>", "side B, in the same way")
+    .requiredOption("-o, --output <folder>", "folder of the runbook")
+    .addOption(dialectOption())
+    .addOption(kindOption())
+    .action(async (options: PlanOptions) => {
+      const { unmixPlan } = await import("./runbook.ts");
+      process.exitCode = await unmixPlan(options);
+    });
+  readOptions(unmix.command("next"))
+    .description("read the pool again and show the current step with its commands")
+    .action(async (folder: string, options: ReadOptions) => {
+      const { unmixNext } = await import("./runbook.ts");
+      process.exitCode = await unmixNext(folder, options);
+    });
+  readOptions(unmix.command("status"))
+    .description("read the pool again and show the progress of the runbook, without commands")
+    .action(async (folder: string, options: ReadOptions) => {
+      const { unmixStatus } = await import("./runbook.ts");
+      process.exitCode = await unmixStatus(folder, options);
+    });
+  unmix
+    .command("say")
+    .description("record something that Lanekeeper can't see, such as that the current step is done")
+    .argument("<folder>", "folder of the runbook")
+    .addArgument(
+      new Argument(
+        "<what>",
+        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good",
+      ).choices(["done", "kept", "down"]),
+    )
+    .option("--member <name>", "with down: name of the member")
+    .action(async (folder: string, what: Said["what"], options: SayOptions) => {
+      const { unmixSay } = await import("./runbook.ts");
+      process.exitCode = await unmixSay(folder, what, options);
+    });
+}
+
+function dialectOption(): Option {
+  return new Option("--firewall, --dialect <format>", "format of the firewall rules")
+    .choices(DIALECTS.map(({ id }) => id))
+    .default("nftables");
+}
+
+function kindOption(): Option {
+  return new Option(
+    "--kind <kind>",
+    "what has merged, if you know better: pools (but not Raft), raft (too), federation (unwanted), lan-wan (a LAN and a WAN pool), one-sided (only one side lists the other), or bridge (one agent is in two pools)",
+  ).argParser((word) => {
+    const [kind] = Object.entries(KIND_NAMES).find((letterAndName) => letterAndName.includes(word)) ?? [];
+    if (kind === undefined)
+      throw new InvalidArgumentError(`Choose one of ${Object.values(KIND_NAMES).join(", ")}.`);
+    return kind;
+  });
+}
+
+function addRehearse(unmix: Command): void {
+  rosterOptions(unmix.command("rehearse"))
+    .description("try the runbook on a simulated copy of the pool; sends nothing")
+    .argument("[folder]", "folder of the runbook; or give --from, --a and --b")
+    .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
+    .option("--b <side>", "side B, in the same way")
+    .addOption(dialectOption())
+    .addOption(kindOption())
+    .option(
+      "--configs <dir...>",
+      "folders with agent configs; simulates the join entries that name the other side",
+      [],
+    )
+    .option(
+      "--forget <name...>",
+      "simulate that the rules are missing on these hosts (merged LAN and WAN pools: that the agent isn't stopped)",
+      [],
+    )
+    .addOption(
+      new Option("--only-side <side>", "simulate that the rules are applied on this side only").choices([
+        "a",
+        "b",
+      ]),
+    )
+    .addOption(
+      new Option("--drop-only <protocol>", "simulate that the rules drop this protocol only").choices([
+        "tcp",
+        "udp",
+      ]),
+    )
+    .option("--retry-join <from=to...>", "simulate that an agent keeps trying to join that member", [])
+    .option(
+      "--returner <name...>",
+      "simulate that an agent is stopped and starts again after the rules are removed",
+      [],
+    )
+    .option("--order <acts>", `play these steps in this order instead, with commas: ${ACTS.join(", ")}`)
+    .option("--seed <number>", "random seed; the same one gives the same run", "1")
+    .addOption(formatOption())
+    .action(async (folder: string | undefined, options: RehearseUnmixOptions) => {
+      const { unmixRehearse } = await import("./rehearse.ts");
+      process.exitCode = await unmixRehearse(folder, options);
+    });
+}
+
+function readOptions(command: Command): Command {
+  return apiOptions(command)
+    .argument("<folder>", "folder of the runbook")
+    .option(
+      "--from <source...>",
+      "member lists to read: files, AGENT=FILE if you know which agent printed it, - for standard input, or HOST:PORT of a live member",
+      [],
+    )
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(cidrOption("with a live pool: IP ranges of members that may be contacted too"))
+    .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60");
+}
+
+function addVerify(unmix: Command): void {
+  unmix
+    .command("verify")
+    .description(
+      "check whether members of the two sides still reach each other; sends nothing without --send",
+    )
+    .requiredOption(
+      "--from <host:port...>",
+      "gossip address of one member; with --record, one of each side is better",
+    )
+    .option("--a <side>", "side A: a datacenter, IP ranges, or names; not needed with --record")
+    .option("--b <side>", "side B, in the same way")
+    .option(
+      "--assign <name=side...>",
+      "put a member on side a or b, or on neither: NAME=a, NAME=b, NAME=apart",
+      [],
+    )
+    .addOption(cidrOption("IP ranges of members that may be contacted"))
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(planeOption())
+    .option("--send", "send the pings; without it, only the plan is printed", false)
+    .option(
+      "--record <folder>",
+      "check the members of the runbook in this folder, and save the result in its journal",
+    )
+    .option(
+      "--confirmed",
+      "confirm that the rules were confirmed on every host, so that no rollback timer runs",
+      false,
+    )
+    .action(async (options: VerifyOptions) => {
+      const { unmixVerify } = await import("./verify.ts");
+      process.exitCode = await unmixVerify(options);
+    });
+}

@@ -1,0 +1,241 @@
+/**
+ * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side. Exit codes:
+ * 0 no pair reaches each other over UDP and no list that was read hears the other side (or nothing was to be sent), 1
+ * not shown to hold, 2 wrong use.
+ */
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { t, type Words } from "../../../base/sentence.ts";
+import { namesText } from "../../../remediate/firewall/refusal.ts";
+import { rosterOfView } from "../../../remediate/firewall/roster.ts";
+import { splitMembers, type Split } from "../../../remediate/firewall/sides.ts";
+import type { GuestPool } from "../../../io/network/guestPool.ts";
+import { readScale } from "../../../observe/client/budget.ts";
+import type { PoolSource } from "../../../observe/client/source.ts";
+import { observeView, readLists, type SidedList } from "../../../remediate/runbook/observation.ts";
+import type { ListsSay } from "../../../remediate/runbook/brokenCuts.ts";
+import { caseSplit } from "../../../remediate/runbook/case.ts";
+import {
+  planIsolation,
+  runIsolation,
+  type IsolationPlan,
+  type RoundResult,
+} from "../../../remediate/runbook/isolation.ts";
+import {
+  hasRollbackTimer,
+  isolationMarkdown,
+  listsSay,
+  reportIsolation,
+  rowsOf,
+  tellsFromMs,
+} from "../../../remediate/runbook/isolationReport.ts";
+import type { Journal } from "../../../remediate/runbook/journal.ts";
+import { boardOf, currentStep, isolated, observe } from "../../../remediate/runbook/runbook.ts";
+import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
+import { casePlan } from "../../../remediate/runbook/runbookView.ts";
+import { waitText } from "../../../remediate/runbook/windows.ts";
+import type { Plane } from "../../../view/view.ts";
+import { attachShadow, untilSeen } from "../../../io/network/attach.ts";
+import { attachRequest } from "../../../io/network/attachRequest.ts";
+import { problemText, talk } from "../../terminal.ts";
+import { readJournal, writeFolder } from "../../../io/files/runbookFolder.ts";
+import { readSides, type SideOptions } from "../../input/rosterSource.ts";
+import { nothingRead } from "./runbookSource.ts";
+
+/** Explains why a side is empty: half a minute after a cut, a pool has forgotten the other side. */
+const FORGOTTEN =
+  "; when firewall rules separate the pools, each forgets the other side's addresses. Make a runbook before you apply rules, and verify with --record";
+
+export interface VerifyOptions {
+  /** HOST:PORT of one member; with a runbook better one of each side, so that both sides' lists are read. */
+  readonly from: readonly string[];
+  readonly keyFile?: string;
+  readonly label?: string;
+  readonly plane: Plane;
+  /** Ranges whose members may be asked. */
+  readonly cidr: readonly string[];
+  readonly send: boolean;
+  /** Both sides; not needed with a runbook, which has them. */
+  readonly a?: string;
+  readonly b?: string;
+  readonly assign: readonly string[];
+  /** Folder of a runbook: its members are asked, and its journal gets the result. */
+  readonly record?: string;
+  /** The rules were confirmed on every host: no rollback timer runs. */
+  readonly confirmed: boolean;
+}
+
+export async function unmixVerify(options: VerifyOptions): Promise<number> {
+  const { a, b, assign, from } = options;
+  const journal = options.record === undefined ? undefined : await readJournal(options.record);
+  if (journal?.ok === false) return talk(2, journal.error);
+  if (journal?.value.case.poolKind === "ring")
+    return talk(2, "this runbook has no firewall rules to verify; `lanekeeper unmix next` checks its steps");
+  if (journal === undefined && (a === undefined || b === undefined))
+    return talk(2, "name both sides with --a and --b, or a runbook with --record");
+  if (journal === undefined && from.length > 1)
+    return talk(2, "several --from need a runbook, whose members are known: --record FOLDER");
+  const plane = journal?.value.case.plane ?? options.plane;
+  const pools: GuestPool[] = [];
+  try {
+    for (const place of from) {
+      const request = await attachRequest(place, { ...options, plane });
+      if (!request.ok) return talk(2, request.error);
+      const attached = await attachShadow({ ...request.value, intervalMs: 1_000 });
+      if (!attached.ok) return talk(1, problemText(attached.error));
+      pools.push(attached.value);
+    }
+    const [first] = pools;
+    if (first === undefined) return talk(2, "--from needs HOST:PORT of a member");
+    const question =
+      journal === undefined
+        ? questionOfPool(first, { a: a ?? "", b: b ?? "", assign })
+        : questionOfRunbook(journal.value, pools);
+    return question.ok ? await verify(question.value, pools, first, plane, options) : talk(2, question.error);
+  } finally {
+    await Promise.all(pools.map((pool) => pool.detach()));
+  }
+}
+
+async function verify(
+  { plan, split, lists: read, undecided }: IsolationQuestion,
+  pools: readonly PoolSource[],
+  asking: GuestPool,
+  plane: Plane,
+  options: VerifyOptions,
+): Promise<number> {
+  if (undecided !== "") talk(0, t`not asked, because they have no side: ${undecided}`);
+  if (plan.rounds.length === 0) return talk(1, `one side has no member that can be asked${FORGOTTEN}`);
+  const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
+  if (!options.send) return talk(0, `would send ${size}; repeat with --send to do so`);
+  talk(0, `asking ${size}`);
+  const startedMs = Date.now();
+  const results = await askAll(asking, plan);
+  const kinds = new Set(results.map(({ verdict }) => verdict.kind));
+  const isSilent = kinds.has("blocked") && !kinds.has("open");
+  const say = (): ListsSay => listsSay(read(), split, plane, startedMs);
+  if (isSilent) await readLater(pools, say, split, plane, startedMs);
+  const lists = isSilent ? say() : undefined;
+  process.stdout.write(isolationMarkdown(results, lists));
+  const isRecorded = options.record === undefined || (await record(options.record, results, options));
+  return isRecorded && reportIsolation(results, lists).holds && undecided === "" ? 0 : 1;
+}
+
+function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
+  return runIsolation(plan, {
+    ask: (probe) => pool.probe(probe),
+    isCancelled: () => false,
+    told: (done, { round, verdict }) =>
+      talk(
+        0,
+        `${done} of ${plan.rounds.length}: ${round.helper.name} to ${round.target.name}: ${verdict.kind}`,
+      ),
+  });
+}
+
+/** No ping passes. Only the lists tell, after a while, whether the cut is whole or members still hear each other. */
+async function readLater(
+  pools: readonly PoolSource[],
+  say: () => ListsSay,
+  split: Split,
+  plane: Plane,
+  cutAtMs: number,
+): Promise<void> {
+  const members = split.a.length + split.b.length;
+  // After that time, each agent must be read once more.
+  const readingMs = 5_000 + 1_000 * members * readScale(members);
+  const tellFromMs = (["a", "b"] as const).map((side) => tellsFromMs(split, side, plane, cutAtMs));
+  const longestMs = Math.max(...tellFromMs) + readingMs - Date.now();
+  talk(
+    0,
+    `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
+  );
+  await untilSeen(pools, () => Object.values(say()).every((side) => side !== undefined), longestMs);
+}
+
+async function record(
+  folder: string,
+  results: readonly RoundResult[],
+  { confirmed }: VerifyOptions,
+): Promise<boolean> {
+  const recorded = await recordIsolation(folder, results, confirmed, Date.now());
+  if (!recorded.ok) {
+    talk(1, `not recorded: ${recorded.error}`);
+    return false;
+  }
+  const isVoid = recorded.value.isolation?.isConfirmed !== true;
+  talk(
+    0,
+    `recorded in ${folder}${isVoid ? " as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed" : ""}`,
+  );
+  return true;
+}
+
+// Whom to ask whether a cut holds: the members of a runbook, or those that a live pool lists.
+
+export interface IsolationQuestion {
+  readonly plan: IsolationPlan;
+  readonly split: Split;
+  /** What the members' lists say now; the ids are those of `split`. */
+  readonly lists: () => SidedList[];
+  /** Members that are not asked because nobody knows their side; "" if there are none. */
+  readonly undecided: Words;
+}
+
+/**
+ * The question for a runbook. It still knows where everybody is, while a pool behind a cut forgets. Only allowed while
+ * the cut is the open step: later the pools are apart, and a ping between them would carry gossip across.
+ */
+function questionOfRunbook(
+  journal: Journal,
+  pools: readonly PoolSource[],
+): Result<IsolationQuestion, string> {
+  const step = currentStep(journal);
+  if (step?.id !== "isolate" && step?.id !== "cutRpc")
+    return fail(
+      t`the runbook is at "${step?.title ?? "the end"}". Verify isolation only when it asks for it: pings between the two sides can merge the pools again`,
+    );
+  return ok({
+    plan: casePlan(journal),
+    split: caseSplit(journal.case),
+    undecided: "",
+    lists: () => pools.flatMap((pool) => [...observeView(pool.snapshot(), journal.case).lists]),
+  });
+}
+
+/** The question for a live pool whose sides the user named. */
+function questionOfPool(pool: PoolSource, sides: SideOptions): Result<IsolationQuestion, string> {
+  const roster = rosterOfView(pool.snapshot());
+  const rule = readSides(roster, sides);
+  if (!rule.ok) return fail(rule.error.text);
+  const split = splitMembers(roster.members, rule.value);
+  const undecided = [...split.unassigned, ...split.contested];
+  return ok({
+    plan: planIsolation(split),
+    split,
+    lists: () => readLists(pool.snapshot()),
+    undecided: undecided.length === 0 ? "" : namesText(undecided),
+  });
+}
+
+/**
+ * Notes the result of a verification in a runbook's journal, if it covers everybody.
+ * Unless `isConfirmed`, a rollback timer may still run, and then blocked pairs prove nothing.
+ */
+async function recordIsolation(
+  folder: string,
+  results: readonly RoundResult[],
+  isConfirmed: boolean,
+  nowMs: number,
+): Promise<Result<Journal, string>> {
+  const known = await readJournal(folder);
+  if (!known.ok) return known;
+  const rows = rowsOf(known.value, results);
+  if (!rows.ok) return rows;
+  const seen = nothingRead(nowMs);
+  // Observe only if the rows alone decide the step: `seen` is empty, and would discard what the agents showed before.
+  const noted = isolated(known.value, rows.value, isConfirmed || !hasRollbackTimer(known.value.case), nowMs);
+  const board = boardOf(noted, seen, nowMs);
+  const journal = board.check.isDone || board.alarm !== "" ? observe(noted, seen, nowMs) : noted;
+  await writeFolder(folder, journal, runbookMarkdown(journal, boardOf(journal, seen, nowMs), [], nowMs), []);
+  return ok(journal);
+}

@@ -1,0 +1,128 @@
+/** The words by which a command reaches a pool: file names and places that the user gave, never what is in the files. */
+import { formatCidr } from "../../base/address.ts";
+import { splitLogin } from "../../protocol/products/apiUrl.ts";
+import { coverAddresses } from "../../remediate/firewall/cidrs.ts";
+import { rosterOfView } from "../../remediate/firewall/roster.ts";
+import { metSides, splitMembers } from "../../remediate/firewall/sides.ts";
+import type { ReadBy } from "../../remediate/runbook/journal.ts";
+import { edgeOfFinding } from "../../view/remediation.ts";
+import type { PoolView } from "../../view/view.ts";
+import type { ApiFlags } from "../../io/network/apiAccess.ts";
+import type { PoolAccess } from "../../io/network/attachRequest.ts";
+import { typedWord } from "../../base/shell.ts";
+
+interface Access extends ApiFlags {
+  readonly keyFile?: string;
+  readonly label?: string;
+}
+
+const GOSSIP = { keyFile: "--key-file", label: "--label" } as const;
+const API = {
+  http: "--http",
+  rpc: "--rpc",
+  tokenFile: "--token-file",
+  authFile: "--auth-file",
+  caFile: "--ca-file",
+  clientCertFile: "--client-cert-file",
+  clientKeyFile: "--client-key-file",
+  tlsServerName: "--tls-server-name",
+} as const;
+
+/** What to remember of how a pool was read. `isLive`: a gossip address was asked. */
+export function readBy(access: Access, isLive: boolean): ReadBy {
+  const isApi = access.http !== undefined || access.rpc !== undefined;
+  return {
+    ...(isLive ? { gossip: wordsOf(GOSSIP, access) } : {}),
+    ...(isApi ? { api: wordsOf(API, access) } : {}),
+  };
+}
+
+/** The options with which other commands reach a pool that is watched. */
+export class PoolWords {
+  /** `place`: HOST:PORT, or undefined if an API is asked. */
+  constructor(
+    private readonly place: string | undefined,
+    private readonly access: PoolAccess,
+  ) {}
+
+  /** For commands that read the pool. */
+  reading(view: PoolView): string {
+    return this.place === undefined ? joined(wordsOf(API, this.access), this.plane) : this.gossip(view);
+  }
+
+  /** For commands that need a gossip address. */
+  gossip(view: PoolView): string {
+    const { place, access } = this;
+    const from = place === undefined ? "HOST:PORT" : typedWord(knowingPlace(view, place));
+    return joined("--from", from, wordsOf(GOSSIP, access), this.plane, access.ring === true ? "--ring" : "");
+  }
+
+  private get plane(): string {
+    return this.access.plane === "wan" ? "--plane wan" : "";
+  }
+}
+
+/**
+ * For half a minute after a merge, a member may not have heard of those who came: then one is asked that lists more. The first
+ * vantage is the one that the user named.
+ */
+function knowingPlace({ vantages }: PoolView, place: string): string {
+  const known = vantages.map(({ address, problem, states }) => ({
+    address,
+    count: problem === undefined ? states.filter((state) => state !== 0).length : 0,
+  }));
+  const most = Math.max(...known.map(({ count }) => count));
+  return (known[0]?.count ?? most) >= most
+    ? place
+    : (known.find(({ count }) => count === most)?.address ?? place);
+}
+
+function joined(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== "").join(" ");
+}
+
+function wordsOf<Name extends keyof Access>(options: Readonly<Record<Name, string>>, access: Access): string {
+  const names = Object.keys(options) as Name[];
+  return names
+    .flatMap((name) => {
+      const value = access[name];
+      if (value === undefined) return [];
+      if (value === true) return [options[name]];
+      return [options[name], typedWord(name === "http" ? withoutLogin(value) : value)];
+    })
+    .join(" ");
+}
+
+export function withoutLogin(url: string): string {
+  const bare = splitLogin(url);
+  return bare.ok ? bare.value.text : "";
+}
+
+// Options that name the two sides of a mix, with which other commands take them apart.
+
+/**
+ * `--a 10.1.0.4,10.1.0.6 --b 10.1.0.5`, if two pools met while this one was watched; else undefined. Whoever may belong to
+ * either is on neither side, so that the command asks for it.
+ */
+export function metSideWords(view: PoolView): string | undefined {
+  const { members } = rosterOfView(view);
+  const rule = metSides(members);
+  if (rule === undefined) return undefined;
+  const split = splitMembers(members, rule);
+  const [a, b] = [split.a, split.b].map((side) =>
+    coverAddresses(side.flatMap(({ ip }) => (ip === "" ? [] : [ip])))
+      .map((range) => formatCidr(range).replace(/\/(?:32|128)$/, ""))
+      .join(","),
+  );
+  return a === "" || b === "" ? undefined : `--a ${a ?? ""} --b ${b ?? ""}`;
+}
+
+/** `--a dc1 --b dc2`, if the members of exactly two datacenters share a LAN pool; else undefined. */
+export function datacenterWords(view: PoolView): string | undefined {
+  const [edge, ...others] = view.edges;
+  if (edge?.plane !== "lan" || edge.from === edge.to || others.length > 0) return undefined;
+  const isMerge = view.findings.some(
+    (finding) => ["P", "R"].includes(finding.kind) && edgeOfFinding(view, finding) === edge,
+  );
+  return isMerge ? `--a ${typedWord(edge.from)} --b ${typedWord(edge.to)}` : undefined;
+}

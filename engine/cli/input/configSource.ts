@@ -1,0 +1,85 @@
+/** Reads two lanes of agent configs as the two sides of a cut: `lanekeeper firewall --from DIR`. */
+import { fail, ok, type Result } from "../../base/result.ts";
+import { listed, t } from "../../base/sentence.ts";
+import { rosterOfLanes } from "../../lint/laneCut.ts";
+import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { agentName, type GossipProduct } from "../../lint/model/agent.ts";
+import type { Fleet } from "../../lint/model/fleet.ts";
+import type { ConfigLane } from "../../lint/model/lane.ts";
+import { sessionOf } from "../../lint/session.ts";
+import { prepareReading } from "../commands/lint/prepareRun.ts";
+import { ownAddresses, type RosterSource, type SideOptions } from "./rosterSource.ts";
+import { talk } from "../terminal.ts";
+
+export interface ConfigOptions extends SideOptions {
+  /** Folder with agent configs. */
+  readonly from: string;
+  /** Product whose agents count, if lanes of several products have the same name. */
+  readonly product?: GossipProduct;
+}
+
+/** The error lists the lanes that there are. */
+export async function readConfigRoster(
+  options: ConfigOptions,
+): Promise<Result<Pick<RosterSource, "roster" | "observerIps">, string>> {
+  const a = parseLane(options.a);
+  if (!a.ok) return a;
+  const b = parseLane(options.b);
+  if (!b.ok) return b;
+  const run = await prepareReading([options.from]);
+  if (!run.ok) return run;
+  const { workspace, options: session } = run.value;
+  for (const line of workspace.unreadable)
+    talk(0, `note: cannot read ${line}, so its agents are missing in the rules`);
+  const configs = sessionOf(workspace.texts, session).fleet;
+  const lanes = lanesOfSides(configs, [a.value, b.value], options.product);
+  if (!lanes.ok) return lanes;
+  return ok({ roster: rosterOfLanes(configs, ...lanes.value).roster, observerIps: ownAddresses() });
+}
+
+type Pair = readonly [a: readonly ConfigLane[], b: readonly ConfigLane[]];
+
+/** Finds the lanes of each side, which must be of one product and one environment. Refuses an unclear choice. */
+function lanesOfSides(
+  { lanes }: Fleet,
+  sides: readonly [Lane, Lane],
+  product: GossipProduct | undefined,
+): Result<Pair, string> {
+  const wanted = lanes.filter((lane) => product === undefined || lane.product === product);
+  const found = sides.map((side) => wanted.filter((lane) => isOfSide(lane, side)));
+  const [a = [], b = []] = found;
+  const missing = sides.find((_, index) => found[index]?.length === 0);
+  if (missing !== undefined)
+    return fail(
+      `no agent in these files is in "${missing.name}"; there ${wanted.length === 1 ? "is" : "are"} ${lanesText(wanted)}`,
+    );
+  const products = [...new Set(a.map((lane) => lane.product))].filter((each) =>
+    b.some((lane) => lane.product === each),
+  );
+  const [only] = products;
+  if (only === undefined)
+    return fail(`the two sides are lanes of different products: ${lanesText([...a, ...b])}`);
+  if (products.length > 1) return fail(t`both sides are lanes of ${listed(products)}; choose with --product`);
+  const pair = [a, b].map((side) => side.filter((lane) => lane.product === only));
+  const split = pair.find((side) => new Set(side.map(({ site }) => site)).size > 1);
+  if (split !== undefined)
+    return fail(`one side is lanes of several environments: ${lanesText(split)}; name the folder of one`);
+  return ok([pair[0] ?? [], pair[1] ?? []]);
+}
+
+function isOfSide({ name, agents }: ConfigLane, { datacenters, ranges, names }: Lane): boolean {
+  return (
+    datacenters.includes(name) ||
+    agents.some((agent) => isNamed(names, agentName(agent))) ||
+    agents.some(({ addresses }) =>
+      addresses.some(({ host, isName }) => !isName && isAddressInLane(ranges, host)),
+    )
+  );
+}
+
+function lanesText(lanes: readonly ConfigLane[]): string {
+  const texts = lanes.map(
+    ({ name, product, site }) => `${name} (${site === "" ? product : `${product}, ${site}`})`,
+  );
+  return texts.length === 0 ? "no lanes at all" : [...new Set(texts)].slice(0, 20).join(", ");
+}

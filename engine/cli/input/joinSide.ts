@@ -1,0 +1,84 @@
+/** Asks one side of a join once, as a guest or through its API, for what `checkJoin` needs. Adds nobody. */
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { Words } from "../../base/sentence.ts";
+import { leaderIn } from "../../protocol/products/agentFacts.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { ApiPool } from "../../io/network/apiPool.ts";
+import { GuestPool } from "../../io/network/guestPool.ts";
+import type { JoinSide } from "../../diagnose/verdict/joinCheck.ts";
+import type { PoolSource } from "../../observe/client/source.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import type { Environment } from "../../io/network/apiAccess.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { attachRequest, type PoolAccess } from "../../io/network/attachRequest.ts";
+import { problemWords } from "../terminal.ts";
+
+export type JoinAccess = Omit<PoolAccess, "http" | "rpc">;
+
+export interface SideProblem {
+  /** The words of the command are wrong, not the pool. */
+  readonly isMisuse: boolean;
+  readonly message: Words;
+  readonly advice: Words;
+}
+
+/** `place` is HOST:PORT of a gossip port, the URL of an HTTP API, or `rpc://HOST:PORT` of a Serf agent. */
+export async function readJoinSide(
+  place: string,
+  access: JoinAccess,
+  environment: Environment,
+): Promise<Result<JoinSide, SideProblem>> {
+  const isHttp = /^(?:https?|unix):\/\//i.test(place);
+  const rpc = /^rpc:\/\/(.+)$/i.exec(place)?.[1];
+  const request = await attachRequest(
+    isHttp || rpc !== undefined ? undefined : place,
+    { ...access, ...(isHttp ? { http: place } : {}), ...(rpc === undefined ? {} : { rpc }) },
+    environment,
+  );
+  if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
+  const attached = await attachAsItIs(request.value);
+  if (!attached.ok) return fail({ isMisuse: false, ...problemWords(attached.error) });
+  const { pool, label } = attached.value;
+  try {
+    return ok(await sideOf(place, pool, label));
+  } finally {
+    await pool.detach();
+  }
+}
+
+/** What the environment has for the own cluster is not shown to another one. */
+export function withoutLogins(environment: Environment): Environment {
+  return Object.fromEntries(
+    Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$|CLIENT_(?:CERT|KEY)$/.test(name)),
+  );
+}
+
+/** The key and the label may be those of the other side only: a pool that has none is asked without. */
+async function attachAsItIs(
+  request: AttachRequest,
+): Promise<Result<{ readonly pool: PoolSource; readonly label: string }, PoolProblem>> {
+  const attached = await attachPool(request);
+  if (attached.ok) return ok({ pool: attached.value, label: request.label });
+  const { kind } = attached.error;
+  if (kind === "keyNotNeeded" && request.keys.length > 0) return attachAsItIs({ ...request, keys: [] });
+  if (kind === "labelMismatch" && request.label !== "") return attachAsItIs({ ...request, label: "" });
+  return attached;
+}
+
+async function sideOf(place: string, pool: PoolSource, label: string): Promise<JoinSide> {
+  const view = pool.snapshot();
+  const reader = new ViewReader();
+  const [vantage] = view.vantages;
+  const raft = view.raft?.flatMap(({ peers }) => peers) ?? [];
+  return {
+    place,
+    list: { ...reader.list(view), isPartial: vantage?.partial !== undefined },
+    self: vantage?.member === undefined ? undefined : reader.member(view, vantage.member),
+    isRing: view.info.kind === "ring",
+    isEncrypted: view.info.encrypted,
+    label,
+    leader: pool instanceof GuestPool ? leaderIn(pool.userState) : raft.find((peer) => peer.leader)?.node,
+    hasRaftData: pool instanceof ApiPool ? await pool.hasRaftData() : undefined,
+  };
+}

@@ -1,0 +1,275 @@
+/** Reads the members for commands that take pools apart: from a file, standard input, a live pool as a guest, or an API. */
+import { existsSync } from "node:fs";
+import { readFile, stat } from "node:fs/promises";
+import { networkInterfaces } from "node:os";
+import { cidrContains, formatCidr } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { listed, t, textOf } from "../../base/sentence.ts";
+import type { ApiFlags } from "../../io/network/apiAccess.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { attachRequest } from "../../io/network/attachRequest.ts";
+import { readGiven } from "../../io/files/debugArchive.ts";
+import { decodeText, readStream } from "../../io/files/decodeText.ts";
+import { openText } from "../../io/files/readText.ts";
+import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
+import type { DialectId } from "../../remediate/firewall/dialect.ts";
+import { mingled, namesText } from "../../remediate/firewall/refusal.ts";
+import {
+  rosterOfEvidence,
+  rosterOfView,
+  type Roster,
+  type RosterMember,
+  type ToldList,
+} from "../../remediate/firewall/roster.ts";
+import { assign, splitMembers, type SideRule, type SidesRule } from "../../remediate/firewall/sides.ts";
+import { mayBeRing } from "../../diagnose/detectors/ringSystems.ts";
+import { isMix, type MixKind } from "../../diagnose/verdict/finding.ts";
+import { isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { findMixes } from "../../diagnose/verdict/mix.ts";
+import { poolsOf } from "../../diagnose/verdict/pools.ts";
+import { capital, wouldMatch } from "../../diagnose/verdict/words.ts";
+import { openCase, refusedKind, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
+import type { Plane, PoolKind, PoolView } from "../../view/view.ts";
+import { problemText, talk, type CommandProblem } from "../terminal.ts";
+
+export interface RosterOptions extends ApiFlags {
+  /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
+  readonly from?: string | readonly string[];
+  readonly keyFile?: string;
+  readonly label?: string;
+  /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
+  readonly ring?: boolean;
+  /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
+  readonly plane?: Plane;
+}
+
+export interface SideOptions {
+  readonly a: string;
+  readonly b: string;
+  /** `NAME=a`, `NAME=b` or `NAME=apart`. */
+  readonly assign: readonly string[];
+}
+
+export interface RosterSource {
+  readonly roster: Roster;
+  /** The lists in pasted output, each with the agent that gave it; a view has its own. */
+  readonly lists: readonly ToldList[];
+  /** What pasted output shows; a view has its own findings. */
+  readonly evidence: Evidence;
+  /** Only for a live pool. */
+  readonly view: PoolView | undefined;
+  /** This machine's addresses, to warn if a side contains one. */
+  readonly observerIps: readonly string[];
+}
+
+export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly string[] {
+  return [from].flat();
+}
+
+/** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */
+export async function readRoster(options: RosterOptions): Promise<Result<RosterSource, string>> {
+  const sources = sourcesOf(options);
+  const isApiAsked = options.http !== undefined || options.rpc !== undefined;
+  if (isApiAsked === sources.length > 0)
+    return fail("name one source: --from, or --http or --rpc to ask an agent's API");
+  const places = sources.filter((from) => from !== "-" && !existsSync(from));
+  // Else a mistyped name of a file would be looked up as a host's.
+  const mistyped = places.find((from) => /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from));
+  if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
+  if (places.length === sources.length) return readLive(places.at(-1), options);
+  if (places.length > 0)
+    return fail(t`there is no file ${listed(places)}. Give either files or a live member`);
+  const read = await readFiles(sources);
+  if (!read.ok) return read;
+  const evidence = read.value;
+  const name = textOf(listed(sources.map(sourceName)));
+  const found = rosterOfEvidence(evidence, name, options.plane);
+  if (found === undefined) {
+    const plane = options.plane === undefined ? "" : ` of the ${options.plane.toUpperCase()} pool`;
+    return fail(
+      `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
+    );
+  }
+  const kind = kindOf(found.roster, evidence, options.ring);
+  if (!kind.ok) return fail(`${name} ${kind.error}`);
+  const roster = { ...found.roster, kind: kind.value };
+  return ok({ ...found, roster, evidence, view: undefined, observerIps: ownAddresses() });
+}
+
+async function readFiles(files: readonly string[]): Promise<Result<Evidence, string>> {
+  const parts: Evidence[] = [];
+  for (const file of files) {
+    if (file !== "-" && (await stat(file)).isDirectory())
+      return fail(
+        `${file} is a folder. Give HOST:PORT of a running member, or a file with the output of \`consul members\` or \`serf members\``,
+      );
+    try {
+      const bytes = file === "-" ? process.stdin : openText(file);
+      parts.push((await readGiven(sourceName(file), bytes)).evidence);
+    } catch (error) {
+      return fail(`cannot read ${file}: ${cause(error)}`);
+    }
+  }
+  return ok(joinEvidence(parts));
+}
+
+function sourceName(file: string): string {
+  return file === "-" ? "standard input" : file;
+}
+
+/** A list does not tell a ring's members from Serf agents, and what is right for one harms the other. */
+function kindOf(
+  { kind }: Roster,
+  { lists }: Evidence,
+  isRing: boolean | undefined,
+): Result<PoolKind, string> {
+  if (isRing === true)
+    return kind === "serf" || kind === "ring"
+      ? ok("ring")
+      : fail(`lists agents of ${capital(kind)}, not a ring; leave out --ring`);
+  if (isRing === undefined && kind === "serf" && poolsOf({ ...NO_EVIDENCE, lists }, []).pools.some(mayBeRing))
+    return fail(
+      "may list members of Loki, Tempo or Mimir, or Serf agents on hosts of such names: say which with --ring or --no-ring",
+    );
+  return ok(kind);
+}
+
+/** Asks one member once, by gossip at `from` or else by its API; joins nothing. */
+async function readLive(
+  from: string | undefined,
+  options: Omit<RosterOptions, "from">,
+): Promise<Result<RosterSource, string>> {
+  const request = await attachRequest(from, {
+    ...options,
+    plane: options.plane ?? "lan",
+    cidr: [],
+  });
+  if (!request.ok)
+    return fail(
+      from === undefined ? request.error : `${from} is neither a file nor an address: ${request.error}`,
+    );
+  const attached = await attachPool(request.value);
+  if (!attached.ok) return fail(problemText(attached.error));
+  const view = attached.value.snapshot();
+  await attached.value.detach();
+  return ok({
+    roster: rosterOfView(view),
+    lists: [],
+    evidence: NO_EVIDENCE,
+    view,
+    observerIps: ownAddresses(),
+  });
+}
+
+/** The addresses of this machine, except loopback. */
+export function ownAddresses(): string[] {
+  return Object.values(networkInterfaces())
+    .flatMap((each) => each ?? [])
+    .filter(({ internal }) => !internal)
+    .map(({ address }) => address);
+}
+
+/** Seen on real agents and in virtual time: gossip alone may miss a member, and the next push/pull tells it. */
+const HEARS_LATER =
+  "If the pools merged less than a minute ago, the member that was read may not list all of them yet: run this again soon.";
+
+/** Reads each side (`dc1`, `10.1.0.0/16`, or several with commas), then the members that were assigned by name. */
+export function readSides(roster: Roster, options: SideOptions): Result<SidesRule, CommandProblem> {
+  const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
+  const a = parseLane(options.a);
+  if (!a.ok) return wrong(a.error);
+  const b = parseLane(options.b);
+  if (!b.ok) return wrong(b.error);
+  let rule: SidesRule = { a: sideOf(roster, a.value), b: sideOf(roster, b.value), apart: [] };
+  for (const word of options.assign) {
+    const at = word.lastIndexOf("=");
+    const [name, to] = [word.slice(0, at), word.slice(at + 1)];
+    const ids = roster.members.filter((member) => member.name === name).map(({ id }) => id);
+    if (to !== "a" && to !== "b" && to !== "apart")
+      return wrong(`"${word}" is not NAME=a, NAME=b or NAME=apart`);
+    if (ids.length === 0) return wrong(`no member is named "${name}" in ${roster.name}`);
+    rule = assign(rule, ids, to);
+  }
+  const split = splitMembers(roster.members, rule);
+  const empty = [rule.a, rule.b].filter((_, index) => split[index === 0 ? "a" : "b"].length === 0);
+  // In a mingled pool, all members are of one side.
+  if (empty.length === 0 || mingled(roster) !== undefined) {
+    const unmet = [...rule.a.ranges, ...rule.b.ranges].filter(
+      (range) => !roster.members.some(({ ip }) => ip !== "" && cidrContains(range, ip)),
+    );
+    if (unmet.length > 0)
+      talk(
+        0,
+        t`note: no member has an address in ${listed(unmet.map((range) => formatCidr(range).replace(/\/(?:32|128)$/, "")))}. ${HEARS_LATER}`,
+      );
+    return ok(rule);
+  }
+  const names = empty.map(({ name }) => `"${name}"`).join(" or ");
+  const rest = split.unassigned.length > 0 ? split.unassigned : roster.members;
+  return fail({
+    code: 1,
+    text: `side ${names} has no members. ${forgottenText(rest)}${rule.a.ranges.length + rule.b.ranges.length > 0 ? `${HEARS_LATER} ` : ""}${textOf(wouldMatch(rest))}`.trimEnd(),
+  });
+}
+
+/** Only members of a live pool have no address and no row either. Source: memberlist config.go, GossipToTheDeadTime. */
+export function forgottenText(members: readonly RosterMember[]): string {
+  const forgotten = members.filter(({ ip, place }) => ip === "" && place === undefined);
+  return forgotten.length === 0
+    ? ""
+    : t`Gossip forgets the addresses of the dead within a minute, here of ${namesText(forgotten)}: ask a member of each side (\`force-leave --from HERE --from THERE\`), or the agent itself, which keeps them (\`force-leave --http\` or \`--rpc\`, or a file with what \`consul members\` or \`serf members\` prints). `;
+}
+
+/** Patterns of names stand for the members that they fit now. */
+function sideOf({ members }: Roster, { name, datacenters, ranges, names }: Lane): SideRule {
+  const named = members.filter((member) => isNamed(names, member.name)).map(({ id }) => id);
+  return { name, datacenters, ranges, members: named };
+}
+
+export async function readWhole(from: string): Promise<string> {
+  return decodeText(from === "-" ? await readStream(process.stdin) : await readFile(from));
+}
+
+function cause(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+// Opens the case of an accident from what `--from` names and from the two sides.
+
+export interface CaseSourceOptions extends RosterOptions, SideOptions {
+  readonly dialect: DialectId;
+  /** The kind that a person chose; by default it follows from what was read. */
+  readonly kind?: MixKind;
+}
+
+export async function readCase(
+  options: CaseSourceOptions,
+  nowMs: number,
+): Promise<Result<RunbookCase, CommandProblem>> {
+  const source = await readRoster(options);
+  if (!source.ok) return fail({ code: 2, text: source.error });
+  const sides = readSides(source.value.roster, options);
+  if (!sides.ok) return sides;
+  const { dialect, kind } = options;
+  const refused = refusedKind(source.value.roster, sides.value, kind);
+  if (refused !== undefined) return fail({ code: 1, text: refused });
+  const opened = openCase(source.value.roster, sides.value, {
+    dialect,
+    findings: findingsOf(source.value, options),
+    nowMs,
+    ...(kind === undefined ? {} : { kind }),
+  });
+  if (opened.ok) return ok(opened.value);
+  const how =
+    "Name a side with --assign NAME=a, NAME=b or NAME=apart; or many by a range: --a dc1,10.1.0.0/24.";
+  return fail({ code: 1, text: `${opened.error} ${how}` });
+}
+
+function findingsOf({ view, evidence }: RosterSource, { a, b }: SideOptions): readonly CaseFinding[] {
+  if (view !== undefined) return view.findings.filter(isMix);
+  const lanes = [a, b].flatMap((text) => {
+    const lane = parseLane(text);
+    return lane.ok ? [lane.value] : [];
+  });
+  return findMixes(evidence, lanes).filter(isMix);
+}

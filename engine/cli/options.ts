@@ -1,0 +1,132 @@
+/** The options that several commands share. */
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { parseCidr } from "../base/address.ts";
+
+/**
+ * `--format`; the first of `formats` is the default. Of two long names the help shows the first (`cli.ts`), and the value is
+ * stored under the second, which stays for scripts.
+ */
+export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
+  return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
+}
+
+export const LINT_FORMATS = ["stylish", "json", "sarif", "github", "junit"] as const;
+
+export function keyFileOption(): Option {
+  return new Option("--key-file <file>", "file with gossip keys in base64, one per line, primary key first");
+}
+
+export function labelOption(): Option {
+  return new Option("--label <label>", "memberlist label of the pool");
+}
+
+export function planeOption(description = "which gossip pool uses that address"): Option {
+  return new Option("--plane <plane>", description).choices(["lan", "wan"]).default("lan");
+}
+
+/** Options to reach a live pool, by gossip or through an API. */
+export function poolOptions(command: Command): Command {
+  return apiOptions(command)
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(planeOption())
+    .addOption(ringOption())
+    .addOption(
+      cidrOption("IP ranges of members that may be contacted too; without it, only the given member is"),
+    )
+    .addOption(
+      new Option("--environment <environment>", "environment of the pool; a production pool is never joined")
+        .choices(["production", "staging", "development", "unknown"])
+        .default("unknown"),
+    );
+}
+
+/** Options to ask an agent's API instead of a gossip port. */
+export function apiOptions(command: Command): Command {
+  return command
+    .option(
+      "--http [url]",
+      "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR)",
+    )
+    .option(
+      "--token-file <file>",
+      "file with the ACL token for --http (default: CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN or NOMAD_TOKEN)",
+    )
+    .option(
+      "--ca-file <file>",
+      "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
+    )
+    .option(
+      "--client-cert-file <file>",
+      "client certificate, PEM (default: CONSUL_CLIENT_CERT or NOMAD_CLIENT_CERT)",
+    )
+    .option(
+      "--client-key-file <file>",
+      "key of the client certificate, PEM (default: CONSUL_CLIENT_KEY or NOMAD_CLIENT_KEY)",
+    )
+    .option(
+      "--tls-server-name <name>",
+      "server name in the agent's certificate (default: CONSUL_TLS_SERVER_NAME or NOMAD_TLS_SERVER_NAME)",
+    )
+    .option("--rpc [host:port]", "read the pool from the RPC port of a Serf agent (default: SERF_RPC_ADDR)")
+    .option("--auth-file <file>", "file with the auth key for --rpc (default: SERF_RPC_AUTH)");
+}
+
+const FROM = "--from <source...>";
+const SOURCES = "files with pasted member lists, - for standard input, or HOST:PORT of a live member";
+
+export function ringOption(): Option {
+  return new Option("--ring", "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only");
+}
+
+/** `more` names a further source that the command can read. */
+export function rosterOptions(command: Command, more?: string): Command {
+  return readingOptions(
+    command.option(FROM, more === undefined ? SOURCES : SOURCES.replace(", or", `, ${more}, or`)),
+  );
+}
+
+/** The same for a command that is used when a cut is in place. */
+export function bothSidesOptions(command: Command): Command {
+  return readingOptions(
+    command.option(FROM, `${SOURCES}; when firewall rules separate the sides, give one member of each`),
+  );
+}
+
+function readingOptions(command: Command): Command {
+  return command
+    .option(
+      "--assign <name=side...>",
+      "put a member on side a or b, or on neither: NAME=a, NAME=b, NAME=apart",
+      [],
+    )
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(ringOption())
+    .option(
+      "--no-ring",
+      "the pool belongs to Serf agents, although its hosts have names like those of Loki, Tempo or Mimir",
+    )
+    .addOption(
+      new Option(
+        "--plane <plane>",
+        "which gossip pool uses HOST:PORT, or which lists of a file to read",
+      ).choices(["lan", "wan"]),
+    );
+}
+
+/** `--cidr`: ranges with commas between them. It may be repeated, but never takes the next argument too. */
+export function cidrOption(description: string): Option {
+  return new Option("--cidr <ranges>", `${description}; commas between them`)
+    .default([], "none")
+    .argParser((text: string, before: readonly string[]) => [...before, ...readRanges(text)]);
+}
+
+function readRanges(text: string): string[] {
+  const ranges = text.split(",").map((range) => range.trim());
+  for (const range of ranges) {
+    const read = parseCidr(range);
+    if (!read.ok) throw new InvalidArgumentError(read.error);
+  }
+  return ranges;
+}

@@ -1,0 +1,198 @@
+/** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
+import { jsonText } from "../base/json.ts";
+import { listed, t, textOf, type Words } from "../base/sentence.ts";
+import { headline, PIPE, wrapped } from "../base/terminal.ts";
+import { visible } from "../base/visible.ts";
+import { agentFacts } from "../protocol/products/agentFacts.ts";
+import { sidesOfMet } from "../diagnose/evidence/evidence.ts";
+import { rosterOfView } from "../remediate/firewall/roster.ts";
+import { findingTitle } from "../diagnose/verdict/diagnosisText.ts";
+import { capital } from "../diagnose/verdict/words.ts";
+import { isPartialView } from "../view/remediation.ts";
+import type { PoolEvent } from "../view/event.ts";
+import { isRingView } from "../view/ring.ts";
+import { mayBeOnePool } from "../view/poolStatus.ts";
+import { roleOf } from "../view/role.ts";
+import {
+  isMix,
+  memberRow,
+  type FindingRow,
+  type MemberId,
+  type MemberRow,
+  type PoolView,
+} from "../view/view.ts";
+import { preflightReport } from "../io/network/attach.ts";
+
+const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
+const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
+
+type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
+  readonly toBeCertain?: Words;
+  readonly needsLanes?: true;
+};
+
+/** A finding with the names of its members. */
+export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
+  readonly members: readonly string[];
+  /** Where two pools met while they were watched: who belongs to which. */
+  readonly sides?: {
+    readonly here: readonly string[];
+    readonly came: readonly string[];
+    readonly unknown: readonly string[];
+  };
+};
+
+/** The published shape; `version` grows when it changes. */
+export function poolJson(view: PoolView): unknown {
+  const report = preflightReport(view);
+  const isRing = isRingView(view);
+  return {
+    version: 1,
+    pool: {
+      seed: report.answeredBy,
+      kind: report.kind,
+      plane: report.plane,
+      encrypted: report.encrypted,
+      members: report.members,
+      datacenters: report.datacenters,
+      attach: view.info.attach,
+      // False: members may be missing from the list.
+      isWhole: view.vantages.every(({ partial }) => partial === undefined),
+    },
+    problems: view.problems,
+    raft: view.raft ?? [],
+    findings: view.findings.map((finding) => namedFinding(view, finding)),
+    edges: view.edges.map((edge) => ({ ...edge, members: namesOf(view, edge.members) })),
+    members: shownMembers(view).map((member) => {
+      const { name, ip, port, state, tags, datacenter, versions } = member;
+      const incarnation = toldIncarnation(member);
+      const ring = isRing ? { datacenter: "", product: datacenter, role: roleOf(view, member.id) } : {};
+      return { name, address: ip, port, state, incarnation, tags, datacenter, versions, ...ring };
+    }),
+  };
+}
+
+export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
+  const { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
+  const members = namesOf(view, finding.members);
+  const named = { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, members, sinceMs };
+  const met = sidesOfMet(rosterOfView(view).members);
+  const names = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name);
+  return met?.came.some(({ id }) => finding.members.includes(id)) === true
+    ? { ...named, sides: { here: names(met.own), came: names(met.came), unknown: names(met.either) } }
+    : named;
+}
+
+/** Names of members, because row numbers mean nothing outside of this process. */
+function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
+  return ids.map((id) => memberRow(view, id).name);
+}
+
+/** The findings, to be printed below the table; no lines if there are none. */
+export function findingLines(findings: readonly ToldFinding[], terminal = PIPE): string[] {
+  return findings.flatMap((finding) => [
+    "",
+    headline(visible(textOf(findingTitle(finding))), terminal),
+    ...stepsOf(finding).map(([name, text]) => wrapped(`  ${name.padEnd(8)}  `, visible(text), terminal)),
+  ]);
+}
+
+function stepsOf(finding: ToldFinding): (readonly [name: string, text: string])[] {
+  const [step, check] = [textOf(finding.firstStep), textOf(finding.toBeCertain ?? "")];
+  // `observe` has no `--lane`, and only their owners know whether such members belong together.
+  if (mayBeOnePool(finding))
+    return [
+      [
+        "Do first",
+        t`Find out whether these members are meant to share one pool. If they are, change nothing.`,
+      ],
+      ["If not", step],
+    ];
+  return [["Do first", step], ...(check === "" ? [] : [["Confirm", `${capital(check)}.`] as const])];
+}
+
+/** The answer for a pool in which no merge was found; no lines if one was. */
+export function verdictLines(view: PoolView, terminal = PIPE): string[] {
+  if (view.findings.some(isMix)) return [];
+  const states = shownMembers(view).map(({ state }) => state);
+  const counts = [...new Set(states)]
+    .sort()
+    .map((state) => `${states.filter((each) => each === state).length} ${state}`);
+  const asked = view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const verdict =
+    isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
+      ? t`Can't tell whether pools have merged, because members may be missing from this list.`
+      : t`No merged pools seen (${asked}{one member|# members} asked).`;
+  return ["", headline(t`${verdict} Members: ${counts.join(", ")}.`, terminal)];
+}
+
+/** One row for each member, in the order of `consul members`. Role and build are left out if no member tells them. */
+export function poolText(view: PoolView): string {
+  const rows = shownMembers(view).map((member) => ({
+    NAME: member.name,
+    ADDRESS: member.address,
+    STATE: member.state,
+    ROLE: roleOf(view, member.id),
+    BUILD: agentFacts(member.tags).build,
+    DC: member.datacenter,
+    INC: String(toldIncarnation(member) ?? ""),
+  }));
+  const columns = COLUMNS.filter((column) => !OPTIONAL.has(column) || rows.some((row) => row[column] !== ""));
+  // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
+  const group = isRingView(view) ? "PRODUCT" : preflightReport(view).kind === "nomad" ? "REGION" : "DC";
+  const heads = columns.map((column) => (column === "DC" ? group : column));
+  const table = [heads, ...rows.map((row) => columns.map((column) => visible(row[column]) || "-"))];
+  const widths = columns.map((_, at) => Math.max(...table.map((cells) => cells[at]?.length ?? 0)));
+  return table
+    .map((cells) =>
+      cells
+        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
+        .join("  ")
+        .trimEnd(),
+    )
+    .join("\n");
+}
+
+function shownMembers(view: PoolView): MemberRow[] {
+  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  return rows.filter(({ state }) => state !== "reaped").sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/**
+ * One event as one line of output, the same for live pools and recordings. `pool` names the pool if there are several.
+ * `finding`: what a `mixFound` is about, as the view has it.
+ */
+export function eventText(
+  event: PoolEvent,
+  output: "json" | "text",
+  pool = "",
+  finding?: NamedFinding,
+): string {
+  const time = new Date(event.atMs).toISOString();
+  const { kind } = event;
+  const [member, by, detail] = [visible(event.member), visible(event.by), visible(textOf(event.detail))];
+  if (output === "json")
+    return jsonText({
+      version: 1,
+      ...(pool === "" ? {} : { pool: visible(pool) }),
+      event: { time, kind, member, by, incarnation: toldIncarnation(event), detail },
+      ...(finding === undefined ? {} : { finding }),
+    });
+  const where = pool === "" ? "" : `${visible(pool)}  `;
+  if (finding !== undefined) return `${time}  ${where}${kind}  ${findingText(finding)}`;
+  // Without a member or a witness, the detail is a whole sentence.
+  if (member === "" || by === "")
+    return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
+  return `${time}  ${where}${kind}  ${member}  by ${by}${detail === "" ? "" : ` (${detail})`}`;
+}
+
+function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {
+  const since = new Date(sinceMs).toISOString();
+  const who = members.length === 0 ? "" : ` (${textOf(listed(members))}, since ${since})`;
+  return visible(t`${certainty}: ${sentence}${who}  First safe step: ${firstStep}`);
+}
+
+/** An agent's API does not tell incarnations and gives 0; living members begin with 1. Source: memberlist, setAlive. */
+function toldIncarnation({ incarnation }: { readonly incarnation: number }): number | null {
+  return incarnation === 0 ? null : incarnation;
+}

@@ -1,0 +1,183 @@
+/**
+ * All that is known about pools, in one form, whether it comes from a watched pool, an API or pasted text, and from one
+ * side of a mix or from both. Missing information is never guessed, and nothing here judges.
+ */
+import type { Words } from "../../base/sentence.ts";
+import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
+import type { Origin } from "../../view/columns.ts";
+import type { MemberId, MemberState, Plane, RaftPeer, StrayInstance } from "../../view/view.ts";
+import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
+
+export { ALL_READ, type Coverage, type TextLine };
+
+/** One member in an agent's list. */
+export interface SeenMember {
+  readonly name: string;
+  /** Canonical IP literal, "" when the list does not say. */
+  readonly ip: string;
+  /** Its row in pasted text, if that shows no address. */
+  readonly row?: TextLine;
+  readonly port: number;
+  readonly state: MemberState;
+  readonly agent: AgentFacts;
+  /** How much of `agent` is known: all (`tags`), role, datacenter and build (`type`, from a table), or `nothing`. */
+  readonly known: "tags" | "type" | "nothing";
+  /** ms since 1970 when the observer first heard of it; undefined in pasted text. */
+  readonly firstSeenMs: number | undefined;
+  /** Which pool it joined first, as the pool's clock tells; absent where nobody can tell. */
+  readonly origin?: Exclude<Origin, "unknown">;
+  /** The datacenter that it had when it was first seen, where its tags have changed since. */
+  readonly beganIn?: string;
+  /** Its product, such as `loki` or `alertmanager`, where more than a host's name shows it. */
+  readonly system?: string;
+  /** Its rings, such as `ingester,distributor`. */
+  readonly roles?: string;
+  /** Its row in the view; undefined in pasted text. */
+  readonly id: MemberId | undefined;
+}
+
+/** One agent's list of one pool. */
+export interface MemberList {
+  /** Where the list comes from, for people: a pool's name, or `a.txt, lines 3 to 9`. */
+  readonly from: string;
+  /** Name of the agent whose list it is, "" when not known. */
+  readonly teller: string;
+  /** As the command or the port says. The members' names can overrule it. */
+  readonly plane: Plane | undefined;
+  /** Filtered or cut off: there may be members that it does not list. */
+  readonly isPartial: boolean;
+  /** Rows without a header or a command: the lists of several agents may follow each other in it. */
+  readonly isLoose: boolean;
+  /** Consul's catalog: nodes that the leader wrote there, and others that somebody registered. */
+  readonly isCatalog?: boolean;
+  /** Known to be of Loki, Tempo, Mimir or Alertmanager: the members of the pool, or only the instances of one ring. */
+  readonly ring?: "members" | "instances";
+  /** The pool's only datacenter when watching began; "" if unknown, or if there were several. */
+  readonly beganAs: string;
+  /** When each pause in watching ended, ms since 1970. Members first seen then may have joined one by one during it. */
+  readonly resumedAtMs?: readonly number[];
+  readonly members: readonly SeenMember[];
+  readonly coverage: Coverage;
+}
+
+/** Raft's peers, as one server lists them. */
+export interface RaftConfiguration {
+  readonly from: string;
+  readonly peers: readonly RaftPeer[];
+  readonly coverage: Coverage;
+}
+
+/** A member lists another one as alive, but that one, asked later, does not list the first one at all. */
+export interface OneSided {
+  readonly lister: SeenMember;
+  readonly unlisting: SeenMember;
+  /** Time between the first and the last answer of the unlisting member that lacked the lister, ms. */
+  readonly forMs: number;
+}
+
+/** One name that members list as alive at several addresses. */
+export interface NameClaim {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  /** Who says so, in words. */
+  readonly evidence: readonly Words[];
+  readonly id: MemberId | undefined;
+  readonly sinceMs: number | undefined;
+}
+
+/** A name of a failed or left member that lists had dropped and now contain again. */
+export interface Return {
+  readonly name: string;
+  readonly id: MemberId;
+  readonly atMs: number;
+  /** Who re-added it: `ip:port` of the vantage, or a member's name. */
+  readonly by: string;
+  /** Vantages that never dropped it. */
+  readonly keptBy: readonly string[];
+  readonly times: number;
+}
+
+/** How many members an agent counts in a pool, whoever may read their names. */
+export interface MemberCount {
+  readonly from: string;
+  readonly plane: Plane;
+  readonly members: number;
+  /** No agent's count: so many Alertmanagers run or are configured as peers. */
+  readonly isDeployed?: true;
+}
+
+/** What is known of the key-value store of one member of Loki, Tempo or Mimir. */
+export interface SeenStore {
+  readonly from: string;
+  /** That member's product, "" when not known. */
+  readonly system: string;
+  readonly keys: readonly string[];
+  /** Present if the values were read too. Then `keys` are only those that running members write to. */
+  readonly strays?: readonly StrayInstance[];
+}
+
+export interface Evidence {
+  readonly lists: readonly MemberList[];
+  readonly raft: readonly RaftConfiguration[];
+  readonly logs: readonly AgentLog[];
+  readonly counts: readonly MemberCount[];
+  readonly stores: readonly SeenStore[];
+  readonly oneSided: readonly OneSided[];
+  readonly claims: readonly NameClaim[];
+  readonly returns: readonly Return[];
+}
+
+export const NO_EVIDENCE: Evidence = {
+  lists: [],
+  raft: [],
+  logs: [],
+  counts: [],
+  stores: [],
+  oneSided: [],
+  claims: [],
+  returns: [],
+};
+
+/** Joins the evidence of several sources. */
+export function joinEvidence(parts: readonly Evidence[]): Evidence {
+  return {
+    lists: parts.flatMap(({ lists }) => lists),
+    raft: parts.flatMap(({ raft }) => raft),
+    logs: parts.flatMap(({ logs }) => logs),
+    counts: parts.flatMap(({ counts }) => counts),
+    stores: parts.flatMap(({ stores }) => stores),
+    oneSided: parts.flatMap(({ oneSided }) => oneSided),
+    claims: parts.flatMap(({ claims }) => claims),
+    returns: parts.flatMap(({ returns }) => returns),
+  };
+}
+
+/** Whether the member takes part in the pool, according to the list. */
+export function isPresent({ state }: Pick<SeenMember, "state">): boolean {
+  return state === "alive" || state === "suspect" || state === "leaving";
+}
+
+// Who belonged to which of two pools that met while they were watched, as the pool's clock tells.
+
+export interface MetSides<Member> {
+  readonly own: readonly Member[];
+  readonly came: readonly Member[];
+  /** They joined when both were one already: nobody but the user knows to which side they belong. */
+  readonly either: readonly Member[];
+}
+
+const CAME: readonly SeenMember["origin"][] = ["elsewhere", "bridge", "ahead"];
+const EITHER: readonly SeenMember["origin"][] = ["either", "unheard"];
+
+/** Undefined if nobody came from another pool. */
+export function sidesOfMet<Member extends { readonly origin?: SeenMember["origin"] }>(
+  members: readonly Member[],
+): MetSides<Member> | undefined {
+  const came = members.filter(({ origin }) => CAME.includes(origin));
+  if (came.length === 0) return undefined;
+  return {
+    own: members.filter(({ origin }) => !CAME.includes(origin) && !EITHER.includes(origin)),
+    came,
+    either: members.filter(({ origin }) => EITHER.includes(origin)),
+  };
+}

@@ -1,0 +1,140 @@
+/** Makes evidence of a watched pool: its rows as one list, and asked members of which only one lists the other. */
+import { agentFacts, NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
+import { ORIGINS } from "../../view/columns.ts";
+import { isRingView, ringRoles, systemOf } from "../../view/ring.ts";
+import {
+  stateCode,
+  stateOf,
+  tagRecord,
+  type MemberId,
+  type PoolView,
+  type Vantage,
+} from "../../view/view.ts";
+import { ALL_READ, isPresent, type SeenMember, type MemberList, type OneSided } from "./evidence.ts";
+
+/** The part of a view that is read here. The observer passes its own table without copying it. */
+export type ViewRows = Pick<PoolView, "info" | "count" | "strings" | "tagSets" | "columns">;
+
+/** Most members that are compared with each other, pair by pair. */
+const VANTAGES_MAX = 64;
+const ONE_SIDED_MAX = 20;
+/** A lister that answered this much earlier than the other one, ms, may be gone since. */
+const LATELY_MS = 60_000;
+/** Fewest members that show what a pool consists of: a single one may just be its first. */
+const BEGINNERS_MIN = 2;
+
+/** Reads the same view again and again, and each tag set only once. */
+export class ViewReader {
+  /** By number of the tag set. */
+  private readonly facts: AgentFacts[] = [];
+  /** Members as last read: in a large pool most have not changed since. */
+  private readonly last: SeenMember[] = [];
+  /** The datacenter of each member as first read. */
+  private readonly beganIn: string[] = [];
+
+  /** All members except the reaped ones, as one list. */
+  list(view: ViewRows): MemberList {
+    const members: SeenMember[] = [];
+    for (let id = 0; id < view.count; id += 1) {
+      if (stateOf(view.columns.state[id]) !== "reaped") members.push(this.member(view, id));
+    }
+    return {
+      from: view.info.name,
+      teller: "",
+      plane: view.info.plane,
+      isPartial: false,
+      isLoose: false,
+      ...(isRingView(view) ? { ring: "members" } : {}),
+      beganAs: beganAs(members),
+      members,
+      coverage: ALL_READ,
+    };
+  }
+
+  member(view: ViewRows, id: MemberId): SeenMember {
+    const { columns, strings } = view;
+    const ip = strings[columns.ip[id] ?? 0] ?? "";
+    const port = columns.port[id] ?? 0;
+    const state = stateOf(columns.state[id]);
+    const agent = ip === "" ? NO_FACTS : this.factsOf(view, id);
+    const origin = ORIGINS[columns.origin[id] ?? 0] ?? "unknown";
+    const system = systemOf(view, id);
+    const rings = columns.rings[id] ?? 0;
+    const roles = rings === 0 ? "" : ringRoles(rings);
+    const last = this.last[id];
+    const isSame = last?.ip === ip && last.port === port && last.state === state && last.agent === agent;
+    if (
+      isSame &&
+      (last.origin ?? "unknown") === origin &&
+      (last.system ?? "") === system &&
+      (last.roles ?? "") === roles
+    )
+      return last;
+    const known = ip === "" ? "nothing" : "tags";
+    const name = strings[columns.name[id] ?? 0] ?? "";
+    const seen = { name, ip, port, state, agent, known, firstSeenMs: columns.firstSeenMs[id], id } as const;
+    const beganIn = known === "tags" ? (this.beganIn[id] ??= agent.datacenter) : agent.datacenter;
+    const read = {
+      ...seen,
+      ...(origin === "unknown" ? {} : { origin }),
+      ...(system === "" ? {} : { system }),
+      ...(roles === "" ? {} : { roles }),
+      ...(beganIn === agent.datacenter ? {} : { beganIn }),
+    };
+    this.last[id] = read;
+    return read;
+  }
+
+  private factsOf(view: ViewRows, id: MemberId): AgentFacts {
+    const tagSet = view.columns.tags[id] ?? 0;
+    return (this.facts[tagSet] ??= agentFacts(tagRecord(view, id)));
+  }
+}
+
+/** The datacenter of the first answer, if that named several members, all in the same one. */
+function beganAs(members: readonly SeenMember[]): string {
+  let began = Infinity;
+  for (const { firstSeenMs } of members) began = Math.min(began, firstSeenMs ?? Infinity);
+  const first = members.filter(({ firstSeenMs, known }) => firstSeenMs === began && known !== "nothing");
+  const datacenters = new Set(first.map(({ agent, beganIn = agent.datacenter }) => beganIn));
+  const [only = ""] = datacenters;
+  return datacenters.size === 1 && first.length >= BEGINNERS_MIN ? only : "";
+}
+
+/** Since when each asked member's answers have lacked another one that is there, ms since 1970. */
+export type Gaps = ReadonlyMap<string, number>;
+
+/** Pairs of asked members of which one lists the other, but not the other way round; and the gaps, for the next time. */
+export function oneSided(
+  view: ViewRows,
+  vantages: readonly Vantage[],
+  reader: ViewReader,
+  before: Gaps,
+): { readonly pairs: readonly OneSided[]; readonly gaps: Gaps } {
+  const asked = vantages
+    .filter(
+      ({ member, problem, answeredAtMs }) =>
+        member !== undefined && problem === undefined && answeredAtMs > 0,
+    )
+    .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
+    .slice(0, VANTAGES_MAX);
+  const pairs: OneSided[] = [];
+  const gaps = new Map<string, number>();
+  for (const lister of asked) {
+    for (const other of asked) {
+      const [a, b] = [lister.member, other.member];
+      if (a === undefined || b === undefined || a === b) continue;
+      const state = stateOf(view.columns.state[a]);
+      const isThere = isPresent({ state }) && other.answeredAtMs > (view.columns.firstSeenMs[a] ?? Infinity);
+      if (!isThere || (other.states[a] ?? 0) !== stateCode("unknown")) continue;
+      const sinceMs = before.get(`${a} ${b}`) ?? other.answeredAtMs;
+      gaps.set(`${a} ${b}`, sinceMs);
+      const isOld = lister.answeredAtMs < other.answeredAtMs - LATELY_MS;
+      if (state !== "alive" || lister.states[b] !== stateCode("alive") || isOld) continue;
+      if (pairs.length >= ONE_SIDED_MAX) continue;
+      const forMs = other.answeredAtMs - sinceMs;
+      pairs.push({ lister: reader.member(view, a), unlisting: reader.member(view, b), forMs });
+    }
+  }
+  return { pairs, gaps };
+}

@@ -1,0 +1,146 @@
+/** What a line of an agent's log says about who is in which pool. */
+import type { Product } from "../../protocol/products/agentFacts.ts";
+import type { Plane } from "../../view/view.ts";
+
+/** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */
+export type Refusal =
+  | "wrongDatacenter"
+  | "wrongSegment"
+  | "notServer"
+  | "conflictingId"
+  | "encryption"
+  | "addressNotAllowed"
+  | "notWanMember"
+  | "label"
+  | "unreachable"
+  | "other";
+
+interface At {
+  /** Line number in the text, from 1. */
+  readonly line: number;
+  /** ms since 1970, or since the beginning of its year or day if the line has no more; undefined without a time. */
+  readonly atMs: number | undefined;
+  /** LAN or WAN pool, if the line says so. */
+  readonly plane: Plane | undefined;
+}
+
+export type LogFact = At &
+  (
+    | {
+        readonly kind: "memberJoined" | "memberFailed" | "memberLeft" | "memberForced" | "memberReaped";
+        readonly name: string;
+        readonly ip: string;
+      }
+    | { readonly kind: "joinStarted"; readonly addresses: readonly string[] }
+    | { readonly kind: "joinSucceeded" }
+    | {
+        readonly kind: "joinFailed";
+        readonly address: string;
+        readonly refusal: Refusal;
+        readonly text: string;
+      }
+    | {
+        readonly kind: "refusedHere";
+        readonly refusal: Refusal;
+        readonly member: string;
+        readonly from: string;
+        readonly text: string;
+      }
+    | { readonly kind: "strangerHeard"; readonly from: string }
+    | {
+        readonly kind: "addressConflict";
+        readonly name: string;
+        readonly mine: string;
+        readonly theirs: string;
+      }
+    | {
+        readonly kind: "raftPeerAdded" | "raftPeerPromoted";
+        readonly id: string;
+        readonly address: string;
+      }
+    | { readonly kind: "raftHistoryForced"; readonly address: string; readonly next: number }
+    | { readonly kind: "raftWon"; readonly votes: number }
+    /** `leader` is an address, "" while none is known. */
+    | { readonly kind: "raftFollows"; readonly leader: string }
+    | { readonly kind: "bootstrapConflict"; readonly node: string; readonly other: string }
+    | {
+        readonly kind: "notReconciled";
+        readonly name: string;
+        readonly ip: string;
+        readonly role: string;
+      }
+    | {
+        readonly kind: "serverSeen";
+        readonly name: string;
+        readonly ip: string;
+        readonly datacenter: string;
+      }
+    /** A client found a server of another datacenter in its LAN pool. */
+    | { readonly kind: "serverElsewhere"; readonly server: string; readonly datacenter: string }
+    /** A member of a pool of servers, Consul's WAN pool or Nomad's, whose tags are no server's. */
+    | { readonly kind: "nonServer"; readonly member: string; readonly pool: "consul" | "nomad" }
+    | { readonly kind: "expectDiffers"; readonly server: string }
+    /** Members of the pool have a new leader; `name` is its name. */
+    | { readonly kind: "leaderElected"; readonly leader: string }
+    /** Raft follows a leader that is no live server of the LAN pool; `leader` is its address, "" if not said. */
+    | { readonly kind: "leaderUntracked"; readonly leader: string }
+    /** A member of a ring's pool is mentioned, without news of who joins or leaves. */
+    | { readonly kind: "ringMember"; readonly member: string; readonly isSelf?: true }
+    /** Only `system` writes this line, and says in it that `member` was in its ring. */
+    | { readonly kind: "ringInstance"; readonly member: string; readonly system: string }
+    /** Gossip brought a value that this program has no code for. */
+    | { readonly kind: "unknownCodec"; readonly codec: string }
+    /** The `join_members` of a ring's member, and how many it then reached. */
+    | { readonly kind: "ringJoin"; readonly addresses: readonly string[] }
+    | { readonly kind: "ringJoined"; readonly reached: number }
+    /** An address of the ring answers, but not for the service that this system has there. */
+    | { readonly kind: "otherSystem"; readonly service: string }
+    /** The log's entries are not those that its leader has. */
+    | { readonly kind: "raftLogDiffers" }
+    | { readonly kind: "quorumLost" }
+  );
+
+/** The log of one agent, or the part of it that was pasted. */
+export interface AgentLog {
+  readonly from: string;
+  /** Name of the agent that wrote it, "" when not known. */
+  readonly teller: string;
+  /** Its own address, "" when not known. */
+  readonly ip: string;
+  /** `ring` is Loki, Tempo, Mimir, Alertmanager and others that keep rings in a memberlist pool. */
+  readonly product: Product | "ring";
+  /** A program that has memberlist inside, and neither `serf members` nor the page /memberlist. */
+  readonly program?: "swarm" | "metallb" | "alertmanager" | undefined;
+  readonly facts: readonly LogFact[];
+  readonly coverage: Coverage;
+  /** Members and addresses that lines about gossip and Raft name in passing, each at its first line. */
+  readonly mentioned: readonly { readonly name: string; readonly line: number }[];
+  /** It has a line that an agent writes only when it starts. */
+  readonly hasStart: boolean;
+  /** A command picked its lines, and may have dropped some about members. */
+  readonly isPartial: boolean;
+  /** Its text has more starts, hosts or events than are kept: some from the middle are missing. */
+  readonly isShortened?: boolean;
+}
+
+// How much of a given text was understood.
+
+/** One line of a text that somebody gave. */
+export interface TextLine {
+  /** Name of the text for people, such as the file's. */
+  readonly from: string;
+  /** From 1. */
+  readonly line: number;
+  /** As it stands there, shortened and without secrets. */
+  readonly text: string;
+}
+
+/** What a text has of a list, a Raft configuration or a log, but could not be read. */
+export interface Coverage {
+  /** Lines that were not understood. Each may be a row: where there is one, nothing follows from who is absent. */
+  readonly unread: readonly TextLine[];
+  /** Rows whose end is missing, and with it a state or a datacenter. */
+  readonly cut: readonly TextLine[];
+}
+
+export const ALL_READ: Coverage = { unread: [], cut: [] };

@@ -1,0 +1,157 @@
+/** Prints explanations as text for a terminal and as Markdown for an editor: what matters first, routine lines last. */
+import { markdownText } from "../../base/markdown.ts";
+import { say, series, t, textOf, type Words } from "../../base/sentence.ts";
+import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
+import { visible } from "../../base/visible.ts";
+import type { Explained, ExplainedText } from "./explain.ts";
+import { NOTHING, type Explanation } from "./explanation.ts";
+
+interface Group {
+  readonly holds: (one: Explained) => boolean;
+  readonly heading: Words;
+  /** Its messages in the summary. */
+  readonly counted: (count: number) => Words;
+  /** Kinds of messages that a long text lists. */
+  readonly listedMax: number;
+}
+
+/** In the order in which they are printed. Each message is in the first group that holds it. */
+const GROUPS: readonly Group[] = [
+  {
+    holds: (one) => weightOf(one) === "act",
+    heading: say`Look into`,
+    counted: (count) => say`${count} to look into`,
+    listedMax: Infinity,
+  },
+  {
+    holds: ({ answer, causes }) => answer.kind === "unknown" && causes.length > 0,
+    heading: say`Unknown line with a known reason`,
+    counted: (count) => say`${count} with only the reason known`,
+    listedMax: Infinity,
+  },
+  {
+    holds: (one) => weightOf(one) === "watch",
+    heading: say`Look into if it repeats`,
+    counted: (count) => say`${count} to look into if they repeat`,
+    listedMax: Infinity,
+  },
+  {
+    holds: ({ answer, causes }) =>
+      answer.kind === "known" && (answer.explanation.of.todo !== NOTHING || causes.length > 0),
+    heading: say`Normal if expected`,
+    counted: (count) => say`${count} normal if expected`,
+    listedMax: Infinity,
+  },
+  {
+    holds: ({ answer }) => answer.kind === "unknown",
+    heading: say`Unknown: Lanekeeper has no explanation`,
+    counted: (count) => say`${count} unknown`,
+    listedMax: 10,
+  },
+  { holds: () => true, heading: say`Routine`, counted: (count) => say`${count} routine`, listedMax: 0 },
+];
+/** A text with so few kinds of messages is explained as a whole. */
+const FEW_KINDS = 3;
+const SHOWN_CHARS_MAX = 300;
+
+interface Marks {
+  readonly heading: (text: string) => string;
+  readonly line: (text: string) => string;
+  readonly item: (name: string, text: string) => string;
+  readonly foreign: (words: Words) => string;
+}
+
+function terminalMarks(terminal: Terminal): Marks {
+  return {
+    heading: (text) => headline(text.toUpperCase(), terminal),
+    line: (text) => wrapped("> ", text, terminal),
+    item: (name, text) => wrapped(`  ${name.padEnd(7)} `, text, terminal),
+    foreign: (words) => visible(textOf(words)),
+  };
+}
+
+const MARKDOWN: Marks = {
+  heading: (text) => `## ${text}`,
+  line: (text) => `### ${text}\n`,
+  item: (name, text) => `- **${name}:** ${text}`,
+  foreign: markdownText,
+};
+
+/** With `all`, also lists routine lines, every unknown one, and the upstream source of each line. */
+export function explainText(text: ExplainedText, all = false, terminal = PIPE): string {
+  return report(text, terminalMarks(terminal), all);
+}
+
+export function explainMarkdown(text: ExplainedText): string {
+  return `# ${t`Log lines explained`}\n\n${report(text, MARKDOWN, true)}`;
+}
+
+function report(text: ExplainedText, marks: Marks, all: boolean): string {
+  const { explained, messages } = text;
+  if (messages === 0) return `${t`Nothing to explain: the text is empty.`}\n`;
+  const groups = GROUPS.map((group) => ({
+    ...group,
+    kinds: explained.filter((one) => GROUPS.find(({ holds }) => holds(one)) === group),
+  })).filter(({ kinds }) => kinds.length > 0);
+  const parts = messages > 1 ? [summary(text, groups.map(countText))] : [];
+  const left: Words[] = [];
+  for (const { heading, counted, listedMax, kinds } of groups) {
+    const listed = all || explained.length <= FEW_KINDS ? kinds : kinds.slice(0, listedMax);
+    const rest = kinds.slice(listed.length);
+    if (listed.length > 0) parts.push(marks.heading(textOf(heading)));
+    parts.push(...listed.map((one) => section(one, marks, { all, isAlone: messages === 1 }).join("\n")));
+    if (rest.length > 0) left.push(countText({ counted, kinds: rest }));
+  }
+  if (left.length > 0) parts.push(t`Not listed: ${series(left)}. To list them, add --all.`);
+  return `${parts.join("\n\n")}\n`;
+}
+
+function countText({ counted, kinds }: Pick<Group, "counted"> & { kinds: readonly Explained[] }): Words {
+  return counted(kinds.reduce((sum, { count }) => sum + count, 0));
+}
+
+function summary(
+  { explained, messages, unknown, isCutOff }: ExplainedText,
+  counts: readonly Words[],
+): string {
+  return isCutOff
+    ? t`${messages} messages, ${unknown} unknown. Incomplete: only the first ${explained.length} kinds of messages are explained.`
+    : t`${messages} messages: ${series(counts)}.`;
+}
+
+function weightOf({ answer }: Explained): Explanation["weight"] | undefined {
+  return answer.kind === "known" ? answer.explanation.of.weight : undefined;
+}
+
+function section(
+  { entry, count, others, answer, causes }: Explained,
+  { foreign, item, line }: Marks,
+  { all, isAlone }: { readonly all: boolean; readonly isAlone: boolean },
+): string[] {
+  const more =
+    others.length === 0
+      ? t`line ${entry.line} and ${count - 1} more like it`
+      : t`line ${entry.line} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
+  const place = isAlone ? "" : ` (${count > 1 ? more : t`line ${entry.line}`})`;
+  const title = line(`${foreign(shown(entry.message))}${place}`);
+  const reasons = causes.map(({ means, todo }) =>
+    item(t`Reason`, `${foreign(means)} ${foreign(todo)}`.trim()),
+  );
+  if (answer.kind === "unknown") {
+    const similar = answer.nearest.map(({ example }) => foreign(shown(example)));
+    // Not their meaning, because they may mean the contrary.
+    return [title, ...reasons, ...similar.map((example) => item(t`Similar`, example))];
+  }
+  const { of, means, todo } = answer.explanation;
+  return [
+    title,
+    item(t`Means`, foreign(means)),
+    ...reasons,
+    item(t`Do`, foreign(todo)),
+    ...(all ? [item(t`Source`, foreign(of.source))] : []),
+  ];
+}
+
+function shown(text: string): string {
+  return text.length > SHOWN_CHARS_MAX ? `${text.slice(0, SHOWN_CHARS_MAX)}…` : text;
+}

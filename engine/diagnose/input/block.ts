@@ -1,0 +1,122 @@
+/** What a reader of pasted text returns for a line, and what it is told about the lines before. */
+import type { AgentLog, LogFact } from "../evidence/logFact.ts";
+import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence/evidence.ts";
+import type { Plane, RaftPeer } from "../../view/view.ts";
+
+/** The command whose output follows. */
+export interface Command {
+  /** Host of the shell prompt or of `-http-addr`, "" when not seen. */
+  readonly host: string;
+  readonly plane: Plane | undefined;
+  /** Its output is a list of members. */
+  readonly isMembers: boolean;
+  /** Its output was filtered. */
+  readonly isPartial: boolean;
+  /** The fields that it prints of each member, where it chooses them. */
+  readonly columns?: readonly string[];
+}
+
+export const NO_COMMAND: Command = { host: "", plane: undefined, isMembers: false, isPartial: false };
+
+/** Which table a row is of: members with types or with tags, Nomad's servers, or Raft's peers. */
+export type TableForm = "types" | "tags" | "nomad" | "raft";
+
+/** A table that was read last, and may go on. */
+export interface TableHead {
+  readonly form: TableForm;
+  /** It has a column for admin partitions. */
+  readonly hasPartitions: boolean;
+  /** Consul before 0.5.1 prints none. */
+  readonly hasDatacenters: boolean;
+}
+
+/** A row of a table. A member's is `isCut` if its end is missing, and with it the state or the datacenter. */
+export interface Row<Value> {
+  /** Index of its line. */
+  readonly at: number;
+  readonly value: Value;
+  readonly isCut?: boolean;
+}
+
+/** Rows that follow each other, with or without the header above them. Others of the same table may come later. */
+export interface Rows<Value> extends TableHead {
+  readonly hasHeader: boolean;
+  /** Where the second column begins; -1 if that says nothing. */
+  readonly column: number;
+  /** Whether it begins there in all rows. */
+  readonly isAligned: boolean;
+  readonly rows: readonly Row<Value>[];
+}
+
+/** What one message of a log tells. */
+export interface Told {
+  readonly host: string;
+  readonly product: AgentLog["product"];
+  /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
+  readonly program: AgentLog["program"] | "serf";
+  readonly facts: readonly LogFact[];
+  /** The agent's own address, when the line says it. */
+  readonly ip: string;
+  readonly self: string;
+  /** The line may tell of a member, but not in words that we know; or a program shortened it. */
+  readonly isUnread: boolean;
+  readonly isStart: boolean;
+  readonly mentioned: readonly string[];
+}
+
+/** What a value in JSON or another notation has of members and of Raft. */
+export interface Found {
+  readonly lists: readonly FoundMembers[];
+  readonly raft: readonly FoundPeers[];
+  readonly counts: readonly Omit<MemberCount, "from">[];
+  readonly stores: readonly Omit<SeenStore, "from">[];
+}
+
+export interface FoundMembers extends Pick<MemberList, "ring"> {
+  readonly members: readonly SeenMember[];
+  /** Values that are no member as far as we understand them. */
+  readonly unread: readonly string[];
+  readonly command: Command;
+  readonly isCatalog: boolean;
+}
+
+export interface FoundPeers {
+  readonly peers: readonly RaftPeer[];
+  readonly unread: readonly string[];
+}
+
+/** One or more recognised lines; `next` is the first line after them. */
+export type Block = { readonly next: number } & (
+  | { readonly kind: "members"; readonly table: Rows<SeenMember> }
+  | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
+  /** Whole lists and Raft configurations that were found by their fields, and lines between them that may be more. */
+  | (Found & { readonly kind: "found"; readonly unreadAt: readonly number[] })
+  /** Outputs of commands that stand inside of a value. */
+  | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
+  | { readonly kind: "self"; readonly name: string }
+  | { readonly kind: "command"; readonly command: Command }
+  /** A shell's prompt with another command. */
+  | { readonly kind: "prompt" }
+  /** `isInside`: it stands right between two rows, or two lines of a log. */
+  | { readonly kind: "heading"; readonly name: string; readonly isInside: boolean }
+  | {
+      readonly kind: "banner";
+      readonly name: string;
+      readonly ip: string;
+      readonly started?: AgentLog["product"];
+    }
+  | { readonly kind: "log"; readonly told: readonly Told[] }
+  | { readonly kind: "leftOut" }
+  | { readonly kind: "ignorable" }
+);
+
+/**
+ * Looks at `lines[at]`. If it recognises that line, it reads all lines that belong to it. `open` is the table that was
+ * read last and may go on: there, less is needed to recognise a row.
+ */
+export type BlockReader = (
+  lines: string[],
+  at: number,
+  command: Command,
+  open: TableHead | undefined,
+) => Block | undefined;

@@ -1,0 +1,176 @@
+/**
+ * A table whose rows are being read. Blank lines, log lines and lines that were not understood do not end it, since a
+ * merged list in two halves looks like two healthy ones. Only what surely begins another table does.
+ */
+import type { RaftPeer } from "../../view/view.ts";
+import type { Coverage, MemberList, SeenMember, TextLine } from "../evidence/evidence.ts";
+import type { Row, Rows, TableForm, TableHead } from "./block.ts";
+import { hasColumns, mayBeRow } from "./cells.ts";
+
+const SHOWN_MAX = 200;
+
+/** What a table needs to know of its rows. */
+export interface RowKind<Value> {
+  /** What no table has twice; "" if the row does not say. */
+  readonly key: (value: Value) => string;
+  /** Somebody may have copied a row to add the member's other address below it. */
+  readonly isCopy: (value: Value, above: Value) => boolean;
+}
+
+export const MEMBERS: RowKind<SeenMember> = {
+  // Names that were made unreadable, or a part of them, may look the same.
+  key: ({ name }) => (/^[xX*#•█….?-]+$|X{3}|x{4}|\*{2}|#{2}|[•█…]|<\w+>/.test(name) ? "" : name),
+  isCopy: ({ name, ip }, above) => above.name === name && above.ip !== ip,
+};
+export const PEERS: RowKind<RaftPeer> = { key: ({ id, address }) => `${id} ${address}`, isCopy: () => false };
+
+/** Of a table whose first row was not understood. */
+export const NO_HEAD = {
+  form: "tags",
+  hasPartitions: false,
+  hasDatacenters: true,
+  hasHeader: false,
+  column: -1,
+  isAligned: false,
+} as const;
+
+export type TableStart = Omit<Rows<unknown>, "rows">;
+
+export class OpenTable<Value> implements TableHead {
+  form: TableForm;
+  hasPartitions: boolean;
+  hasDatacenters: boolean;
+  hasHeader: boolean;
+  /** The first line after its last row. */
+  next: number;
+  /** The first line after it and the empty lines below it. */
+  private reach = 0;
+  readonly values: Value[] = [];
+  /** Rows of tags in other columns than the header's may be of another agent. Types have a header of their own each time. */
+  isAligned: boolean;
+  /** A remark between its rows may have been the heading of another list. */
+  mayBeSeveral = false;
+  private column: number;
+  private readonly keys = new Set<string>();
+  private readonly unread: TextLine[] = [];
+  private readonly cut: TextLine[] = [];
+  /** Lines below the last row: part of the table only if another row follows. */
+  private below: TextLine[] = [];
+
+  constructor(
+    private readonly kind: RowKind<Value>,
+    head: TableStart,
+    readonly first: number,
+    private readonly lineAt: (at: number) => TextLine,
+  ) {
+    this.form = head.form;
+    this.hasPartitions = head.hasPartitions;
+    this.hasDatacenters = head.hasDatacenters;
+    this.hasHeader = head.hasHeader;
+    this.column = head.column;
+    this.isAligned = head.isAligned;
+    this.next = first + (head.hasHeader ? 1 : 0);
+  }
+
+  /** Whether these rows may belong to this table, by what stands above them. `sort` puts a header between the rows. */
+  goesOn({ form, hasHeader, column, rows }: Rows<Value>, at: number): boolean {
+    if (form !== this.form && this.values.length > 0) return false;
+    if (!hasHeader) return true;
+    const isSorted = !this.hasHeader && this.next === at && this.column === column && column >= 0;
+    return isSorted && !rows.some(({ value }) => this.keys.has(this.kind.key(value)));
+  }
+
+  /** Takes over what a header between the rows says, or the first row below unread ones. */
+  adopt({ form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart, at: number): void {
+    this.isAligned &&= isAligned && column === this.column;
+    if (hasHeader) this.next = at + 1;
+    else if (this.values.length > 0) return;
+    this.form = form;
+    this.column = column;
+    this.hasHeader ||= hasHeader;
+    this.hasPartitions ||= hasPartitions;
+    if (hasHeader) this.hasDatacenters = hasDatacenters;
+  }
+
+  /** Adds a row; false if its name shows that another table begins. */
+  add({ at, value, isCut }: Row<Value>): boolean {
+    const key = this.kind.key(value);
+    const above = this.values.at(-1);
+    if (this.keys.has(key) && (above === undefined || !this.kind.isCopy(value, above))) return false;
+    if (key !== "") this.keys.add(key);
+    this.unread.push(...this.below);
+    this.below = [];
+    this.values.push(value);
+    if (isCut === true) this.cut.push(this.lineAt(at));
+    this.next = at + 1;
+    return true;
+  }
+
+  /** Notes an empty line or a ruler. */
+  passEmpty(at: number): void {
+    if (at === Math.max(this.next, this.reach)) this.reach = at + 1;
+  }
+
+  /** Notes a remark in place of rows. Further down, it speaks of this table only if another row follows. */
+  passLeftOut(at: number): void {
+    if (at !== this.next && at !== this.reach) return void this.below.push(this.lineAt(at));
+    this.unread.push(this.lineAt(at));
+    this.next = at + 1;
+  }
+
+  /** Notes a line that was not understood. Right below the rows it is one of them, unless it is a sentence. */
+  passOver(at: number, text: string): void {
+    if (this.isSentence(text)) return;
+    if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
+    const hasBegun = this.hasHeader || this.values.length > 0;
+    const isBelow = this.next === at || (this.reach === at && hasColumns(text));
+    if (!(hasBegun && isBelow) && !mayBeRow(text, "nothing")) {
+      this.below.push(this.shown(at));
+      return;
+    }
+    this.unread.push(...this.below, this.shown(at));
+    this.below = [];
+    this.next = at + 1;
+  }
+
+  /** Hiding secrets takes time, and nobody is shown more than the first lines. */
+  private shown(at: number): TextLine {
+    const first =
+      this.unread.length + this.below.length > SHOWN_MAX ? (this.unread[0] ?? this.below[0]) : undefined;
+    return first === undefined ? this.lineAt(at) : { from: first.from, line: at + 1, text: "" };
+  }
+
+  /** Words that go on where each row has the blanks before its second column. */
+  private isSentence(text: string): boolean {
+    return this.column > 0 && text.length > this.column && !hasColumns(text) && /\S \S+ \S/.test(text);
+  }
+
+  breakOff(rest: TextLine): void {
+    this.unread.push(rest);
+  }
+
+  /** Whether it turned out to be no table: no row, no header, and nothing that looks like one. */
+  get isEmpty(): boolean {
+    return !this.hasHeader && this.values.length + this.unread.length === 0;
+  }
+
+  get coverage(): Coverage {
+    return { unread: this.unread, cut: this.cut };
+  }
+}
+
+/** Separates joined lists: `for a in …; do serf members -rpc-addr=$a; done` prints them with nothing in between. */
+export function splitAtKnown(list: MemberList, known: readonly MemberList[]): MemberList[] {
+  const names = new Set(list.members.map(({ name }) => name));
+  const begun = known.find(({ members }) => {
+    const isShorter = members.length > 0 && members.length < list.members.length;
+    const isPrefix = list.members
+      .slice(0, members.length)
+      .every(({ name }) => members.some((one) => one.name === name));
+    return isShorter && isPrefix && members.every(({ name }) => names.has(name));
+  });
+  if (begun === undefined) return [list];
+  const size = begun.members.length;
+  const [first, rest] = [list.members.slice(0, size), list.members.slice(size)];
+  return [{ ...list, members: first }, ...splitAtKnown({ ...list, members: rest }, known)];
+}

@@ -1,0 +1,249 @@
+/**
+ * The tables of `consul members`, `serf members`, `nomad server members` and `operator raft list-peers`, with or without their
+ * header. Each is described by its header and by what its columns hold.
+ * Source: consul command/members, command/operator/raft/listpeers; serf cmd/serf/command/members.go; nomad
+ * command/server_members.go.
+ */
+import { parseHostPort, parseIp } from "../../base/address.ts";
+import {
+  agentFacts,
+  NO_FACTS,
+  partitionName,
+  releaseTag,
+  type AgentFacts,
+  type Product,
+  type Role,
+} from "../../protocol/products/agentFacts.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import type { SeenMember } from "../evidence/evidence.ts";
+import type { BlockReader, Row, Rows, TableForm, TableHead } from "./block.ts";
+import {
+  cellsOf,
+  columnOf,
+  factsOfCut,
+  hasColumns,
+  isMasked,
+  listedState,
+  NAME,
+  rowEnd,
+  STATE,
+  tagsOf,
+} from "./cells.ts";
+
+/** How the cells of each column are written. */
+const CELLS = {
+  name: NAME,
+  endpoint: String.raw`(?:\[[0-9a-fA-F:.%\w]+\]|[0-9a-fA-F:.]+):\d{1,5}`,
+  host: String.raw`\S+:\d{1,5}`,
+  address: String.raw`\S+`,
+  port: String.raw`\d{1,5}`,
+  state: "none|alive|leaving|left|failed",
+  type: "server|client|unknown",
+  flag: "true|false",
+  version: String.raw`\d+`,
+  word: String.raw`\S+`,
+  tags: String.raw`\S+=.*`,
+  rest: ".*",
+};
+
+/** A pattern of a row: `build:word?` is a column `build` with a word, which some rows lack. */
+function row(columns: string, end = ""): RegExp {
+  const cells = columns.split(" ").map((column, at) => {
+    const [, name = "", kind = name, lacks = ""] = /^(\w+)(?::(\w+))?(\??)$/.exec(column) ?? [];
+    const cell = `(?<${name}>${CELLS[kind as keyof typeof CELLS]})`;
+    return `(?:${at === 0 ? "" : String.raw`\s+`}${cell})${lacks}`;
+  });
+  return new RegExp(String.raw`^\s{0,12}${cells.join("")}${end}`, "s");
+}
+
+type Cells = Readonly<Record<string, string | undefined>>;
+
+interface Table<Value> {
+  readonly header: RegExp;
+  /** What the header says of the rows below it. */
+  readonly headOf: (words: readonly string[]) => TableHead;
+  readonly forms: readonly TableForm[];
+  /** A row, and of which form it is. `head` is the header above, or what the rows above it have shown. */
+  readonly rowOf: (
+    line: string,
+    head: TableHead | undefined,
+  ) => (Omit<Row<Value>, "at"> & { readonly form: TableForm }) | undefined;
+}
+
+const PLAIN_HEAD = { hasPartitions: false, hasDatacenters: true };
+const LINE_CHARS_MAX = 4_000;
+
+/** Reads the header and the rows below it, or rows without one, up to a line that is none. */
+function readTable<Value>(
+  { header, headOf, forms, rowOf }: Table<Value>,
+  lines: string[],
+  at: number,
+  open: TableHead | undefined,
+): { readonly next: number; readonly table: Rows<Value> } | undefined {
+  const first = (lines[at] ?? "").slice(0, 1_000);
+  const hasHeader = header.test(first);
+  const above = open !== undefined && forms.includes(open.form) ? open : undefined;
+  const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
+  const rows: Row<Value>[] = [];
+  let form = hasHeader ? head?.form : undefined;
+  let next = hasHeader ? at + 1 : at;
+  for (; next < lines.length; next += 1) {
+    const line = lines[next] ?? "";
+    const end = rowEnd(line);
+    const read = rowOf(line.slice(0, Math.min(end, LINE_CHARS_MAX)), head);
+    // No list has some rows with a type and others with tags.
+    if (read === undefined || (form !== undefined && read.form !== form)) break;
+    form = read.form;
+    rows.push({ at: next, value: read.value, ...(read.isCut === true ? { isCut: true } : {}) });
+    if (end === line.length) continue;
+    // The header is read next.
+    lines[next] = line.slice(end);
+    break;
+  }
+  if (form === undefined) return undefined;
+  const column = columnOf(lines[at] ?? "");
+  const isAligned = column >= 0 && rows.every((one) => columnOf(lines[one.at] ?? "") === column);
+  const { hasPartitions, hasDatacenters } = head ?? PLAIN_HEAD;
+  return { next, table: { form, hasHeader, hasPartitions, hasDatacenters, column, isAligned, rows } };
+}
+
+const AGENT = row("name endpoint state rest?", "$");
+const TYPED = row("type build:word? protocol:word? datacenter:word? partition:word? segment:word?");
+
+const AGENTS: Table<SeenMember> = {
+  header: /^\s{0,12}Node\s+Address\s+Status\s+(?:Type|Tags)\b/,
+  headOf: (words) => ({
+    form: words.includes("Type") ? "types" : "tags",
+    hasDatacenters: words.includes("DC"),
+    hasPartitions: words.includes("Partition"),
+  }),
+  forms: ["types", "tags"],
+  rowOf: (line, head) => {
+    const cells: Cells | undefined = AGENT.exec(line)?.groups;
+    if (cells === undefined) return maskedAgent(line, head);
+    const { name = "", endpoint = "", state = "", rest = "" } = cells;
+    const address = parseHostPort(endpoint, 0);
+    const ip = address.ok ? parseIp(address.value.host) : address;
+    if (!address.ok || !ip.ok) return maskedAgent(line, head);
+    return agentOf({ name, ip: ip.value, port: address.value.port, state }, rest, head);
+  },
+};
+
+const SERVER = row(
+  "name address? port state flag? version protocol:version? build:word datacenter:word region:word tags?",
+  "$",
+);
+const CUT_SERVER = row("name address? port state", String.raw`\s`);
+
+const SERVERS: Table<SeenMember> = {
+  header: /^\s{0,12}Name\s+Addr(?:ess)?\s+Port\s+Status\s+(?:Leader|Proto)\b/,
+  headOf: () => ({ form: "nomad", ...PLAIN_HEAD }),
+  forms: ["nomad"],
+  rowOf: (line, head) => {
+    const whole = SERVER.exec(line)?.groups;
+    // The leader's column came with Nomad 0.3. Without it and without a header, a row could be anything.
+    const cells: Cells | undefined =
+      whole?.["flag"] === undefined && head === undefined
+        ? undefined
+        : (whole ?? CUT_SERVER.exec(`${line} `)?.groups);
+    if (cells === undefined) return undefined;
+    const { name = "", address = "", port, state = "", tags } = cells;
+    const { build = "", datacenter = "", region = "" } = cells;
+    const ip = parseIp(address);
+    const typed = { ...NO_FACTS, product: "nomad", role: "server", build, datacenter, region } as const;
+    const value: SeenMember = {
+      name,
+      ip: ip.ok ? ip.value : "",
+      port: Number(port),
+      state: listedState(state),
+      agent: tags === undefined ? typed : agentFacts(tagsOf(tags)),
+      known: tags === undefined ? "type" : "tags",
+      firstSeenMs: undefined,
+      id: undefined,
+    };
+    return { form: "nomad", value, isCut: whole === undefined };
+  },
+};
+
+const PEER = row("name id:word host role:word voter:flag", String.raw`\b`);
+
+const PEERS: Table<RaftPeer> = {
+  header: /^\s{0,12}Node\s+ID\s+Address\s+State\b/,
+  headOf: () => ({ form: "raft", ...PLAIN_HEAD }),
+  forms: ["raft"],
+  rowOf: (line, head) => {
+    const cells: Cells | undefined = head && PEER.exec(line)?.groups;
+    if (cells === undefined) return undefined;
+    const { name: node = "", id = "", host: address = "", role, voter } = cells;
+    if (!parseHostPort(address, 0).ok) return undefined;
+    return { form: "raft", value: { node, id, address, voter: voter === "true", leader: role === "leader" } };
+  },
+};
+
+export const readMembers: BlockReader = (lines, at, _command, open) => {
+  const read = readTable(AGENTS, lines, at, open) ?? readTable(SERVERS, lines, at, open);
+  return read && { kind: "members", ...read };
+};
+
+export const readPeers: BlockReader = (lines, at, _command, open) => {
+  const read = readTable(PEERS, lines, at, open);
+  return read && { kind: "peers", ...read };
+};
+
+/** A row whose address was made unreadable or left out: the name and the state count all the same. */
+function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
+  // The mask may be wider than the address was.
+  const line = whole.replace(/ (?=(?:alive|left|failed) {2})(?<=\S {2,}\S+ )/, "  ");
+  const cells = cellsOf(line);
+  const state = cells.findIndex(({ text }, index) => index > 0 && STATE.test(text));
+  const [name, address] = [cells[0], state > 1 ? (cells[1]?.text ?? "") : ""];
+  // Without columns, it is a sentence unless a port stands before the state.
+  const isRow = hasColumns(line) ? head !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
+  if (name === undefined || state < 1 || state > 2 || !isRow) return undefined;
+  const port = Number(/:(\d{1,5})$/.exec(address)?.[1] ?? 0);
+  const found = { name: name.text, ip: "", port, state: cells[state]?.text ?? "" };
+  return agentOf(found, line.slice(cells[state + 1]?.start ?? line.length), head);
+}
+
+function agentOf(
+  { state, ...found }: Pick<SeenMember, "name" | "ip" | "port"> & { readonly state: string },
+  rest: string,
+  head: TableHead | undefined,
+): Omit<Row<SeenMember>, "at"> & { readonly form: TableForm } {
+  const seen = { ...found, state: listedState(state), firstSeenMs: undefined, id: undefined };
+  const typed: Cells | undefined = TYPED.exec(rest)?.groups;
+  if (typed !== undefined) {
+    // Every agent of Consul has a datacenter.
+    const isCut =
+      head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
+    const agent = typeFacts(typed, head?.hasPartitions === true);
+    return { form: "types", value: { ...seen, agent, known: "type" }, isCut };
+  }
+  if (head?.form === "types" && !rest.includes("="))
+    return {
+      form: "types",
+      value: { ...seen, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
+      isCut: true,
+    };
+  const cut = factsOfCut(rest);
+  const agent = cut === undefined ? agentFacts(tagsOf(rest)) : cut;
+  const isCut = cut !== undefined && cut.datacenter === "";
+  return { form: "tags", value: { ...seen, agent, known: "tags" }, isCut };
+}
+
+/** `unknown` has only the first column. */
+function typeFacts(
+  { type = "", build = "", datacenter = "", partition = "" }: Cells,
+  hasPartitions: boolean,
+): AgentFacts {
+  const product: Product = type === "unknown" ? "serf" : "consul";
+  const role: Role = type === "server" || type === "client" ? type : "unknown";
+  return {
+    ...NO_FACTS,
+    product,
+    role,
+    build: releaseTag({ build }, "build"),
+    datacenter,
+    partition: hasPartitions ? partitionName(partition) : "",
+  };
+}

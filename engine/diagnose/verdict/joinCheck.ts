@@ -1,0 +1,289 @@
+/**
+ * What a join would do, from the member lists of both sides: two clusters become one, nothing, or what was meant. Where the
+ * lists don't show it, the answer is "unknown", never "fine".
+ */
+import { joined, listed, say, term, type Words } from "../../base/sentence.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { isPresent, NO_EVIDENCE, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import { byDatacenter, byRegion, poolsOf, type Pool } from "./pools.ts";
+
+/** One side of a join, as the member that was asked sees its pool. */
+export interface JoinSide {
+  /** As the user wrote it. */
+  readonly place: string;
+  readonly list: MemberList;
+  /** The member that answered; undefined if its address is not in its own list, as behind a port that is forwarded. */
+  readonly self: SeenMember | undefined;
+  readonly isRing: boolean;
+  readonly isEncrypted: boolean | undefined;
+  /** memberlist's label, "" for none. */
+  readonly label: string;
+  /** Name of the server that leads; undefined if there is none, or nobody told. */
+  readonly leader: string | undefined;
+  /** Whether the server that answered has ever been led: its Raft log has entries. Gossip doesn't tell. */
+  readonly hasRaftData: boolean | undefined;
+}
+
+export interface JoinAnswer {
+  readonly verdict: "oneCluster" | "meant" | "twoClusters" | "unknown";
+  /** What the join would do; `refused` by the agents themselves, as long as their settings stay as they are. */
+  readonly effect: "nothing" | "adds" | "federates" | "merges" | "refused" | "unknown";
+  /** The whole answer in one or two sentences. */
+  readonly sentence: Words;
+  /** What to do; "" if nothing is left to do. */
+  readonly advice: Words;
+}
+
+type Side = JoinSide & { readonly pool: Pool };
+
+export function checkJoin(from: JoinSide, to: JoinSide): JoinAnswer {
+  const [a, b] = [withPool(from), withPool(to)];
+  return (
+    together(a, b) ?? overlapping(a, b) ?? hidden(a, b) ?? strange(a, b) ?? federation(a, b) ?? clusters(a, b)
+  );
+}
+
+function withPool(side: JoinSide): Side {
+  const { pools } = poolsOf({ ...NO_EVIDENCE, lists: [side.list] }, []);
+  const [pool] = pools;
+  if (pool === undefined) throw new Error("a list makes a pool");
+  const [only] = pool.present;
+  return { ...side, pool, self: side.self ?? (pool.present.length === 1 ? only : undefined) };
+}
+
+/** Both lists name the same machine: a node id decides, because sites may use the same names and private addresses. */
+function isSame(a: SeenMember, b: SeenMember): boolean {
+  const [x, y] = [a.agent.nodeId, b.agent.nodeId];
+  return a.name === b.name && a.ip === b.ip && a.port === b.port && (x === "" || y === "" || x === y);
+}
+
+function lists({ pool }: Side, member: SeenMember | undefined): boolean {
+  return member !== undefined && pool.present.some((each) => isSame(each, member));
+}
+
+/** Each lists the other as present, or, where one of them can't be found, the lists are the same. */
+function together(a: Side, b: Side): JoinAnswer | undefined {
+  const already = (why: Words): JoinAnswer => ({
+    verdict: "oneCluster",
+    effect: "nothing",
+    sentence: say`One cluster already: ${why}.`,
+    advice: "",
+  });
+  if (a.self !== undefined && b.self !== undefined && isSame(a.self, b.self))
+    return already(say`both addresses belong to ${a.self.name}`);
+  if (lists(a, b.self) && lists(b, a.self)) return already(say`${a.place} and ${b.place} list each other`);
+  const isOneFound = lists(a, b.self) || lists(b, a.self);
+  const isSelfUnknown = a.self === undefined || b.self === undefined;
+  const shared = sharedBy(a, b);
+  const isEqual = shared.length === a.pool.present.length && shared.length === b.pool.present.length;
+  const haveIds = shared.some(({ agent }) => agent.nodeId !== "");
+  if (!isSelfUnknown || !isEqual || shared.length === 0) return undefined;
+  if (isOneFound || haveIds) return already(say`both list the same ${shared.length}{one member|# members}`);
+  return unknown(
+    say`Can't tell, because both list the same names and addresses, but neither ${a.place} nor ${b.place} is among them.`,
+    say`Ask each side at an address that its members know, not at a forwarded port.`,
+  );
+}
+
+function sharedBy(a: Side, b: Side): SeenMember[] {
+  return a.pool.present.filter((member) => lists(b, member));
+}
+
+/** More in common than one outdated entry: a merge that is under way, or an agent that is in both pools. */
+function overlapping(a: Side, b: Side): JoinAnswer | undefined {
+  const shared = sharedBy(a, b);
+  const others = shared.filter(
+    (member) => ![a.self, b.self].some((self) => self !== undefined && isSame(self, member)),
+  );
+  if (others.length === 0) return undefined;
+  return unknown(
+    say`Can't tell, because both sides list ${listed(others.map(({ name }) => name))}, but not each other. They may be merging right now, or an agent is in both.`,
+    say`Ask again in a minute. If the answer stays the same, save \`members\` of both sides and run lanekeeper diagnose.`,
+  );
+}
+
+/** Who is missing in a filtered list may still be there. */
+function hidden(a: Side, b: Side): JoinAnswer | undefined {
+  const partial = [a, b].find(({ list }) => list.isPartial);
+  if (partial === undefined) return undefined;
+  return unknown(
+    say`Can't tell, because ${partial.place} doesn't show all members to this token.`,
+    say`Use a token that can read every node, or ask the gossip port.`,
+  );
+}
+
+/** Pools that never belong together, whatever their members are. */
+function strange(a: Side, b: Side): JoinAnswer | undefined {
+  const [x, y] = [kindOf(a), kindOf(b)];
+  if (x === y) return undefined;
+  const isMingle = a.pool.product === "consul" && b.pool.product === "consul";
+  return {
+    verdict: "twoClusters",
+    effect: "merges",
+    sentence: say`Two clusters of different kinds: ${a.place} is ${KINDS[x]}, ${b.place} is ${KINDS[y]}. The join would merge them.`,
+    advice: isMingle
+      ? say`Don't join them. For \`consul join -wan\`, check both sides with --plane wan.`
+      : say`Don't join them.`,
+  };
+}
+
+const KINDS = {
+  ring: say`a ring of Loki, Tempo or Mimir`,
+  nomad: term("Nomad"),
+  serf: term("Serf"),
+  lan: say`Consul's LAN pool`,
+  wan: say`Consul's WAN pool`,
+};
+
+function kindOf({ pool: { product, plane }, isRing }: Side): keyof typeof KINDS {
+  return isRing ? "ring" : product === "consul" ? plane : product;
+}
+
+/** Datacenters of Consul, or regions of Nomad, that share a pool on purpose. Each name must belong to one side only. */
+function federation(a: Side, b: Side): JoinAnswer | undefined {
+  const { plane, product } = a.pool;
+  if (plane !== "wan" || product === "serf") return undefined;
+  const isNomad = product === "nomad";
+  const group = isNomad ? byRegion : byDatacenter;
+  const [own, others] = [[...group(a.pool.present).keys()], [...group(b.pool.present).keys()]];
+  if (own.length === 0 || others.length === 0)
+    return unknown(
+      isNomad
+        ? say`Can't tell, because no region names were seen on one side.`
+        : say`Can't tell, because no datacenter names were seen on one side.`,
+      say`Ask a server of each side.`,
+    );
+  const both = own.filter((name) => others.includes(name));
+  if (both.length > 0) return undefined;
+  const refusal = refusalOf(a, b);
+  if (refusal !== undefined) return refused(twoClusters(a, b), refusal);
+  return {
+    verdict: "meant",
+    effect: "federates",
+    sentence: isNomad
+      ? say`A federation: the join connects region ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`
+      : say`A federation: the join connects datacenter ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`,
+    advice: say`If ${listed(own)} and ${listed(others)} shouldn't reach each other, don't join them.`,
+  };
+}
+
+/** Both sides are of one kind, and know nothing of each other. */
+function clusters(a: Side, b: Side): JoinAnswer {
+  const [x, y] = [newcomer(a), newcomer(b)];
+  const refusal = refusalOf(a, b);
+  if (x === "new" || y === "new") {
+    const [alone, pool] = x === "new" ? [a, b] : [b, a];
+    const name = alone.self?.name ?? alone.place;
+    if (refusal !== undefined)
+      return refused(say`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
+    const isServer = alone.self?.agent.role === "server";
+    return {
+      verdict: "meant",
+      effect: "adds",
+      sentence: isServer
+        ? say`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
+        : say`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
+      // A pool keeps failed members for days. An agent that answers at such an address connects that pool with its new one.
+      advice: say`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
+    };
+  }
+  const unsure = x === "unknown" ? a : y === "unknown" ? b : undefined;
+  if (unsure !== undefined) return mayBeNew(unsure);
+  const both = twoClusters(a, b);
+  if (refusal !== undefined) return refused(both, refusal);
+  const isSealed = a.isEncrypted === true && b.isEncrypted === true;
+  const [merge, mergeIfSameKey] =
+    a.leader !== undefined && b.leader !== undefined
+      ? [
+          say`The join would make them one with two leaders.`,
+          say`The join would make them one with two leaders if they share a gossip key.`,
+        ]
+      : [say`The join would make them one.`, say`The join would make them one if they share a gossip key.`];
+  return {
+    verdict: "twoClusters",
+    effect: "merges",
+    sentence: joined([both, isSealed ? mergeIfSameKey : merge]),
+    advice: say`Don't join them. Find out which of the two this agent belongs to, and join a member of that one.`,
+  };
+}
+
+function twoClusters(a: Side, b: Side): Words {
+  return say`Two clusters: ${describe(a)}, and ${describe(b)}.`;
+}
+
+function mayBeNew({ place, pool, self, isRing }: Side): JoinAnswer {
+  const name = self?.name ?? place;
+  if (isRing)
+    return unknown(
+      say`Can't tell, because ${name} is alone: either it is new, or it is a whole system in one process.`,
+      say`If ${name} has never stored data of its own, join it.`,
+    );
+  return unknown(
+    say`Can't tell, because ${name} is alone, but gossip doesn't show whether it has Raft data of another cluster.`,
+    say`Give its HTTP API instead, such as http://${self?.ip ?? place}:${pool.product === "nomad" ? NOMAD_PORTS.http : 8500}.`,
+  );
+}
+
+/** An agent that is in no cluster yet; `unknown` where only its own data could tell. */
+function newcomer({ pool, self, isRing, leader, hasRaftData }: Side): "new" | "unknown" | "no" {
+  // Failed and left members count: they are what remains of a pool, and the join would bring them along.
+  if (pool.members.length !== 1 || self === undefined) return "no";
+  if (isRing) return "unknown";
+  // Tags that can't be read may be those of a server.
+  if (self.agent.product === "serf" || self.agent.role === "client") return "new";
+  if (hasRaftData !== undefined) return hasRaftData ? "no" : "new";
+  const leadsItself = self.agent.isBootstrap || self.agent.expect === 1;
+  return leader !== undefined || leadsItself ? "no" : "unknown";
+}
+
+/** Why the agents themselves would not let the join happen, as they are set up. */
+type Refusal = Pick<JoinAnswer, "sentence" | "advice">;
+
+function refusalOf(a: Side, b: Side): Refusal | undefined {
+  const labelOf = ({ label }: Side): Words => (label === "" ? say`none` : `"${label}"`);
+  if (a.label !== b.label)
+    return {
+      sentence: say`The join would fail, because their labels differ: ${labelOf(a)} and ${labelOf(b)}.`,
+      advice: say`Don't join them. If they are two clusters, never make their labels equal.`,
+    };
+  const sealed = [a, b].find(({ isEncrypted }) => isEncrypted === true);
+  if (sealed !== undefined && [a, b].some(({ isEncrypted }) => isEncrypted === false))
+    return {
+      sentence: say`The join would fail, because only ${sealed.place} encrypts its gossip.`,
+      advice: say`Don't join them. If they are two clusters, never make their keys equal.`,
+    };
+  if (a.pool.product !== "consul" || a.pool.plane !== "lan") return undefined;
+  const [x = "", y = ""] = [a, b].map(({ pool }) => [...byDatacenter(pool.present).keys()].sort().join(", "));
+  if (x === y) return undefined;
+  return {
+    sentence: say`The join would fail, because Consul doesn't accept members of ${y} in the LAN pool of ${x}.`,
+    advice: say`Don't join them. To federate the datacenters, join their WAN pools: \`consul join -wan\`.`,
+  };
+}
+
+function refused(what: Words, { sentence, advice }: Refusal): JoinAnswer {
+  return { verdict: "twoClusters", effect: "refused", sentence: joined([what, sentence]), advice };
+}
+
+function unknown(sentence: Words, advice: Words): JoinAnswer {
+  return { verdict: "unknown", effect: "unknown", sentence, advice };
+}
+
+/** `dc1 with 12 members (leader s1)`. */
+function describe({ place, pool, leader }: Side): Words {
+  const names = [...(pool.product === "nomad" ? byRegion : byDatacenter)(pool.present).keys()];
+  const present = pool.members.filter(isPresent).length;
+  const name = names.length === 0 ? place : say`${listed(names)} at ${place}`;
+  return leader === undefined
+    ? say`${name} (${present}{one member|# members})`
+    : say`${name} (${present}{one member|# members}, leader ${leader})`;
+}
+
+/** The answer when a side could not be read, with the problem's own words. */
+export function unreadSide(
+  place: string,
+  { message, advice }: Pick<PoolProblem, "message" | "advice">,
+): JoinAnswer {
+  return unknown(say`Can't tell, because ${place} couldn't be read. ${message}`, advice);
+}

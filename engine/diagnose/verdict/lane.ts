@@ -1,0 +1,96 @@
+/** A lane: the members that the user declares to be one pool, by address ranges, by datacenter or by their names. */
+import { cidrContains, parseCidr, type Cidr } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+
+export interface Lane {
+  readonly name: string;
+  readonly ranges: readonly Cidr[];
+  /** Datacenters of Consul and Nomad, or regions of Nomad. */
+  readonly datacenters: readonly string[];
+  /** Patterns of members' names, such as `dev-*`. */
+  readonly names: readonly RegExp[];
+  /** This lane is everybody who is not in that one. */
+  readonly allBut?: Lane;
+}
+
+/** Somebody who is held against lanes: a member, a server of Raft, or whom a log names. "" or nothing if not known. */
+export interface Placed {
+  readonly name?: string;
+  readonly ip: string;
+  readonly datacenter?: string;
+  /** Product of a member of a ring. */
+  readonly system?: string;
+  readonly agent?: { readonly datacenter: string; readonly region: string };
+}
+
+/** Who knows only what belongs to one pool has declared a second lane too: the others. */
+export function withOthers(lanes: readonly Lane[]): readonly Lane[] {
+  const [only] = lanes;
+  if (only === undefined || lanes.length > 1) return lanes;
+  return [only, { name: t`outside ${only.name}`, ranges: [], datacenters: [], names: [], allBut: only }];
+}
+
+/** A datacenter may be called `eu/west`, but hardly like an address. */
+const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
+
+/** Reads `10.1.0.0/16,10.2.0.0/16`, `dc1,dc2` or `dev-*`; the whole text is the lane's name. */
+export function parseLane(text: string): Result<Lane, string> {
+  const ranges: Cidr[] = [];
+  const datacenters: string[] = [];
+  const names: RegExp[] = [];
+  for (const word of text.split(",").map((part) => part.trim())) {
+    if (word === "") continue;
+    if (LIKE_RANGE.test(word)) {
+      const range = parseCidr(word);
+      if (!range.ok) return range;
+      ranges.push(range.value);
+    } else if (/[*?]/.test(word)) names.push(patternOf(word));
+    else datacenters.push(word);
+  }
+  if (ranges.length + datacenters.length + names.length === 0) {
+    return fail(
+      t`"${text}" names no lane; write ranges such as 10.1.0.0/16, datacenters such as dc1, or names such as 'dev-*'`,
+    );
+  }
+  return ok({ name: text.trim(), ranges, datacenters, names });
+}
+
+export function isInLane(
+  lane: Lane,
+  { name = "", ip, datacenter = "", system = "", agent }: Placed,
+): boolean {
+  const { allBut, ranges, datacenters, names } = lane;
+  const places = [datacenter, system, agent?.datacenter ?? "", agent?.region ?? ""].filter(
+    (place) => place !== "",
+  );
+  if (allBut !== undefined) {
+    const isKnown =
+      (allBut.ranges.length === 0 || ip !== "") &&
+      (allBut.datacenters.length === 0 || places.length > 0) &&
+      (allBut.names.length === 0 || name !== "");
+    return (
+      isKnown &&
+      !isInLane(allBut, { name, ip, datacenter, system, ...(agent === undefined ? {} : { agent }) })
+    );
+  }
+  return (
+    places.some((place) => datacenters.includes(place)) || isAddressInLane(ranges, ip) || isNamed(names, name)
+  );
+}
+
+export function isAddressInLane(ranges: readonly Cidr[], ip: string): boolean {
+  return ip !== "" && ranges.some((range) => cidrContains(range, ip));
+}
+
+/** Whether one of the patterns fits a member's name, or the part of it before the first dot. */
+export function isNamed(patterns: readonly RegExp[], name: string): boolean {
+  const host = name.split(".", 1)[0] ?? "";
+  return name !== "" && patterns.some((pattern) => pattern.test(name) || pattern.test(host));
+}
+
+/** `*` stands for any text and `?` for one character. */
+function patternOf(word: string): RegExp {
+  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
+  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
+}

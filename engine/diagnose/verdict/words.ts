@@ -1,0 +1,68 @@
+/** Names, counts and addresses in sentences. */
+import { formatAddress, networkBase, parseIp } from "../../base/address.ts";
+import { joined, listed, say, series, term, type Words } from "../../base/sentence.ts";
+import type { SeenMember } from "../evidence/evidence.ts";
+import type { Placed } from "./lane.ts";
+
+export const PLANES = { lan: term("LAN"), wan: term("WAN") } as const;
+
+export const RAFT_UNREAD = say`Raft was not read, so it may be merged too`;
+export const RAFT_UNREAD_ON_A_SIDE = say`Raft was not read on each side, so it may be merged too`;
+
+export function namesOf(members: readonly SeenMember[]): Words {
+  return listed(members.map(({ name }) => name));
+}
+
+/** `s11 (10.0.0.1:8301)`. */
+export function named({ name, ip, port }: SeenMember): string {
+  return ip === "" ? name : `${name} (${formatAddress({ ip, port })})`;
+}
+
+export function namedAll(members: readonly SeenMember[]): Words {
+  return listed(members.map(named));
+}
+
+/** The /24 or /64 that an address lies in, as text. Logs may have a broken IPv6 address: that is returned unchanged. */
+export function subnetOf(ip: string): string {
+  if (ip === "") return "";
+  if (!ip.includes(":")) return `${ip.slice(0, ip.lastIndexOf("."))}.0/24`;
+  return parseIp(ip).ok ? `${networkBase(ip, 64)}/64` : ip;
+}
+
+export function capital(sentence: string): string {
+  return sentence.charAt(0).toUpperCase() + sentence.slice(1);
+}
+
+/** What a lane or a side could be called by to match these members: datacenters, ranges, and patterns of names. */
+export function wouldMatch(members: readonly Placed[]): Words {
+  const { places, ranges, names } = callable(members);
+  return joined([
+    places.length === 0 ? "" : say`Datacenters here: ${series(places, 10)}.`,
+    ranges.length === 0 ? "" : say`Ranges: ${series(ranges, 10)}.`,
+    names.length === 0 ? "" : say`Names: ${series(names, 10)}.`,
+  ]);
+}
+
+/** The lanes that these members most probably are: their datacenters, else the families of their names, else their networks. */
+export function lanesHere(members: readonly Placed[]): readonly string[] {
+  const { places, ranges, names } = callable(members);
+  const kinds = [places, names, ranges];
+  return (kinds.find(({ length }) => length > 1) ?? kinds.find(({ length }) => length > 0) ?? []).slice(0, 4);
+}
+
+function callable(members: readonly Placed[]): Readonly<Record<"places" | "ranges" | "names", string[]>> {
+  const unique = (texts: readonly string[]): string[] =>
+    [...new Set(texts.filter((text) => text !== ""))].sort();
+  const families = unique(members.map(({ name = "" }) => name.split(/[-_.\d]/, 1)[0] ?? ""));
+  return {
+    places: unique(
+      members.flatMap(({ datacenter = "", agent }) => [
+        datacenter,
+        agent?.datacenter ?? "",
+        agent?.region ?? "",
+      ]),
+    ),
+    ranges: unique(members.map(({ ip }) => subnetOf(ip))),
+    names: families.length < 2 || families.length > 6 ? [] : families.map((family) => `${family}*`),
+  };
+}

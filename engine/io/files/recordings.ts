@@ -1,0 +1,178 @@
+/** Recordings on disk: writes one of a watched pool, or reads one. */
+import { randomBytes } from "node:crypto";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { say, t, textOf } from "../../base/sentence.ts";
+import { LineCursor, LineFile, type WriteBytes } from "./files.ts";
+import { LINE_LENGTH_MAX } from "../../observe/recording/line.ts";
+import { RecordingReader } from "../../observe/recording/reader.ts";
+import { Redactor } from "../../observe/recording/redact.ts";
+import type { Tape, TapeEntry, WatchedSource } from "../../observe/recording/tape.ts";
+import type { RecordingWish } from "../../observe/recording/recordingProtocol.ts";
+import { RECORDING_LENGTH_MAX, RecordingWriter } from "../../observe/recording/writer.ts";
+import type { PoolView } from "../../view/view.ts";
+import { VERSION } from "../../base/version.ts";
+
+const TOOL = `lanekeeper ${VERSION}`;
+/** Longest time that lines wait in memory, ms; if the process dies, no more than this is lost. */
+const FLUSH_EVERY_MS = 2_000;
+/** A little more than any recording that we write. */
+const FILE_BYTES_MAX = 2 * RECORDING_LENGTH_MAX;
+
+export interface RunningRecording {
+  readonly path: string;
+  readonly redacted: boolean;
+  /** Writes what it hears; the first entry must be a view. */
+  readonly tape: Tape;
+  /** Characters written so far. */
+  readonly length: () => number;
+  /** Ends the file properly. */
+  stop(reason?: string): void;
+}
+
+/** Records a pool until it is stopped, a limit is reached or the disk refuses. `onEnd` hears of the last two. */
+export function record(
+  source: WatchedSource,
+  path: string,
+  isRedacted: boolean,
+  nowMs: number,
+  onEnd: (message: string) => void,
+): Result<RunningRecording, string> {
+  const limits = { lengthMax: RECORDING_LENGTH_MAX, durationMsMax: Infinity };
+  const begun = startRecording({ path, isRedacted, startedAtMs: nowMs, ...limits }, (message) => {
+    remove();
+    onEnd(message);
+  });
+  if (!begun.ok) return begun;
+  const running = begun.value;
+  const remove = source.add(running.tape);
+  // The tape must begin with a whole view.
+  source.snapshot();
+  const stop = (): void => {
+    remove();
+    running.stop();
+  };
+  return ok({ ...running, stop });
+}
+
+/** Opens the file and returns its tape. `onEnd` is called once with the reason if it ends without being stopped. */
+export function startRecording(
+  { path, isRedacted, ...limits }: RecordingWish,
+  onEnd: (message: string) => void,
+  writeBytes?: WriteBytes,
+): Result<RunningRecording, string> {
+  const stop = (reason = "stopped"): void => {
+    clearInterval(timer);
+    writer.end(reason);
+    file.end();
+  };
+  const onProblem = (message: string): void => {
+    stop();
+    onEnd(message);
+  };
+  const created = LineFile.create(path, onProblem, writeBytes);
+  if (!created.ok) return created;
+  const file = created.value;
+  const options = { tool: TOOL, redactor: isRedacted ? newRedactor() : undefined, ...limits };
+  const writer = new RecordingWriter(
+    (line) => file.write(line),
+    options,
+    (limit) => {
+      stop();
+      onEnd(
+        limit === "size"
+          ? t`${path} has reached its largest size. The recording is complete and closed.`
+          : t`${path} has reached its longest time. The recording is complete and closed.`,
+      );
+    },
+  );
+  const timer = setInterval(() => {
+    writer.tick(Date.now());
+    file.flush();
+  }, FLUSH_EVERY_MS);
+  timer.unref();
+  return ok({ path, redacted: isRedacted, tape: writer, length: () => writer.length, stop });
+}
+
+/** An open recording; it is read only as far as somebody looks. */
+export interface OpenRecording {
+  readonly first: PoolView;
+  /** The entries after the first view; they can be read only once. */
+  readonly rest: Iterable<TapeEntry>;
+  readonly redacted: boolean;
+  /** What is wrong with the part that was read so far, though it can be shown; undefined if nothing is. */
+  readonly report: () => string | undefined;
+  readonly close: () => void;
+}
+
+export function openRecording(path: string): Result<OpenRecording, string> {
+  const opened = openLines(path);
+  if (!opened.ok) return opened;
+  const lines = opened.value;
+  const reader = new RecordingReader();
+  const rest = entriesOf(lines, reader);
+  for (let step = rest.next(); step.done !== true; step = rest.next()) {
+    if (step.value.kind !== "view") continue;
+    const { view: first } = step.value;
+    const redacted = reader.header?.redacted === true;
+    return ok({ first, rest, redacted, report: () => reader.report, close: () => lines.close() });
+  }
+  lines.close();
+  return fail(`${path}: ${reader.report ?? textOf(NO_VIEW)}`);
+}
+
+const NO_VIEW = say`It has no view of a pool.`;
+
+/** All entries up to the end or the first problem. */
+function* entriesOf(lines: LineCursor, reader: RecordingReader): Generator<TapeEntry, void> {
+  for (let text = lines.next(); text !== undefined; text = lines.next()) {
+    const entry = reader.push(text);
+    if (entry !== undefined) yield entry;
+    if (reader.problem !== undefined || reader.endReason !== undefined) return;
+  }
+}
+
+/** Writes a copy with pseudonyms, line by line. Returns what was wrong with the original, if anything. */
+export function redactRecording(from: string, to: string): Result<string | undefined, string> {
+  const opened = openLines(from);
+  if (!opened.ok) return opened;
+  const lines = opened.value;
+  try {
+    return copyRedacted(lines, from, to);
+  } finally {
+    lines.close();
+  }
+}
+
+function copyRedacted(lines: LineCursor, from: string, to: string): Result<string | undefined, string> {
+  const reader = new RecordingReader();
+  let problem: string | undefined;
+  let copy: { readonly file: LineFile; readonly writer: RecordingWriter } | undefined;
+  for (const entry of entriesOf(lines, reader)) {
+    if (entry.kind === "view" && copy === undefined) {
+      const file = LineFile.create(to, (message) => (problem = message));
+      if (!file.ok) return file;
+      const options = { tool: TOOL, startedAtMs: entry.view.atMs, redactor: newRedactor() };
+      const write = (line: string): void => file.value.write(line);
+      copy = {
+        file: file.value,
+        writer: new RecordingWriter(write, { ...options, lengthMax: FILE_BYTES_MAX }),
+      };
+    }
+    copy?.writer.hear(entry);
+    if (problem !== undefined) break;
+  }
+  if (copy === undefined) return fail(`${from}: ${reader.report ?? textOf(NO_VIEW)}`);
+  // Without an end line, the copy also reads as cut off.
+  if (reader.report === undefined) copy.writer.end("redacted");
+  copy.file.end();
+  return problem === undefined ? ok(reader.report) : fail(problem);
+}
+
+/** Opens a recording's lines. The error says what is wrong and where. */
+export function openLines(path: string): Result<LineCursor, string> {
+  return LineCursor.open(path, { sizeBytesMax: FILE_BYTES_MAX, lineBytesMax: LINE_LENGTH_MAX });
+}
+
+function newRedactor(): Redactor {
+  return new Redactor(randomBytes(32));
+}

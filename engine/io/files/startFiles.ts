@@ -1,0 +1,67 @@
+/** Finds, among what a user names, the files that say whom an agent rejoins: a data folder, or snapshots one by one. */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import path from "node:path";
+import { fail, ok, type Result } from "../../base/result.ts";
+import {
+  isSnapshot,
+  PEERS_INFO,
+  readStartFile,
+  START_FILES,
+  type StartFile,
+} from "../../protocol/products/dataFolder.ts";
+import { reasonOf } from "./fileReason.ts";
+import { decodeText } from "./decodeText.ts";
+
+/** Serf compacts its file at twice 128 bytes a member, so larger ones are no snapshots. */
+const FILE_BYTES_MAX = 64 * 1_048_576;
+
+export interface StartPlaces {
+  readonly files: readonly StartFile[];
+  /** What else was named, for others to read. */
+  readonly others: readonly string[];
+}
+
+export function readStartFiles(places: readonly string[]): Result<StartPlaces, string> {
+  const files: StartFile[] = [];
+  const others: string[] = [];
+  for (const place of places) {
+    const found = place !== "-" && existsSync(place) ? statSync(place) : undefined;
+    if (found?.isDirectory() === true) {
+      const inside = Object.keys(START_FILES)
+        .map((name) => path.join(place, name))
+        .filter((name) => existsSync(name));
+      if (inside.length === 0)
+        return fail(
+          `${place} has no Serf snapshot. Name the agent's data folder (data_dir), and run this as a user who may read it`,
+        );
+      for (const name of inside) {
+        const read = readOne(name);
+        if (!read.ok) return read;
+        if (read.value !== undefined) files.push(read.value);
+      }
+    } else {
+      const read = found?.isFile() === true && found.size <= FILE_BYTES_MAX ? readOne(place) : ok(undefined);
+      if (!read.ok) return read;
+      if (read.value === undefined) others.push(place);
+      else files.push(read.value);
+    }
+  }
+  return ok({ files, others });
+}
+
+/** Undefined for a file that has nothing to do with a start. */
+function readOne(place: string): Result<StartFile | undefined, string> {
+  try {
+    const isPeers = path.basename(place) === "peers.json";
+    if (isPeers && !existsSync(path.join(path.dirname(place), PEERS_INFO))) return ok(undefined);
+    const text = decodeText(readFileSync(place));
+    return isPeers || isSnapshot(text) || isKnown(place) ? readStartFile(place, text) : ok(undefined);
+  } catch (cause) {
+    return fail(`cannot read ${place}: ${reasonOf(cause)}`);
+  }
+}
+
+/** An agent that never had company has an empty snapshot. */
+function isKnown(place: string): boolean {
+  return /(?:^|[\\/])(?:(?:local|remote|serf)\.snapshot|serf[\\/]snapshot)$/.test(place);
+}

@@ -1,0 +1,270 @@
+/**
+ * How to reach an agent's API, from flags and from the environment variables that the agents' own command lines read.
+ * The variables count only after `--http` or `--rpc`; any other flag takes precedence over its variable.
+ */
+import { reasonOf } from "../files/fileReason.ts";
+import { readdir, readFile } from "node:fs/promises";
+import path from "node:path";
+import { formatAddress, parseHostPort } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { parseApiUrl, splitLogin } from "../../protocol/products/apiUrl.ts";
+import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import type { ApiAccess, AttachRequest, HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
+
+export interface ApiFlags {
+  /** The address; `true` takes it from the environment. */
+  readonly http?: string | true;
+  readonly rpc?: string | true;
+  readonly tokenFile?: string;
+  readonly authFile?: string;
+  readonly caFile?: string;
+  readonly clientCertFile?: string;
+  readonly clientKeyFile?: string;
+  readonly tlsServerName?: string;
+}
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The part of an attach request that is about the API. */
+export interface ApiPlace {
+  readonly place: string;
+  readonly kind: AttachRequest["kind"];
+  readonly seed: AttachRequest["seed"];
+  readonly api: ApiAccess;
+}
+
+const WHICH_ADDRESS =
+  'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
+/** Both products take an address of the environment that has no port as any browser does. */
+const WEB_PORTS = { http: 80, https: 443 };
+
+/** Reads the files that flags and variables name. Undefined if no API is asked for. */
+export async function apiPlace(
+  flags: ApiFlags,
+  environment: Environment,
+): Promise<Result<ApiPlace | undefined, string>> {
+  if (flags.http !== undefined && flags.rpc !== undefined)
+    return fail("--http and --rpc are two ways to ask; give one of them");
+  if (flags.http !== undefined) return consulPlace(flags, flags.http, environment);
+  if (flags.rpc !== undefined) return serfPlace(flags, flags.rpc, environment);
+  return ok(undefined);
+}
+
+type Product = "consul" | "nomad";
+
+/** Source of the variables' names and meaning: consul api/api.go; nomad api/api.go. */
+async function consulPlace(
+  flags: ApiFlags,
+  given: string | true,
+  environment: Environment,
+): Promise<Result<ApiPlace, string>> {
+  const consul = splitLogin(environment["CONSUL_HTTP_ADDR"] ?? "");
+  if (!consul.ok) return fail(`CONSUL_HTTP_ADDR: ${consul.error}`);
+  const nomad = splitLogin(environment["NOMAD_ADDR"] ?? "");
+  if (!nomad.ok) return fail(`NOMAD_ADDR: ${nomad.error}`);
+  const named = [consul.value, nomad.value].filter(({ text }) => text !== "");
+  if (given === true && named.length > 1) return fail(WHICH_ADDRESS);
+  const asked = given === true ? ok(named[0] ?? { text: "127.0.0.1:8500", login: "" }) : splitLogin(given);
+  if (!asked.ok) return asked;
+  const place = httpPlace(asked.value.text, {
+    ...environment,
+    CONSUL_HTTP_ADDR: consul.value.text,
+    NOMAD_ADDR: nomad.value.text,
+  });
+  if (!place.ok) return place;
+  const { url, seed, owner } = place.value;
+  const tls = await tlsIdentity(
+    flags,
+    environment,
+    owner ?? (seed.port === NOMAD_PORTS.http ? "nomad" : "consul"),
+  );
+  if (!tls.ok) return tls;
+  const login = await loginOf(flags, environment, given === true ? (owner ?? "consul") : owner);
+  if (!login.ok) return login;
+  // A login in an address is for that address only. Source: nomad api.go, toHTTP, where it goes before the variable.
+  const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
+  const ownLogin = asked.value.login || ofOwner;
+  const partition = environment["CONSUL_PARTITION"] ?? "";
+  return ok({
+    place: url,
+    kind: "consul",
+    seed,
+    api: {
+      kind: "consulHttp",
+      url,
+      tls: tls.value,
+      ...login.value,
+      ...(ownLogin === "" ? {} : { basicAuth: bytesOf(ownLogin) }),
+      ...(partition === "" || owner === "nomad" ? {} : { partition }),
+    },
+  });
+}
+
+interface HttpPlace {
+  readonly url: string;
+  readonly seed: AttachRequest["seed"];
+  /** The product whose variable names the address; undefined if none does, or both. */
+  readonly owner: Product | undefined;
+}
+
+/** An address means what it means to the product whose variable names it, which is shown by the same text or place. */
+function httpPlace(text: string, environment: Environment): Result<HttpPlace, string> {
+  const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
+  const isSsl = /^(1|t|true)$/i.test(ssl);
+  const isNomadText = text === nomad && text !== consul;
+  if (!isNomadText && !isSsl && !/^(0|f|false|)$/i.test(ssl))
+    return fail(`CONSUL_HTTP_SSL is "${ssl}"; write true or false`);
+  if (/^unix:\/\//i.test(text)) {
+    if (isSsl && !isNomadText)
+      return fail("TLS over a unix socket is not supported; set CONSUL_HTTP_SSL=false for it");
+    const url = `unix://${text.slice("unix://".length)}`;
+    return ok({ url, seed: { host: "localhost", port: 0 }, owner: ownerOf(text === consul, text === nomad) });
+  }
+  const usual = text === consul || text === nomad ? WEB_PORTS : undefined;
+  const asWritten = parseApiUrl(text, false, usual);
+  const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD_PORTS.http && /^http:/i.test(text);
+  // A port speaks either with TLS or without.
+  const isNamedWithTls = [consul, nomad].some((named) => {
+    const other = /^https:/i.test(named) ? parseApiUrl(named, true, WEB_PORTS) : undefined;
+    return (
+      other?.ok === true &&
+      asWritten.ok &&
+      other.value.host === asWritten.value.host &&
+      other.value.port === asWritten.value.port
+    );
+  });
+  const url = parseApiUrl(text, isNamedWithTls || (isSsl && !isNomadText && !isNomadPort), usual);
+  if (!url.ok) return url;
+  const isAt = (variable: string, isTls = false): boolean => {
+    const named = variable === "" ? undefined : parseApiUrl(variable, isTls, WEB_PORTS);
+    return named?.ok === true && new URL(named.value.url).origin === new URL(url.value.url).origin;
+  };
+  const { host, port } = url.value;
+  return ok({ url: url.value.url, seed: { host, port }, owner: ownerOf(isAt(consul, isSsl), isAt(nomad)) });
+}
+
+function ownerOf(isConsul: boolean, isNomad: boolean): Product | undefined {
+  return isConsul === isNomad ? undefined : isConsul ? "consul" : "nomad";
+}
+
+/** A token file is for whoever answers. What the environment has is for one product, so `owner` must be known, or be asked. */
+async function loginOf(
+  { tokenFile }: ApiFlags,
+  environment: Environment,
+  owner: Product | undefined,
+): Promise<Result<HttpLogin & Pick<Extract<ApiAccess, { kind: "consulHttp" }>, "logins">, string>> {
+  const given = tokenFile === undefined ? undefined : await tokenIn(tokenFile);
+  const hasBasicAuth = Object.values(BASIC_AUTH).some((name) => (environment[name] ?? "") !== "");
+  if (given !== undefined && !(given.ok && owner === undefined && hasBasicAuth))
+    return given.ok
+      ? login(given.value, owner === undefined ? undefined : environment[BASIC_AUTH[owner]])
+      : given;
+  const consulToken = async (): Promise<Result<string, string>> => {
+    const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
+    const text = file === "" ? ok("") : await tokenIn(file);
+    return text.ok && text.value === "" ? ok(environment["CONSUL_HTTP_TOKEN"] ?? "") : text;
+  };
+  const of = async (product: Product): Promise<Result<HttpLogin, string>> => {
+    const own = product === "consul" ? consulToken : () => ok(environment["NOMAD_TOKEN"] ?? "");
+    const token = given ?? (await own());
+    const shown = token.ok ? login(token.value, environment[BASIC_AUTH[product]]) : token;
+    const isOwn = given === undefined && shown.ok && shown.value.token !== undefined;
+    return isOwn ? ok({ ...shown.value, product }) : shown;
+  };
+  if (owner !== undefined) return of(owner);
+  const consul = await of("consul");
+  if (!consul.ok) return consul;
+  const nomad = await of("nomad");
+  return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
+}
+
+const BASIC_AUTH = { consul: "CONSUL_HTTP_AUTH", nomad: "NOMAD_HTTP_AUTH" } as const;
+
+async function tokenIn(file: string): Promise<Result<string, string>> {
+  const text = await read(file, "token");
+  return text.ok ? ok(text.value.trim()) : text;
+}
+
+function login(token: string, basicAuth = ""): Result<HttpLogin, string> {
+  const text = token.trim();
+  if (/[^\x21-\x7e]/.test(text)) return fail("the token has characters that no token has");
+  return ok({
+    ...(text === "" ? {} : { token: bytesOf(text) }),
+    ...(basicAuth === ""
+      ? {}
+      : { basicAuth: bytesOf(basicAuth.includes(":") ? basicAuth : `${basicAuth}:`) }),
+  });
+}
+
+function bytesOf(secret: string): Uint8Array {
+  return new TextEncoder().encode(secret);
+}
+
+async function tlsIdentity(
+  flags: ApiFlags,
+  environment: Environment,
+  owner: Product,
+): Promise<Result<TlsIdentity, string>> {
+  const product = owner === "nomad" ? "NOMAD" : "CONSUL";
+  const files = {
+    ca: flags.caFile ?? environment[`${product}_CACERT`],
+    clientCertificate: flags.clientCertFile ?? environment[`${product}_CLIENT_CERT`],
+    clientKey: flags.clientKeyFile ?? environment[`${product}_CLIENT_KEY`],
+  };
+  const serverName = flags.tlsServerName ?? environment[`${product}_TLS_SERVER_NAME`] ?? "";
+  const identity: Record<string, string> =
+    serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };
+  for (const [name, file] of Object.entries(files)) {
+    if (file === undefined || file === "") continue;
+    const text = await read(file, "PEM");
+    if (!text.ok) return text;
+    identity[name] = text.value;
+  }
+  const folder = environment[`${product}_CAPATH`] ?? "";
+  if (identity["ca"] !== undefined || folder === "") return ok(identity);
+  const ca = await certificatesIn(folder);
+  return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${product}_CAPATH: ${ca.error}`);
+}
+
+/** All certificates of a folder, which counts where no file is named. Source: go-rootcerts, LoadCACerts. */
+async function certificatesIn(folder: string): Promise<Result<string, string>> {
+  try {
+    const files = (await readdir(folder)).map((name) => path.join(folder, name));
+    const texts = await Promise.all(files.map((file) => readFile(file, "utf8").catch(() => "")));
+    const found = texts.filter((text) => text.includes("-----BEGIN CERTIFICATE-----"));
+    return found.length === 0 ? fail(`no file in ${folder} holds a PEM certificate`) : ok(found.join("\n"));
+  } catch (error) {
+    return fail(`cannot read ${folder}: ${reasonOf(error)}`);
+  }
+}
+
+/** Source: serf cmd/serf/command, RPCAddrFlag and RPCAuthFlag. */
+async function serfPlace(
+  { authFile }: ApiFlags,
+  given: string | true,
+  environment: Environment,
+): Promise<Result<ApiPlace, string>> {
+  const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1:7373" : given;
+  const seed = parseHostPort(text, 7373);
+  if (!seed.ok) return seed;
+  const file = authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await read(authFile, "auth");
+  if (!file.ok) return file;
+  const key = file.value.trim();
+  const secret = key === "" ? {} : { authKey: bytesOf(key) };
+  const { host, port } = seed.value;
+  return ok({
+    place: formatAddress({ ip: host, port }),
+    kind: "serf",
+    seed: seed.value,
+    api: { kind: "serfRpc", ...secret },
+  });
+}
+
+/** The error names the file, but never its content. */
+async function read(file: string, what: string): Promise<Result<string, string>> {
+  try {
+    return ok(await readFile(file, "utf8"));
+  } catch (error) {
+    return fail(`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+  }
+}

@@ -1,0 +1,152 @@
+/** A pool as one agent's API reports it. The agent is asked at an interval; an `Observer` folds its answers into a view. */
+import { fail, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+import type { Instant } from "../../base/time.ts";
+import type { AgentReading } from "../../observe/client/answer.ts";
+import { Observer } from "../../observe/client/observer.ts";
+import type { PoolSource } from "../../observe/client/source.ts";
+import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";
+import { NO_KEYRING, type KeyringAnswer } from "../../view/keyring.ts";
+import type { ProbeAnswer } from "../../view/poolProtocol.ts";
+import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type OwnTraffic } from "../../view/view.ts";
+import { now, wallMs } from "../clock.ts";
+import { FedPool, PoolFeed } from "./poolFeed.ts";
+
+/** The API of a Consul, Nomad or Serf agent. */
+export interface ApiAgent {
+  /** The agent's address, as users see it. */
+  readonly vantage: string;
+  readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
+  /** One round of questions. Never rejects. */
+  read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
+  /** The agent's own gossip counters; absent where they are not read. Never rejects. */
+  metrics?(now: Instant): Promise<Result<AgentMetrics, PoolProblem>>;
+  keyring?(): Promise<KeyringAnswer>;
+  /** Whether the agent is a server that has ever been led; undefined if it does not say. Never rejects. */
+  hasRaftData?(): Promise<boolean | undefined>;
+  /** Closes connections; a read under way fails. */
+  end(): void;
+}
+
+export interface ApiPoolOptions {
+  readonly info: PoolInfo;
+  /** Between two rounds of questions, ms. */
+  readonly intervalMs: number;
+  readonly membersMax?: number | undefined;
+}
+
+/** Least time between two rounds, and most time while the agent does not answer, ms. */
+const INTERVAL_MS_MIN = 1_000;
+const BACKOFF_MS_MAX = 60_000;
+
+export class ApiPool extends FedPool implements PoolSource {
+  private readonly observer: Observer;
+  protected readonly feed: PoolFeed;
+  private timer: NodeJS.Timeout | undefined;
+  private failures = 0;
+  private answers = 0;
+  private isStopped = false;
+
+  constructor(
+    private readonly agent: ApiAgent,
+    private readonly options: ApiPoolOptions,
+  ) {
+    super();
+    this.observer = new Observer(options.info, options.membersMax);
+    this.feed = new PoolFeed(this.observer.ledger, () => this.traffic());
+  }
+
+  /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */
+  async start(): Promise<PoolProblem | undefined> {
+    const problem = await this.ask();
+    this.askLater();
+    return problem;
+  }
+
+  /** An agent's API offers no way to ping a member. */
+  probe(): Promise<ProbeAnswer> {
+    const reason = t`this pool is seen through an agent's API; observe its gossip port to ping members`;
+    return Promise.resolve({ kind: "notAsked", reason });
+  }
+
+  async agentMetrics(): Promise<AgentMetricsAnswer> {
+    const answer = await this.agent.metrics?.(now());
+    if (answer === undefined)
+      return { kind: "unknown", reason: t`What an agent counts is read from Consul only.` };
+    if (answer.ok) return { kind: "told", metrics: answer.value };
+    return { kind: "unknown", reason: t`${answer.error.message}  ${answer.error.advice}` };
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    return this.agent.keyring?.() ?? Promise.resolve(NO_KEYRING);
+  }
+
+  hasRaftData(): Promise<boolean | undefined> {
+    return this.agent.hasRaftData?.() ?? Promise.resolve(undefined);
+  }
+
+  detach(): Promise<void> {
+    this.isStopped = true;
+    clearTimeout(this.timer);
+    this.agent.end();
+    return Promise.resolve();
+  }
+
+  private async ask(): Promise<PoolProblem | undefined> {
+    const reading = await this.agent.read(now()).catch(brokenAgent);
+    if (this.isStopped) return undefined;
+    if (reading.ok) {
+      this.failures = 0;
+      this.answers += 1;
+      this.observer.handleReading(wallMs(), reading.value);
+    } else {
+      this.failures += 1;
+      this.observer.vantageFailed(wallMs(), this.agent.vantage, reading.error);
+    }
+    this.feed.notify();
+    return reading.ok ? undefined : reading.error;
+  }
+
+  private askLater(): void {
+    if (this.isStopped) return;
+    const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
+    const waitMs = Math.min(
+      Math.max(BACKOFF_MS_MAX, intervalMs),
+      intervalMs * 2 ** Math.min(8, this.failures),
+    );
+    this.timer = setTimeout(() => void this.ask().then(() => this.askLater()), waitMs);
+  }
+
+  private traffic(): OwnTraffic {
+    const { requests, bytesOut, bytesIn } = this.agent.traffic;
+    return { ...NO_TRAFFIC, packetsOut: requests, bytesOut, packetsIn: this.answers, bytesIn };
+  }
+}
+
+/** A bug of ours must not end the thread: it is shown like any other problem. */
+function brokenAgent(cause: unknown): Result<never, PoolProblem> {
+  const message = t`Reading the agent failed: ${cause instanceof Error ? cause.message : String(cause)}.`;
+  return fail({ kind: "internal", message, advice: t`Report this; the log has the details.` });
+}
+
+// Questions that an agent refused. Each refusal leaves an error in the agent's log, so they are not repeated soon.
+
+const AGAIN_MS = 60_000;
+
+export class FailedQuestions {
+  private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
+
+  /** Asks, unless `what` failed within the last minute: then the answer is the same problem. */
+  async ask<T>(
+    what: string,
+    now: Instant,
+    ask: () => Promise<Result<T, PoolProblem>>,
+  ): Promise<Result<T, PoolProblem>> {
+    const failed = this.failedUntil.get(what);
+    if (failed !== undefined && now < failed.at) return fail(failed.problem);
+    const answer = await ask();
+    if (answer.ok) this.failedUntil.delete(what);
+    else this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
+    return answer;
+  }
+}

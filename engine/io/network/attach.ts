@@ -1,0 +1,319 @@
+/** Attaches to a pool as the user asked: resolves the name, wraps the secrets, and tries each address in turn. */
+import { parseIp, type Address } from "../../base/address.ts";
+import { unreachable } from "../../base/assert.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { Secret } from "../../base/secret.ts";
+import { t } from "../../base/sentence.ts";
+import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { addressTowards, freePort, resolveHost } from "./addresses.ts";
+import { NodeAead } from "./aead.ts";
+import { ApiPool, type ApiAgent } from "./apiPool.ts";
+import { ConsulAgent } from "./consulAgent.ts";
+import { ConsulHttp } from "./consulHttp.ts";
+import { GuestPool, parseCidrs } from "./guestPool.ts";
+import { tlsProblem } from "./http.ts";
+import { MemberPool } from "./memberPool.ts";
+import { NomadAgent } from "./nomadAgent.ts";
+import { SerfAgent } from "./serfAgent.ts";
+import {
+  consequencesOfJoining,
+  coveringRanges,
+  refusalOfPool,
+  refusalToJoin,
+  type MemberWish,
+} from "../../observe/client/admission.ts";
+import type { PoolSource } from "../../observe/client/source.ts";
+import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
+import {
+  memberRow,
+  type MemberRow,
+  type PoolInfo,
+  type PoolKind,
+  type PoolProblem,
+  type PoolView,
+} from "../../view/view.ts";
+import { Keyring } from "../../protocol/wire/encryption.ts";
+
+/** Attaches as the request says and resolves with the first answer; detaches again if nobody answers. */
+export function attachPool(
+  request: AttachRequest,
+  trace?: (line: string) => void,
+): Promise<Result<PoolSource, PoolProblem>> {
+  return request.api === undefined ? attachShadow(request, trace) : attachApi(request, request.api);
+}
+
+/** Attaches as a guest; `trace` gets a line for everything that goes over its sockets. */
+export function attachShadow(
+  request: AttachRequest,
+  trace?: (line: string) => void,
+): Promise<Result<GuestPool, PoolProblem>> {
+  return firstThatAnswers(request, async (ip) => {
+    const pool = shadowOf(request, ip, trace);
+    return { pool, problem: await firstAnswer(pool) };
+  });
+}
+
+async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result<PoolSource, PoolProblem>> {
+  switch (api.kind) {
+    case "consulHttp": {
+      const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
+      if (wrong !== undefined) return fail(wrong);
+      const login = await loginFor(api);
+      if (!login.ok) return login;
+      const { token, basicAuth, product } = login.value;
+      const open = (): ConsulHttp =>
+        new ConsulHttp(new URL(api.url), secretOf(token), api.tls, {
+          basicAuth: secretOf(basicAuth),
+          tokenOf: product,
+          partition: api.partition,
+        });
+      const http = open();
+      const consul = await answered(asked(request, new ConsulAgent(http, request.plane)));
+      if (!http.isNomad) return consul;
+      // Nobody had to say whose API this is, and the view names the product's commands and times.
+      return answered(asked({ ...request, kind: "nomad", plane: "wan" }, new NomadAgent(open())));
+    }
+    case "serfRpc":
+      return firstThatAnswers(request, (ip) =>
+        asked(request, new SerfAgent({ ip, port: request.seed.port }, secretOf(api.authKey))),
+      );
+    default:
+      return unreachable(api);
+  }
+}
+
+/** Consul never gets what is meant for Nomad, nor the other way round. Where nothing tells them apart, the port decides. */
+async function loginFor(
+  api: Extract<ApiAccess, { kind: "consulHttp" }>,
+): Promise<Result<HttpLogin, PoolProblem>> {
+  const { logins, url, tls, basicAuth } = api;
+  if (logins === undefined) return ok(api);
+  const forAnyone = basicAuth === undefined ? {} : { basicAuth };
+  if (Object.keys({ ...logins.consul, ...logins.nomad }).length === 0) return ok(forAnyone);
+  const http = new ConsulHttp(new URL(url), undefined, tls, { basicAuth: secretOf(basicAuth) });
+  const product = await http.product();
+  http.end();
+  if (!product.ok) return product;
+  const usual = Number(new URL(url).port) === NOMAD_PORTS.http ? "nomad" : "consul";
+  return ok({ ...logins[product.value ?? usual], ...forAnyone });
+}
+
+async function answered(
+  asking: Promise<{ pool: ApiPool; problem: PoolProblem | undefined }>,
+): Promise<Result<PoolSource, PoolProblem>> {
+  const { pool, problem } = await asking;
+  if (problem === undefined) return ok(pool);
+  await pool.detach();
+  return fail(problem);
+}
+
+async function asked(
+  request: AttachRequest,
+  agent: ApiAgent,
+): Promise<{ pool: ApiPool; problem: PoolProblem | undefined }> {
+  const { intervalMs, membersMax } = request;
+  const pool = new ApiPool(agent, { info: poolInfo(request, undefined), intervalMs, membersMax });
+  return { pool, problem: await pool.start() };
+}
+
+async function firstThatAnswers<Pool extends PoolSource>(
+  { seed }: AttachRequest,
+  attach: (ip: string) => Promise<{ pool: Pool; problem: PoolProblem | undefined }>,
+): Promise<Result<Pool, PoolProblem>> {
+  const ips = await resolveHost(seed.host);
+  if (!ips.ok) return ips;
+  let last: PoolProblem | undefined;
+  for (const ip of ips.value) {
+    const { pool, problem } = await attach(ip);
+    if (problem === undefined) return ok(pool);
+    last = problem;
+    await pool.detach();
+  }
+  return fail(last ?? { kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
+}
+
+function shadowOf(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
+  const { keys, label } = request;
+  const keyring =
+    keys.length === 0
+      ? undefined
+      : new Keyring(
+          new NodeAead(),
+          keys.map((key) => new Secret(key)),
+        );
+  return new GuestPool({
+    info: poolInfo(request, keyring !== undefined),
+    seed: { ip, port: request.seed.port },
+    seedName: request.seed.host,
+    // A member may have the key and still answer in clear, while its pool is on the way to encryption.
+    security: { label, ...(keyring === undefined ? {} : { keyring, verifyIncoming: false }) },
+    confirmed: parseCidrs(request.confirmedCidrs).cidrs,
+    intervalMs: request.intervalMs,
+    membersMax: request.membersMax,
+    ...(request.bindIp === undefined ? {} : { bindIp: request.bindIp }),
+    ...(trace === undefined ? {} : { trace }),
+  });
+}
+
+function poolInfo(request: AttachRequest, encrypted: boolean | undefined): PoolInfo {
+  const { poolId: id, poolName: name, kind, plane, environment, api } = request;
+  return { id, name, kind, plane, environment, attach: api === undefined ? "shadow" : "api", encrypted };
+}
+
+function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
+  return bytes === undefined ? undefined : new Secret(bytes);
+}
+
+async function firstAnswer(pool: GuestPool): Promise<PoolProblem | undefined> {
+  const answered = new Promise<PoolProblem | undefined>((resolve) => (pool.onAnswer = resolve));
+  // The system refuses to bind to an address that this machine does not have.
+  const started = await pool.start().then(
+    () => undefined,
+    (error: unknown) => notBound(error),
+  );
+  return started ?? answered;
+}
+
+function notBound(error: unknown): PoolProblem {
+  const message = t`No socket could be opened: ${error instanceof Error ? error.message : String(error)}.`;
+  return { kind: "refused", message, advice: t`Bind to an address of this machine, or to none.` };
+}
+
+// Waits for watched pools to show something.
+
+/** Resolves when `isSeen` returns true (asked after each change), or after `longestMs`. */
+export function untilSeen(
+  pools: readonly PoolSource[],
+  isSeen: () => boolean,
+  longestMs: number,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, Math.max(0, longestMs));
+    const look = (): void => {
+      if (!isSeen()) return;
+      clearTimeout(timer);
+      resolve();
+    };
+    for (const pool of pools) pool.onChange(look);
+    look();
+  });
+}
+
+// What the first answer of a pool tells, before anything is watched.
+
+export function preflightReport(view: PoolView): PreflightReport {
+  const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  const counts = new Map<string, number>();
+  for (const { datacenter } of members) counts.set(datacenter, (counts.get(datacenter) ?? 0) + 1);
+  const [first] = view.vantages;
+  const asked = first?.member === undefined ? undefined : members[first.member]?.datacenter;
+  const datacenters = [...counts].sort(
+    ([a, x], [b, y]) => Number(b === asked) - Number(a === asked) || y - x,
+  );
+  return {
+    answeredBy: first?.address ?? "",
+    members: members.length,
+    datacenters: datacenters.map(([name, count]) => ({ name, members: count })),
+    kind: view.info.kind === "ring" ? "ring" : kindOf(members),
+    plane: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
+    encrypted: view.info.encrypted === true,
+    // Through an API, only this one agent is asked.
+    cidrs: view.info.attach === "api" ? [] : coveringRanges(members.map(({ ip }) => ip)),
+    budgetPacketsPerSecond: view.traffic.budgetPacketsPerSecond,
+    budgetBytesPerSecond: view.traffic.budgetBytesPerSecond,
+    warnings: view.problems,
+  };
+}
+
+/** Servers of a WAN pool are called `node.datacenter`. Source: consul server_serf.go. */
+function isWanMember({ name, tags }: MemberRow): boolean {
+  return tags["role"] === "consul" && name.endsWith(`.${tags["dc"] ?? ""}`);
+}
+
+function kindOf(members: readonly MemberRow[]): PoolKind {
+  if (members.some(({ tags }) => tags["role"] === "consul" || tags["role"] === "node")) return "consul";
+  if (members.some(({ tags }) => tags["role"] === "nomad")) return "nomad";
+  return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
+}
+
+// Joins a pool as a member, but only after a guest has looked at it and nothing speaks against joining.
+
+/** The name and address under which we would join. */
+export interface MemberAccess {
+  readonly name: string;
+  /** An address of this machine; by default the one that faces the seed. */
+  readonly ip?: string;
+  /** By default any free port. */
+  readonly port?: number;
+}
+
+/** What a guest saw, how we would join, and the consequences that the user must accept. */
+export interface MemberPlan {
+  readonly wish: MemberWish;
+  readonly seed: Address;
+  readonly seen: PoolView;
+  readonly consequences: string;
+}
+
+/** Looks at the pool as a guest and detaches again. Returns what joining means, or why it must not be done. */
+export async function planMember(
+  request: AttachRequest,
+  access: MemberAccess,
+): Promise<Result<MemberPlan, PoolProblem>> {
+  const pool = refusalOfPool(infoOf(request));
+  if (pool !== undefined) return fail(pool);
+  const seed = await seedOf(request);
+  if (!seed.ok) return seed;
+  const looked = await attachShadow({ ...request, confirmedCidrs: [] });
+  if (!looked.ok) return looked;
+  const seen = looked.value.snapshot();
+  await looked.value.detach();
+  const ip = access.ip ?? (await addressTowards(seed.value));
+  const wish = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
+  const kind = isConsul(seen) ? ("consul" as const) : request.kind;
+  const view = { ...seen, info: { ...seen.info, kind } };
+  const refusal = refusalToJoin(wish, view);
+  if (refusal !== undefined) return fail(refusal);
+  return ok({ wish, seed: seed.value, seen: view, consequences: consequencesOfJoining(wish, view) });
+}
+
+/** Joins as planned. The caller must have the user's consent. */
+export async function attachMember(
+  request: AttachRequest,
+  { wish, seed, seen }: MemberPlan,
+): Promise<Result<MemberPool, PoolProblem>> {
+  const keys = request.keys.map((key) => new Secret(key));
+  const pool = new MemberPool({
+    info: { ...infoOf(request), kind: seen.info.kind, encrypted: keys.length > 0 },
+    wish,
+    seed,
+    seen,
+    label: request.label,
+    membersMax: request.membersMax,
+    keyring: keys.length === 0 ? undefined : new Keyring(new NodeAead(), keys),
+    ranges: parseCidrs(request.confirmedCidrs).cidrs,
+  });
+  const started = await pool.start();
+  return started.ok ? ok(pool) : started;
+}
+
+async function seedOf({ seed }: AttachRequest): Promise<Result<Address, PoolProblem>> {
+  const ips = await resolveHost(seed.host);
+  if (!ips.ok) return ips;
+  const [ip = ""] = ips.value;
+  const parsed = parseIp(ip);
+  return ok({ ip: parsed.ok ? parsed.value : ip, port: seed.port });
+}
+
+function infoOf({ poolId, poolName, kind, plane, environment }: AttachRequest): PoolInfo {
+  return { id: poolId, name: poolName, kind, plane, environment, attach: "member", encrypted: undefined };
+}
+
+function isConsul({ strings, tagSets }: PoolView): boolean {
+  return tagSets.some((set) =>
+    set.some((id, i) => {
+      const value = strings[set[i + 1] ?? -1];
+      return i % 2 === 0 && strings[id] === "role" && (value === "consul" || value === "node");
+    }),
+  );
+}

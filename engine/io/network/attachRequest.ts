@@ -1,0 +1,79 @@
+/** Turns the options for a live pool into a request to attach to it. */
+import { readFile } from "node:fs/promises";
+import { parseHostPort } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { reasonOf } from "../files/fileReason.ts";
+import type { Plane, PoolInfo } from "../../view/view.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import { parseKeyFile } from "../../protocol/wire/encryption.ts";
+import { apiPlace, type ApiFlags, type Environment } from "./apiAccess.ts";
+import { decodeText, readStream } from "../files/decodeText.ts";
+
+export interface PoolAccess extends ApiFlags {
+  readonly keyFile?: string;
+  readonly label?: string;
+  readonly plane: Plane;
+  /** The pool belongs to Loki, Tempo or Mimir. */
+  readonly ring?: boolean;
+  readonly cidr: readonly string[];
+  readonly environment?: PoolInfo["environment"];
+}
+
+/** `place` is HOST:PORT, or undefined if an API is asked. The error says what to write instead. */
+export async function attachRequest(
+  place: string | undefined,
+  options: PoolAccess,
+  environment: Environment = process.env,
+): Promise<Result<AttachRequest, string>> {
+  const api = await apiPlace(options, environment);
+  if (!api.ok) return api;
+  if (api.value === undefined) return gossipRequest(place, options);
+  if (place !== undefined) return fail("give a gossip address, or --http, or --rpc: one pool at a time");
+  const { place: poolId, ...access } = api.value;
+  return ok({ ...sharedRequest(poolId, options), ...access });
+}
+
+async function gossipRequest(
+  place: string | undefined,
+  options: PoolAccess,
+): Promise<Result<AttachRequest, string>> {
+  if (place === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
+  const seed = parseHostPort(place, options.ring === true ? 7946 : options.plane === "wan" ? 8302 : 8301);
+  if (!seed.ok) return seed;
+  const keys = options.keyFile === undefined ? ok([]) : await readKeys(options.keyFile);
+  if (!keys.ok) return keys;
+  return ok({ ...sharedRequest(place, options), seed: seed.value, keys: keys.value });
+}
+
+function sharedRequest(place: string, options: PoolAccess): Omit<AttachRequest, "seed"> {
+  return {
+    poolId: place,
+    poolName: place,
+    kind: options.ring === true ? "ring" : "serf",
+    plane: options.plane,
+    environment: options.environment ?? "unknown",
+    label: options.label ?? "",
+    keys: [],
+    confirmedCidrs: options.cidr,
+    updatesPerSecondMax: 4,
+    intervalMs: 5_000,
+  };
+}
+
+/** Read once: a command may need the keys for several pools. */
+let input: Promise<Buffer> | undefined;
+
+function standardInput(): Promise<Buffer> {
+  return (input ??= readStream(process.stdin, KEY_BYTES_MAX));
+}
+
+const KEY_BYTES_MAX = 65_536;
+
+async function readKeys(file: string): Promise<Result<Uint8Array[], string>> {
+  const text = await (file === "-" ? standardInput() : readFile(file))
+    .then(decodeText)
+    .catch((error: unknown) => error);
+  if (typeof text !== "string") return fail(`cannot read the key file ${file}: ${reasonOf(text)}`);
+  const keys = parseKeyFile(text);
+  return keys.ok ? ok(keys.value.map((key) => key.reveal())) : fail(`${file}: ${keys.error}`);
+}

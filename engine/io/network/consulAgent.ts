@@ -1,0 +1,153 @@
+/** One round of questions to a Consul agent: its member list, whether that list is complete, and Raft's peers. */
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { Instant } from "../../base/time.ts";
+import type { ConsulSelf } from "../../protocol/products/agentJson.ts";
+import type { AgentReading } from "../../observe/client/answer.ts";
+import {
+  allHidden,
+  fewerThanCounted,
+  filteredByHeader,
+  notInWan,
+  onePartition,
+  wholenessUnknown,
+} from "../../observe/client/apiProblems.ts";
+import type { ListedMember } from "../../protocol/serf/tags.ts";
+import type { AgentMetrics } from "../../view/vitals.ts";
+import type { KeyringAnswer } from "../../view/keyring.ts";
+import type { Plane, PoolProblem } from "../../view/view.ts";
+import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
+import { FailedQuestions, type ApiAgent } from "./apiPool.ts";
+
+/** Coordinates change slowly. */
+const COORDINATES_EVERY_MS = 30_000;
+/** Source: consul telemetry.go, the interval of the in-memory sink. */
+const METRICS_EVERY_MS = 10_000;
+
+export class ConsulAgent implements ApiAgent {
+  private readonly failed = new FailedQuestions();
+  private coordinatesDueAt: Instant = -Infinity;
+  private metricsDueAt: Instant = -Infinity;
+  private metricsHeld: AgentMetrics | undefined;
+  /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
+  private told: readonly ListedMember[] | undefined;
+
+  constructor(
+    private readonly http: ConsulHttp,
+    private readonly plane: Plane,
+  ) {}
+
+  get vantage(): string {
+    return this.http.url;
+  }
+
+  get traffic(): ConsulHttp["traffic"] {
+    return this.http.traffic;
+  }
+
+  async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
+    let list = await this.list();
+    if (!list.ok) return list;
+    const self = await this.failed.ask("self", now, () => this.http.self());
+    const counted = this.counted(self);
+    if (counted !== undefined && list.value.members.length < counted) {
+      // A member may have joined between the two questions; then a second list includes it.
+      list = await this.list();
+      if (!list.ok) return list;
+    }
+    const { members } = list.value;
+    if (members.length === 0) return fail(allHidden(this.http.url));
+    const [raft, coordinates] = await Promise.all([
+      this.failed.ask("raft", now, () => this.http.raft()),
+      this.coordinates(now),
+    ]);
+    const partial = this.partial(list.value, self, counted);
+    const reading: AgentReading = {
+      vantage: this.http.url,
+      self: self.ok ? this.memberName(self.value) : undefined,
+      members: members === this.told ? undefined : members,
+      partial,
+      clock: self.ok && partial === undefined ? this.stats(self.value)?.clock : undefined,
+      isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
+      problems: raft.ok ? [] : [await this.http.raftProblem(raft.error)],
+      raft: raft.ok ? raft.value : undefined,
+      coordinates,
+    };
+    this.told = members;
+    return ok(reading);
+  }
+
+  /** The agent updates its metrics every ten seconds; until then we return the last answer. */
+  async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
+    if (this.metricsHeld !== undefined && now < this.metricsDueAt) return ok(this.metricsHeld);
+    this.metricsDueAt = now + METRICS_EVERY_MS;
+    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.plane));
+    this.metricsHeld = metrics.ok ? metrics.value : undefined;
+    return metrics;
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    return this.http.keyring(this.plane);
+  }
+
+  async hasRaftData(): Promise<boolean | undefined> {
+    const answer = await this.http.hasRaftData();
+    return answer.ok ? answer.value : undefined;
+  }
+
+  end(): void {
+    this.http.end();
+  }
+
+  private async list(): Promise<
+    Result<ConsulMemberList & { members: readonly ListedMember[] }, PoolProblem>
+  > {
+    const list = await this.http.members(this.plane === "wan");
+    if (!list.ok) return list;
+    const { members } = list.value;
+    return members === null ? fail(notInWan(this.http.url)) : ok({ ...list.value, members });
+  }
+
+  /** Why the list may lack members: the agent's header says so, its own count is higher, or neither can be read. */
+  private partial(
+    { members, isFiltered }: ConsulMemberList & { members: readonly ListedMember[] },
+    self: Result<ConsulSelf, PoolProblem>,
+    counted: number | undefined,
+  ): PoolProblem | undefined {
+    const { url } = this.http;
+    const partition = this.partition(self);
+    if (partition !== "")
+      return onePartition(url, members.length, partition, this.http.partition !== undefined);
+    if (isFiltered === true) return filteredByHeader(url, members.length);
+    if (isFiltered === false) return undefined;
+    if (counted !== undefined)
+      return members.length < counted ? fewerThanCounted(url, members.length, counted) : undefined;
+    return self.ok ? undefined : wholenessUnknown(url, members.length);
+  }
+
+  private counted(self: Result<ConsulSelf, PoolProblem>): number | undefined {
+    return self.ok && this.partition(self) === "" ? this.stats(self.value)?.members : undefined;
+  }
+
+  /** The admin partition that the list is limited to, "" for none: the WAN pool has servers only. */
+  private partition(self: Result<ConsulSelf, PoolProblem>): string {
+    if (this.plane === "wan") return "";
+    const named = this.http.partition ?? (self.ok ? self.value.partition : "");
+    return /^default$/i.test(named) ? "" : named;
+  }
+
+  private stats(self: ConsulSelf): ConsulSelf["lan"] {
+    return this.plane === "wan" ? self.wan : self.lan;
+  }
+
+  /** Servers are called `node.datacenter` in the WAN pool. Source: consul server_serf.go. */
+  private memberName({ nodeName, datacenter }: ConsulSelf): string {
+    return this.plane === "wan" ? `${nodeName}.${datacenter}` : nodeName;
+  }
+
+  private async coordinates(now: Instant): Promise<AgentReading["coordinates"]> {
+    if (this.plane === "wan" || now < this.coordinatesDueAt) return [];
+    this.coordinatesDueAt = now + COORDINATES_EVERY_MS;
+    const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
+    return coordinates.ok ? coordinates.value : [];
+  }
+}

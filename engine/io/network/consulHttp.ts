@@ -1,0 +1,232 @@
+/**
+ * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates, metrics. Nomad's
+ * API has the same paths for members, Raft and leader. A body with the same bytes as before is not parsed again.
+ */
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { Secret } from "../../base/secret.ts";
+import { say, textOf } from "../../base/sentence.ts";
+import {
+  readCoordinates,
+  readHasRaftData,
+  readLeader,
+  readAgentMembers,
+  readNomadMembers,
+  readNomadStats,
+  readRaft,
+  readRegions,
+  readSelf,
+  type ConsulRaftPeer,
+  type ConsulSelf,
+  type NomadMembers,
+  type SerfStats,
+} from "../../protocol/products/agentJson.ts";
+import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
+import { apiFailure, httpRefusal, notConsul, raftUnknown } from "../../observe/client/apiProblems.ts";
+import { readKeyrings } from "../../observe/client/keyringJson.ts";
+import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
+import type { ListedMember } from "../../protocol/serf/tags.ts";
+import type { AgentMetrics } from "../../view/vitals.ts";
+import type { KeyringAnswer } from "../../view/keyring.ts";
+import type { Plane, PoolProblem } from "../../view/view.ts";
+import { HttpClient, type HttpAnswer } from "./http.ts";
+import type { HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
+
+/** Set by newer agents, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers. */
+const FILTERED_HEADER = "x-consul-results-filtered-by-acls";
+
+export interface ConsulMemberList {
+  /** `null` for a client that was asked about the WAN. The same object as before if the body has the same bytes. */
+  readonly members: readonly ListedMember[] | null;
+  /** Whether ACLs hid members, as the agent says; undefined if it does not say. */
+  readonly isFiltered: boolean | undefined;
+}
+
+/** For questions that must not delay the member list: without a leader Consul takes 7 s to answer them. */
+const ASIDE_TIMEOUT_MS = 2_500;
+/** A query to all members waits for those that don't answer. */
+const KEYRING_TIMEOUT_MS = 60_000;
+
+export interface MoreAccess {
+  readonly basicAuth?: Secret | undefined;
+  /** Whose token it is; undefined if it is for whoever answers. */
+  readonly tokenOf?: HttpLogin["product"] | undefined;
+  /** The admin partition to ask for; undefined for the agent's own. */
+  readonly partition?: string | undefined;
+}
+
+interface Kept {
+  readonly body: Buffer;
+  readonly value: unknown;
+}
+
+export class ConsulHttp {
+  readonly url: string;
+  /** Whether the last member list had the form of Nomad's API. */
+  isNomad = false;
+  private readonly client: HttpClient;
+  private readonly kept = new Map<string, Kept>();
+
+  constructor(
+    base: URL,
+    private readonly token: Secret | undefined,
+    tls: TlsIdentity,
+    private readonly more: MoreAccess = {},
+  ) {
+    this.url = base.href.replace(/\/$/, "");
+    this.client = new HttpClient(base, tls);
+  }
+
+  get partition(): string | undefined {
+    return this.more.partition;
+  }
+
+  get traffic(): HttpClient["traffic"] {
+    return this.client.traffic;
+  }
+
+  /**
+   * Whose API this is; undefined if nothing tells. Consul gives anybody a list, if an empty one. Nomad may refuse its list,
+   * but never its regions. A problem means that it can't be asked now.
+   */
+  async product(): Promise<Result<"consul" | "nomad" | undefined, PoolProblem>> {
+    const list = await this.members(false);
+    if (list.ok) return ok("consul");
+    if (this.isNomad) return ok("nomad");
+    if (list.error.kind !== "forbidden" && list.error.kind !== "notAgent") return list;
+    const regions = await this.read("/v1/regions", readRegions, ASIDE_TIMEOUT_MS);
+    return ok(regions.ok ? "nomad" : undefined);
+  }
+
+  async members(isWan: boolean): Promise<Result<ConsulMemberList, PoolProblem>> {
+    const path = isWan ? "/v1/agent/members?wan=1" : this.inPartition("/v1/agent/members?");
+    const answer = await this.ask(path);
+    if (!answer.ok) return answer;
+    const header = answer.value.headers[FILTERED_HEADER];
+    const read = this.parse(path, answer.value, (text) => {
+      const members = readAgentMembers(text);
+      return members.ok ? ok(members.value ?? null) : members;
+    });
+    if (read.ok) {
+      const isFiltered = header === "true" ? true : header === "false" ? false : undefined;
+      return ok({ members: read.value, isFiltered });
+    }
+    this.isNomad = readNomadMembers(answer.value.body.toString("utf8")).ok;
+    return read;
+  }
+
+  /** The list of a Nomad server. The same object as before if the body has the same bytes. */
+  nomadMembers(): Promise<Result<NomadMembers, PoolProblem>> {
+    return this.read("/v1/agent/members", readNomadMembers);
+  }
+
+  nomadStats(): Promise<Result<SerfStats, PoolProblem>> {
+    return this.read("/v1/agent/self", readNomadStats);
+  }
+
+  self(): Promise<Result<ConsulSelf, PoolProblem>> {
+    return this.read("/v1/agent/self", readSelf);
+  }
+
+  /** Raft's peers, as the asked server knows them. A client forwards the question to a server. */
+  raft(): Promise<Result<readonly ConsulRaftPeer[], PoolProblem>> {
+    return this.read("/v1/operator/raft/configuration?stale", readRaft, ASIDE_TIMEOUT_MS);
+  }
+
+  hasRaftData(): Promise<Result<boolean | undefined, PoolProblem>> {
+    return this.read("/v1/agent/self", readHasRaftData, ASIDE_TIMEOUT_MS);
+  }
+
+  leader(): Promise<Result<string, PoolProblem>> {
+    return this.read("/v1/status/leader", readLeader, ASIDE_TIMEOUT_MS);
+  }
+
+  /** Says that Raft's peers are not known because of `problem`, and who leads, which any token may read. */
+  async raftProblem({ kind, message, advice }: PoolProblem, isNomad = false): Promise<PoolProblem> {
+    const leader = await this.leader();
+    const isRefused = kind === "forbidden";
+    const why = isRefused
+      ? say`${this.url} doesn't show them to this token (403).`
+      : say`${this.url} doesn't show them. ${message}`;
+    return raftUnknown(why, leader.ok ? leader.value : undefined, isNomad, isRefused ? undefined : advice);
+  }
+
+  coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
+    return this.read(this.inPartition("/v1/coordinate/nodes?stale&"), readCoordinates, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The agent's gossip counters of its last full interval of ten seconds. */
+  async metrics(plane: Plane): Promise<Result<AgentMetrics, PoolProblem>> {
+    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
+    const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
+    return read.ok ? ok({ agent: this.url, ...read.value }) : read;
+  }
+
+  /** Makes the servers query every member. The body has the keys, so it is not kept. */
+  async keyring(plane: Plane): Promise<KeyringAnswer> {
+    const answer = await this.ask(
+      `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
+      KEYRING_TIMEOUT_MS,
+    );
+    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), plane);
+    return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
+  }
+
+  end(): void {
+    this.client.end();
+  }
+
+  private async read<T>(
+    path: string,
+    reader: (text: string) => Result<T, string>,
+    timeoutMs?: number,
+  ): Promise<Result<T, PoolProblem>> {
+    const answer = await this.ask(path, timeoutMs);
+    if (!answer.ok) return answer;
+    return this.parse(path, answer.value, reader);
+  }
+
+  private async ask(path: string, timeoutMs?: number): Promise<Result<HttpAnswer, PoolProblem>> {
+    const answer = await this.client.get(path, this.loginHeaders(), timeoutMs);
+    if (!answer.ok) return fail(apiFailure(this.url, answer.error.kind, answer.error.message));
+    const { status, body, headers } = answer.value;
+    if (status === 200) return answer;
+    return fail(httpRefusal(this.url, path, status, body.toString("utf8", 0, 400), headers.location));
+  }
+
+  /** Source: consul agent_endpoint.go, AgentMembers; without the parameter it takes the agent's own partition. */
+  private inPartition(path: string): string {
+    const { partition } = this;
+    return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
+  }
+
+  /** A token that is for whoever answers goes under both products' names. */
+  private loginHeaders(): Record<string, string> {
+    const { basicAuth, tokenOf } = this.more;
+    const token = this.token === undefined ? undefined : headerText(this.token);
+    return {
+      ...(token === undefined || tokenOf === "nomad" ? {} : { "x-consul-token": token }),
+      ...(token === undefined || tokenOf === "consul" ? {} : { "x-nomad-token": token }),
+      ...(basicAuth === undefined
+        ? {}
+        : { authorization: `Basic ${Buffer.from(basicAuth.reveal()).toString("base64")}` }),
+    };
+  }
+
+  private parse<T>(
+    path: string,
+    { body }: HttpAnswer,
+    reader: (text: string) => Result<T, string>,
+  ): Result<T, PoolProblem> {
+    const kept = this.kept.get(path);
+    if (kept?.body.equals(body) === true) return ok(kept.value as T);
+    const value = reader(body.toString("utf8"));
+    if (!value.ok) return fail(notConsul(this.url, value.error));
+    this.kept.set(path, { body, value: value.value });
+    return value;
+  }
+}
+
+function headerText(token: Secret): string {
+  return new TextDecoder().decode(token.reveal());
+}

@@ -1,0 +1,172 @@
+/** A live pool watched as a guest: a `Guest` machine runs on sockets, and an `Observer` folds its events into a view. */
+import { parseCidr, type Address, type Cidr } from "../../base/address.ts";
+import { EMPTY_BYTES } from "../../base/bytes.ts";
+import { t } from "../../base/sentence.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
+import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { PacketSecurity } from "../../protocol/wire/packet.ts";
+import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client/budget.ts";
+import { GuestDoor } from "../../observe/client/door.ts";
+import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/guest.ts";
+import { handleGuestEvent, Observer } from "../../observe/client/observer.ts";
+import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
+import { Driver } from "./driver.ts";
+import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
+import { FedPool, PoolFeed } from "./poolFeed.ts";
+import { SeedName } from "./addresses.ts";
+import { WireTap, WireTrace } from "./wireTap.ts";
+
+export interface GuestPoolOptions {
+  readonly info: PoolInfo;
+  /** One resolved address that the user named. */
+  readonly seed: Address;
+  /** The host name that `seed` was resolved from. */
+  readonly seedName?: string;
+  readonly security: PacketSecurity;
+  /** Ranges that the user confirmed. */
+  readonly confirmed: readonly Cidr[];
+  /** Least time between two push/pulls, ms. */
+  readonly intervalMs: number;
+  /** The address of this machine that we send from; if absent, the system chooses. */
+  readonly bindIp?: string;
+  readonly membersMax?: number | undefined;
+  /** Called with a line for each packet and each stream. */
+  readonly trace?: (line: string) => void;
+}
+
+/** Timeouts of members, and some extra time for pings. Source: memberlist config.go, ProbeTimeout and TCPTimeout. */
+const TIMEOUTS = {
+  lan: { pingTimeoutMs: 800, streamTimeoutMs: 10_000 },
+  wan: { pingTimeoutMs: 4_000, streamTimeoutMs: 30_000 },
+} as const;
+
+export class GuestPool extends FedPool implements PoolSource {
+  private readonly observer: Observer;
+  protected readonly feed: PoolFeed;
+  private readonly driver: Driver<GuestCommand, GuestEvent>;
+  private readonly door: GuestDoor;
+  private readonly budget: GuestBudget;
+  private readonly tap: WireTap;
+  private packetsUnasked = 0;
+  private readonly seedName: SeedName | undefined;
+  private readonly probes = new Map<number, (answer: ProbeAnswer) => void>();
+  private nextProbeId = 1;
+  /** What the last answer carried for the program above memberlist, as it came. */
+  userState: Uint8Array = EMPTY_BYTES;
+  /** Called for every answer and every failure. The command line and the preflight wait for the first call. */
+  onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
+
+  constructor(private readonly options: GuestPoolOptions) {
+    super();
+    const { info, seed, seedName, security, confirmed } = options;
+    const move = (address: Address): void => this.driver.command({ kind: "seed", address });
+    this.seedName = seedName === undefined ? undefined : new SeedName(seedName, seed, move);
+    this.budget = guestBudget(options.intervalMs);
+    this.door = new GuestDoor(security, [seed], confirmed, info.kind === "ring");
+    this.observer = new Observer(info, options.membersMax);
+    this.feed = new PoolFeed(
+      this.observer.ledger,
+      () => this.traffic(),
+      () => vitalsOf(this.door.tally, this.observer.ledger.rtts, { bytes: this.bytes }),
+    );
+    const guest = new Guest(
+      this.door,
+      { seed, security, budget: this.budget, ...TIMEOUTS[info.plane] },
+      systemRandom,
+    );
+    const wire = new TracedMachine(guest);
+    this.driver = new Driver(wire, (event) => this.handle(event));
+    const trace = options.trace === undefined ? undefined : new WireTrace(security, options.trace, now);
+    const listener = (note: WireNote): void => {
+      trace?.handle(note);
+      this.tap.handle(note, undefined);
+    };
+    const listen = (isTapped: boolean): void =>
+      wire.listen(isTapped || trace !== undefined ? listener : undefined);
+    this.tap = new WireTap({
+      security,
+      isRing: this.door.isRing,
+      epochMs,
+      clock: now,
+      onSwitch: listen,
+    });
+    listen(false);
+  }
+
+  async start(): Promise<void> {
+    await this.driver.start(this.options.seed, this.options.bindIp);
+  }
+
+  /** Sends a probe that the user asked for, as soon as the budget allows it. Detaching answers all open probes. */
+  probe(probe: MemberProbe): Promise<ProbeAnswer> {
+    const probeId = this.nextProbeId;
+    this.nextProbeId += 1;
+    return new Promise((resolve) => {
+      this.probes.set(probeId, resolve);
+      this.driver.command({ kind: "probe", probeId, probe });
+    });
+  }
+
+  wireMessages(wish: WireWish): WireAnswer {
+    return this.tap.answer(wish);
+  }
+
+  detach(): Promise<void> {
+    this.driver.command({ kind: "stop" });
+    for (const answer of this.probes.values())
+      answer({ kind: "notAsked", reason: t`Lanekeeper stopped observing the pool` });
+    this.probes.clear();
+    this.driver.end();
+    return Promise.resolve();
+  }
+
+  private handle(event: GuestEvent): void {
+    handleGuestEvent(this.observer, wallMs(), event);
+    if (event.kind === "stateRead") {
+      this.userState = event.rows.userState;
+      this.asked(event.from, undefined);
+    } else if (event.kind === "unanswered") this.asked(event.address, event.problem);
+    else if (event.kind === "unasked") this.packetsUnasked += 1;
+    else if (event.kind === "probed") {
+      this.probes.get(event.probeId)?.(event.answer);
+      this.probes.delete(event.probeId);
+    }
+    this.feed.notify();
+  }
+
+  private asked(address: string, problem: PoolProblem | undefined): void {
+    this.onAnswer(problem);
+    void this.seedName?.asked(address, problem);
+  }
+
+  private get bytes(): { in: number; out: number } {
+    return { in: this.driver.traffic.bytesIn, out: this.door.traffic.bytesOut };
+  }
+
+  private traffic(): OwnTraffic {
+    const { packetsPerSecond, bytesPerSecond } = budgetRates(this.budget, this.door.isRing);
+    const { packetsIn, bytesIn } = this.driver.traffic;
+    return {
+      ...this.door.traffic,
+      packetsIn,
+      bytesIn,
+      packetsUnasked: this.packetsUnasked,
+      budgetPacketsPerSecond: packetsPerSecond,
+      budgetBytesPerSecond: bytesPerSecond,
+    };
+  }
+}
+
+/** Parses the ranges that the user confirmed; `errors` tells which texts are no ranges. */
+export function parseCidrs(texts: readonly string[]): { cidrs: Cidr[]; errors: string[] } {
+  const cidrs: Cidr[] = [];
+  const errors: string[] = [];
+  for (const text of texts) {
+    const cidr = parseCidr(text);
+    if (cidr.ok) cidrs.push(cidr.value);
+    else errors.push(cidr.error);
+  }
+  return { cidrs, errors };
+}

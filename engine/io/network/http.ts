@@ -1,0 +1,254 @@
+/**
+ * Reads one HTTP or HTTPS address with Node's own client. Connections are reused; time and size are limited.
+ * Certificates are always verified. A failure is returned as a `HostError`, never thrown.
+ */
+import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
+import {
+  Agent,
+  request as plainRequest,
+  type ClientRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+} from "node:http";
+import { Agent as TlsAgent, request as tlsRequest, type AgentOptions } from "node:https";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { say, type Words } from "../../base/sentence.ts";
+import type { HostFailure } from "../../observe/client/apiProblems.ts";
+import type { TlsIdentity } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
+
+/** Why there is no answer; `message` is the system's own text, without headers or tokens. */
+export interface HostError {
+  readonly kind: HostFailure;
+  readonly message: Words;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+export interface HttpLimits {
+  /** From the first byte sent to the last byte received, ms. */
+  readonly timeoutMs: number;
+  readonly bodyBytesMax: number;
+}
+
+/** Enough for about 250,000 members. */
+export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
+
+/** Connections to one agent at the same time. */
+const SOCKETS_MAX = 2;
+
+export class HttpClient {
+  /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
+  readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
+  private readonly agent: Agent;
+  private readonly isTls: boolean;
+  private hasEnded = false;
+
+  /** `base` is `http://host:port` or `https://host:port`, perhaps with a path, or `unix:///path/of/socket`. */
+  constructor(
+    private readonly base: URL,
+    tls: TlsIdentity,
+    private readonly limits: HttpLimits = HTTP_LIMITS,
+  ) {
+    this.isTls = base.protocol === "https:";
+    const kept = { keepAlive: true, maxSockets: SOCKETS_MAX };
+    this.agent = this.isTls ? new TlsAgent({ ...kept, ...tlsOptions(tls) }) : new Agent(kept);
+  }
+
+  /** Requests `path`, which is appended to the path of the base URL. */
+  get(
+    path: string,
+    headers: OutgoingHttpHeaders,
+    timeoutMs = this.limits.timeoutMs,
+  ): Promise<Result<HttpAnswer, HostError>> {
+    return new Promise((resolve) => {
+      let isOver = false;
+      const end = (result: Result<HttpAnswer, HostError>): void => {
+        if (isOver) return;
+        isOver = true;
+        clearTimeout(timer);
+        request.destroy();
+        resolve(result);
+      };
+      const request = this.request(path, headers, (response) => this.collect(response, end));
+      const timer = setTimeout(
+        () => end(fail({ kind: "timeout", message: say`no whole answer in ${timeoutMs / 1_000} s` })),
+        timeoutMs,
+      );
+      request.on("error", (error: NodeJS.ErrnoException) => {
+        const hostFailure = hostError(error, this.isTls);
+        // The agent may have closed a reused connection long ago, for example while we slept: ask again.
+        // If we ended the request ourselves, Node reports the same error, and nobody waits for an answer.
+        const isOurs = isOver || this.hasEnded;
+        const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
+        if (!isStale) return end(fail(hostFailure));
+        clearTimeout(timer);
+        resolve(this.get(path, headers, timeoutMs));
+      });
+      request.end();
+    });
+  }
+
+  /** Closes all connections. */
+  end(): void {
+    this.hasEnded = true;
+    this.agent.destroy();
+  }
+
+  private request(
+    path: string,
+    headers: OutgoingHttpHeaders,
+    onResponse: (response: IncomingMessage) => void,
+  ): ClientRequest {
+    this.traffic.requests += 1;
+    this.traffic.bytesOut += path.length;
+    const isSocket = this.base.protocol === "unix:";
+    const url = isSocket
+      ? new URL(path, "http://localhost")
+      : new URL(`${this.base.pathname.replace(/\/$/, "")}${path}`, this.base);
+    // Redirects are not followed, so that the token never goes to another server.
+    const options = {
+      agent: this.agent,
+      headers: { accept: "application/json", ...headers },
+      ...(isSocket ? { socketPath: decodeURIComponent(this.base.pathname) } : {}),
+    };
+    return this.isTls ? tlsRequest(url, options, onResponse) : plainRequest(url, options, onResponse);
+  }
+
+  private collect(response: IncomingMessage, end: (result: Result<HttpAnswer, HostError>) => void): void {
+    const chunks: Buffer[] = [];
+    let size = 0;
+    response.on("data", (chunk: Buffer) => {
+      size += chunk.length;
+      this.traffic.bytesIn += chunk.length;
+      if (size <= this.limits.bodyBytesMax) chunks.push(chunk);
+      else end(fail({ kind: "tooLarge", message: say`it is longer than ${this.limits.bodyBytesMax} bytes` }));
+    });
+    response.on("error", (error: NodeJS.ErrnoException) => {
+      const failure = hostError(error, this.isTls);
+      end(fail(failure.kind === "closed" ? { ...failure, kind: "cutOff" } : failure));
+    });
+    response.on("end", () =>
+      end(
+        response.complete
+          ? ok({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) })
+          : fail({ kind: "cutOff", message: say`the answer was cut off` }),
+      ),
+    );
+  }
+}
+
+function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): AgentOptions {
+  return {
+    ...(ca === undefined ? {} : { ca }),
+    ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
+    ...(clientKey === undefined ? {} : { key: clientKey }),
+    ...(serverName === undefined ? {} : { servername: serverName }),
+  };
+}
+
+const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
+  ECONNREFUSED: "refused",
+  ENOENT: "refused",
+  EHOSTUNREACH: "unreachable",
+  ENETUNREACH: "unreachable",
+  EADDRNOTAVAIL: "unreachable",
+  ENOTFOUND: "unresolved",
+  EAI_AGAIN: "unresolved",
+  ETIMEDOUT: "timeout",
+  ECONNRESET: "closed",
+  EPIPE: "closed",
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "untrusted",
+  UNABLE_TO_GET_ISSUER_CERT: "untrusted",
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "untrusted",
+  SELF_SIGNED_CERT_IN_CHAIN: "untrusted",
+  DEPTH_ZERO_SELF_SIGNED_CERT: "untrusted",
+  CERT_UNTRUSTED: "untrusted",
+  CERT_SIGNATURE_FAILURE: "untrusted",
+  CERT_HAS_EXPIRED: "expired",
+  CERT_NOT_YET_VALID: "expired",
+  ERR_TLS_CERT_ALTNAME_INVALID: "wrongName",
+};
+
+/** What a server says of a client's certificate, or of none. Source: RFC 8446, section 6.2. */
+const REFUSED_CERTIFICATE =
+  /alert ((?:no|bad|unsupported) certificate|certificate (?:required|expired|revoked|unknown)|unknown ca|access denied|handshake failure)/i;
+
+/** Classifies an error of Node or OpenSSL. */
+function hostError({ code = "", message }: NodeJS.ErrnoException, isTls: boolean): HostError {
+  const known = KIND_OF_CODE[code];
+  if (known !== undefined) return { kind: known, message };
+  if (code.startsWith("HPE_")) return { kind: "notHttp", message };
+  // OpenSSL puts its reason into the code or, for errors while writing, only into the message.
+  const reason = `${code} ${message}`.replaceAll("_", " ");
+  if (isTls && /wrong version number|packet length too long|http request/i.test(reason))
+    return { kind: "plainServer", message };
+  const alert = REFUSED_CERTIFICATE.exec(reason)?.[1];
+  if (isTls && alert !== undefined) return { kind: "clientCertificate", message: alert.toLowerCase() };
+  return { kind: "failed", message: code === "" ? message : code };
+}
+
+/** Finds what is wrong with the files for an HTTPS address before anything is sent. */
+export function tlsProblem(
+  { ca, clientCertificate, clientKey }: TlsIdentity,
+  nowMs: number,
+): PoolProblem | undefined {
+  if (ca !== undefined && certificateIn(ca) === undefined)
+    return problem(say`The CA file has no PEM certificate.`, say`Give the certificate of the CA as PEM.`);
+  if (clientCertificate === undefined && clientKey === undefined) return undefined;
+  if (clientCertificate === undefined)
+    return problem(say`A client key was given without its certificate.`, say`Give both.`);
+  if (clientKey === undefined)
+    return problem(say`A client certificate was given without its key.`, say`Give both.`);
+  const certificate = certificateIn(clientCertificate);
+  if (certificate === undefined)
+    return problem(
+      say`The client certificate file has no PEM certificate.`,
+      say`Give the certificate as PEM.`,
+    );
+  const key = keyIn(clientKey);
+  if (key === undefined)
+    return problem(
+      say`The client key file has no PEM key, or the key has a passphrase.`,
+      say`Give a PEM key without a passphrase.`,
+    );
+  if (!certificate.checkPrivateKey(key))
+    return problem(
+      say`The client key does not belong to the client certificate.`,
+      say`Give the key that belongs to this certificate.`,
+    );
+  const { validFrom, validTo } = certificate;
+  if (Date.parse(validTo) < nowMs)
+    return problem(say`Your client certificate has expired: it was valid until ${validTo}.`, say`Renew it.`);
+  return Date.parse(validFrom) > nowMs
+    ? problem(
+        say`Your client certificate is not valid before ${validFrom}.`,
+        say`Check this machine's clock.`,
+      )
+    : undefined;
+}
+
+function certificateIn(pem: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+function keyIn(pem: string): KeyObject | undefined {
+  try {
+    return createPrivateKey(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+function problem(message: Words, advice: Words): PoolProblem {
+  return { kind: "tls", message, advice };
+}

@@ -1,0 +1,352 @@
+/**
+ * A live pool watched from inside, by a member with an observer's tags. We read this member's table just as a guest reads
+ * a table in an answer. If another pool mixes in, the member stops exchanging state and leaves.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { say, type Words } from "../../base/sentence.ts";
+import { laneGuard } from "../../protocol/products/merge.ts";
+import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
+import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
+import { laneOf, type MemberWish } from "../../observe/client/admission.ts";
+import { Observer } from "../../observe/client/observer.ts";
+import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import { consulLan, serfAgent } from "../../protocol/serf/config.ts";
+import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
+import type { UserEvent } from "../../protocol/serf/messages.ts";
+import { SerfNode, type SerfOptions } from "../../protocol/serf/node.ts";
+import { lan } from "../../protocol/swim/config.ts";
+import type { SwimEvent } from "../../protocol/swim/events.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView } from "../../view/view.ts";
+import type { Vitals } from "../../view/vitals.ts";
+import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { Keyring } from "../../protocol/wire/encryption.ts";
+import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
+import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
+import { Driver } from "./driver.ts";
+import { FedPool, ownTable, PoolFeed } from "./poolFeed.ts";
+import { WireTap } from "./wireTap.ts";
+
+export interface MemberPoolOptions {
+  readonly info: PoolInfo;
+  readonly wish: MemberWish;
+  readonly seed: Address;
+  readonly keyring: Keyring | undefined;
+  readonly label: string;
+  /** Address ranges of this pool's members; if empty, any address is accepted. */
+  readonly ranges: readonly Cidr[];
+  /** What a guest saw before we join. It tells who belongs to the pool. */
+  readonly seen: PoolView;
+  readonly membersMax?: number | undefined;
+}
+
+/** A member that starts a push/pull with us is checked before we send it our member list. */
+const STRICT = lan({ verifiesBeforeReply: true });
+/** A leave takes 13 s at most: two broadcasts, and the time for them to spread. */
+const LEAVE_MS_MAX = 20_000;
+/** Changes within this time, ms, are read together. */
+const READ_WITHIN_MS = 100;
+
+export class MemberPool extends FedPool implements PoolSource {
+  readonly member: LiveMember;
+  private readonly observer: Observer;
+  protected readonly feed: PoolFeed;
+  private readonly addresses: Set<string>;
+  private readonly tap: WireTap;
+  private reading: NodeJS.Timeout | undefined;
+  private hasWithdrawn = false;
+  private readonly gone: Promise<void>;
+  private goneNow: () => void = () => undefined;
+  private isDetached = false;
+
+  constructor(private readonly options: MemberPoolOptions) {
+    super();
+    const { info, wish, seed, keyring, label, ranges, seen } = options;
+    this.gone = new Promise((resolve) => (this.goneNow = resolve));
+    this.observer = new Observer(info, options.membersMax);
+    this.feed = new PoolFeed(
+      this.observer.ledger,
+      // A member has no budget: it must answer every probe.
+      () => ({ ...NO_TRAFFIC, ...this.member.traffic }),
+      () => this.vitals(),
+    );
+    this.addresses = new Set([formatAddress(seed)]);
+    const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
+    const guard = laneGuard(laneOf(seen, ranges, wish.name, isMember));
+    this.member = new LiveMember({
+      ...wish,
+      label,
+      tags: OBSERVER_TAGS,
+      config:
+        info.kind === "consul"
+          ? consulLan({ swim: STRICT, timeoutOverride: reconnectTimeoutMs })
+          : serfAgent({ swim: STRICT }),
+      // The pool lists us too, and our own address need not be in its ranges.
+      guard: (candidates) =>
+        guard(candidates.filter(({ name, ip }) => name !== wish.name || ip !== wish.address.ip)),
+      mayReach: (to) => this.addresses.has(formatAddress(to)),
+      keyring,
+    });
+    this.tap = new WireTap({
+      security: { label, keyring },
+      epochMs,
+      clock: now,
+      onSwitch: (isOn) =>
+        this.member.listen(isOn ? (note) => this.tap.handle(note, wish.address) : undefined),
+    });
+  }
+
+  /** Listens and joins through the seed. If that fails, it resolves with the reason and leaves nothing running. */
+  async start(): Promise<Result<undefined, PoolProblem>> {
+    const { address } = this.options.wish;
+    const problem = await this.member.start().then(
+      () => undefined,
+      (error: unknown) => noListener(address, error),
+    );
+    if (problem !== undefined) return fail(problem);
+    this.member.onEvent((event) => this.handle(event));
+    const { reached, failures } = await this.member.join([this.options.seed], true);
+    if (reached > 0) {
+      this.read();
+      return ok(undefined);
+    }
+    this.member.end();
+    return fail(notJoined(this.options.seed, failures[0]?.reason ?? say`no answer`));
+  }
+
+  wireMessages(wish: WireWish): WireAnswer {
+    return this.tap.answer(wish);
+  }
+
+  /** Leaves gracefully; the pool shows us as left. */
+  async detach(): Promise<void> {
+    if (this.isDetached) return;
+    this.isDetached = true;
+    clearTimeout(this.reading);
+    const gone = this.hasWithdrawn ? this.gone : this.member.leave();
+    const patience = new AbortController();
+    await Promise.race([gone, pause(LEAVE_MS_MAX, undefined, { signal: patience.signal, ref: false })]);
+    patience.abort();
+    this.member.end();
+  }
+
+  private handle(event: SerfEvent): void {
+    switch (event.kind) {
+      case "memberJoined":
+      case "memberUpdated":
+        this.addresses.add(formatAddress(event.member));
+        return this.readSoon();
+      case "memberLeft":
+      case "memberFailed":
+        return this.readSoon();
+      case "memberReaped":
+        this.observer.handleLeave(wallMs(), this.options.wish.name, { node: event.name, prune: true });
+        this.addresses.delete(formatAddress(event.member));
+        return this.feed.notify();
+      case "coordinateHeard":
+        this.observer.handlePong(wallMs(), event.name, event.rttMs, event.coordinate);
+        return this.feed.notify();
+      case "mergeRefused":
+        return this.withdraw(event.refusal.reason);
+      case "nameVoteFinished":
+        return event.isWon ? undefined : this.loseName();
+      case "left":
+        return this.goneNow();
+      case "userEvent":
+        return this.note({
+          kind: "userEvent",
+          member: "",
+          by: "",
+          incarnation: 0,
+          detail: userEventText(event),
+        });
+      case "swim":
+        return this.handleSwim(event.event);
+      default:
+        return;
+    }
+  }
+
+  private handleSwim(event: SwimEvent): void {
+    if (event.kind === "memberRefuted") return this.readSoon();
+    if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
+    const { name: node, from } = event;
+    const incarnation = this.member.node.swim.member(node)?.incarnation ?? 0;
+    this.observer.handleGossip(wallMs(), this.options.wish.name, {
+      kind: "suspect",
+      node,
+      from,
+      incarnation,
+    });
+    if (event.kind === "suspicionConfirmed")
+      this.note({
+        kind: "memberSuspected",
+        member: node,
+        by: from,
+        incarnation,
+        detail: "confirms",
+        sequel: "confirms",
+      });
+    this.feed.notify();
+  }
+
+  private note(event: Omit<PoolEvent, "atMs">): void {
+    this.observer.ledger.notify({ atMs: wallMs(), ...event });
+    this.feed.notify();
+  }
+
+  /** Another member has our name, and the pool's vote gave the name to it. Our node has already gone silent. */
+  private loseName(): void {
+    this.hasWithdrawn = true;
+    const message = say`Another member has the name ${this.options.wish.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
+    this.observer.setPoolProblems([
+      { kind: "quarantined", message, advice: say`Stop observing, and join under another name.` },
+    ]);
+    this.goneNow();
+    this.feed.notify();
+  }
+
+  /** Strangers are joining, perhaps a whole other pool: we stop exchanging state, pass nothing on, and leave. */
+  private withdraw(reason: string): void {
+    if (this.hasWithdrawn) return;
+    this.hasWithdrawn = true;
+    const message = say`A member of another pool appeared: ${reason}. Lanekeeper stopped exchanging states and is leaving the pool.`;
+    const advice = say`Stop observing, then observe as a guest to see how it came in.`;
+    this.observer.setPoolProblems([{ kind: "quarantined", message, advice }]);
+    this.member.command({ kind: "withdraw" });
+    this.feed.notify();
+  }
+
+  private readSoon(): void {
+    this.reading ??= setTimeout(() => this.read(), READ_WITHIN_MS);
+  }
+
+  /** Reads our own table, as a guest would read a member's answer. */
+  private read(): void {
+    clearTimeout(this.reading);
+    this.reading = undefined;
+    const table = ownTable(this.member.node);
+    if (table === undefined) return;
+    this.observer.handleState(wallMs(), formatAddress(this.options.wish.address), table.rows, table.serf);
+    this.feed.notify();
+  }
+
+  private vitals(): Vitals {
+    const { node, traffic } = this.member;
+    const { tally, healthScore: score } = node.swim;
+    return vitalsOf(tally, this.observer.ledger.rtts, {
+      bytes: { in: traffic.bytesIn, out: traffic.bytesOut },
+      health: { members: 1, worst: score, sum: score },
+    });
+  }
+}
+
+/** Describes the event without its payload, which belongs to the applications. */
+function userEventText({ name, payload, time }: UserEvent): Words {
+  return say`${name}, ${payload.length} bytes, Lamport time ${time}`;
+}
+
+function noListener(address: Address, error: unknown): PoolProblem {
+  const message = say`Cannot listen at ${formatAddress(address)}: ${error instanceof Error ? error.message : String(error)}.`;
+  return { kind: "refused", message, advice: say`Choose an address of this machine and a free port.` };
+}
+
+function notJoined(seed: Address, reason: Words): PoolProblem {
+  const message = say`Didn't join through ${formatAddress(seed)}: ${reason}. The pool received nothing from Lanekeeper.`;
+  return { kind: "refused", message, advice: say`Observe it as a guest to see who is in it.` };
+}
+
+// A member of a live Serf or Consul pool: a `SerfNode` on sockets.
+
+export type JoinOutcome = Extract<SerfEvent, { kind: "joinFinished" }>;
+
+export class LiveMember {
+  readonly node: SerfNode;
+  private readonly wire: TracedMachine<SerfCommand, SerfEvent>;
+  private readonly driver: Driver<SerfCommand, SerfEvent>;
+  private readonly listeners = new Set<(event: SerfEvent) => void>();
+  private joins = 0;
+
+  constructor(options: Omit<SerfOptions, "random">) {
+    this.node = new SerfNode({ ...options, random: systemRandom });
+    this.wire = new TracedMachine(this.node);
+    this.driver = new Driver(this.wire, (event) => {
+      for (const listener of [...this.listeners]) listener(event);
+    });
+  }
+
+  /** Listens at the member's address. Rejects with the system's error if that address is not ours or already in use. */
+  async start(): Promise<void> {
+    await this.driver.listen(this.node.options.address);
+  }
+
+  /** What was received and sent so far. */
+  get traffic(): NodeTraffic {
+    return this.driver.traffic;
+  }
+
+  /** Reports everything that this member sends and receives to `listener`; undefined stops that. */
+  listen(listener: WireListener | undefined): void {
+    this.wire.listen(listener);
+  }
+
+  /** Calls `listener` for every event from now on; the returned function stops that. */
+  onEvent(listener: (event: SerfEvent) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  command(command: SerfCommand): void {
+    this.driver.command(command);
+  }
+
+  /** Joins through every address. Resolves even if none could be reached; the outcome then says why. */
+  async join(addresses: readonly Address[], ignoreOld = false): Promise<JoinOutcome> {
+    this.joins += 1;
+    const join = this.joins;
+    const finished = this.next(
+      "join",
+      (event): event is JoinOutcome => event.kind === "joinFinished" && event.join === join,
+    );
+    this.command({ kind: "join", join, addresses, ignoreOld });
+    return finished;
+  }
+
+  /** Leaves the pool. Resolves after the leave was announced and has had time to spread. */
+  async leave(): Promise<void> {
+    const left = this.next(
+      "leave",
+      (event): event is Extract<SerfEvent, { kind: "left" }> => event.kind === "left",
+    );
+    this.command({ kind: "leave" });
+    await left;
+  }
+
+  /** Stops at once. Without `leave` before it, the pool declares this member failed. */
+  end(): void {
+    this.command({ kind: "shutdown" });
+    this.driver.end();
+    this.listeners.clear();
+  }
+
+  /** The next event that `suits` accepts. Rejects when a command of that kind is refused. */
+  private next<E extends SerfEvent>(
+    command: SerfCommand["kind"],
+    suits: (event: SerfEvent) => event is E,
+  ): Promise<E> {
+    return new Promise((resolve, reject) => {
+      const stop = this.onEvent((event) => {
+        if (event.kind === "commandRefused" && event.command === command) {
+          stop();
+          reject(new Error(event.reason));
+        } else if (suits(event)) {
+          stop();
+          resolve(event);
+        }
+      });
+    });
+  }
+}

@@ -1,0 +1,54 @@
+/** One round of questions to a Nomad server: the servers of all regions, and Raft's peers of its own region. */
+import { ok, type Result } from "../../base/result.ts";
+import type { Instant } from "../../base/time.ts";
+import type { NomadMembers } from "../../protocol/products/agentJson.ts";
+import type { AgentReading } from "../../observe/client/answer.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { FailedQuestions, type ApiAgent } from "./apiPool.ts";
+import type { ConsulHttp } from "./consulHttp.ts";
+
+export class NomadAgent implements ApiAgent {
+  private readonly failed = new FailedQuestions();
+  /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
+  private told: NomadMembers | undefined;
+
+  constructor(private readonly http: ConsulHttp) {}
+
+  get vantage(): string {
+    return this.http.url;
+  }
+
+  get traffic(): ConsulHttp["traffic"] {
+    return this.http.traffic;
+  }
+
+  async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
+    const list = await this.http.nomadMembers();
+    if (!list.ok) return list;
+    const stats = await this.failed.ask("self", now, () => this.http.nomadStats());
+    const raft = await this.failed.ask("raft", now, () => this.http.raft());
+    const isNews = list.value !== this.told;
+    this.told = list.value;
+    return ok({
+      vantage: this.http.url,
+      self: list.value.self,
+      members: isNews ? list.value.members : undefined,
+      // Nomad's ACLs allow the whole list or nothing.
+      partial: undefined,
+      clock: stats.ok ? stats.value.clock : undefined,
+      isEncrypted: stats.ok ? stats.value.isEncrypted : undefined,
+      problems: raft.ok ? [] : [await this.http.raftProblem(raft.error, true)],
+      raft: raft.ok ? raft.value : undefined,
+      coordinates: [],
+    });
+  }
+
+  async hasRaftData(): Promise<boolean | undefined> {
+    const answer = await this.http.hasRaftData();
+    return answer.ok ? answer.value : undefined;
+  }
+
+  end(): void {
+    this.http.end();
+  }
+}

@@ -1,0 +1,112 @@
+/** Serves the readers of a pool from its ledger: a snapshot, then deltas, and one call when there is news. */
+import { EMPTY_BYTES } from "../../base/bytes.ts";
+import type { Ledger } from "../../observe/client/ledger.ts";
+import type { SerfNode } from "../../protocol/serf/node.ts";
+import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { OwnTraffic, PoolView } from "../../view/view.ts";
+import type { Vitals } from "../../view/vitals.ts";
+import { encodePushPull } from "../../protocol/wire/pushPull.ts";
+import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { now, wallMs } from "../clock.ts";
+
+/** Least time between two updates of the vitals, ms. */
+const VITALS_MS = 1_000;
+
+export class PoolFeed {
+  private vitalsAt = -Infinity;
+  private listener: () => void = () => undefined;
+  /** The listener was called, and has taken nothing since. */
+  private isNotified = false;
+
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly traffic: () => OwnTraffic,
+    /** Absent for a pool that counts no messages. */
+    private readonly vitals?: () => Vitals,
+    private readonly clock = { now, wallMs },
+  ) {}
+
+  snapshot(): PoolView {
+    this.isNotified = false;
+    this.count();
+    return this.ledger.snapshot(this.clock.wallMs());
+  }
+
+  takeDelta(): ViewDelta | undefined {
+    this.isNotified = false;
+    if (!this.ledger.hasNews) return undefined;
+    this.count();
+    return this.ledger.takeDelta(this.clock.wallMs());
+  }
+
+  private count(): void {
+    this.ledger.set("traffic", this.traffic());
+    if (this.vitals === undefined || this.clock.now() - this.vitalsAt < VITALS_MS) return;
+    this.vitalsAt = this.clock.now();
+    this.ledger.set("vitals", this.vitals());
+  }
+
+  takeEvents(): readonly PoolEvent[] {
+    return this.ledger.takeEvents();
+  }
+
+  onChange(listener: () => void): void {
+    this.listener = listener;
+    // News from before this listener is reported with the next change.
+    this.isNotified = false;
+  }
+
+  /** Calls the listener if there is news, but only once until the news is taken. */
+  notify(): void {
+    if (this.isNotified || !(this.ledger.hasNews || this.ledger.hasEvents)) return;
+    this.isNotified = true;
+    this.listener();
+  }
+}
+
+/** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
+export abstract class FedPool {
+  protected abstract readonly feed: PoolFeed;
+
+  snapshot(): PoolView {
+    return this.feed.snapshot();
+  }
+
+  takeDelta(): ViewDelta | undefined {
+    return this.feed.takeDelta();
+  }
+
+  takeEvents(): readonly PoolEvent[] {
+    return this.feed.takeEvents();
+  }
+
+  onChange(listener: () => void): void {
+    this.feed.onChange(listener);
+  }
+}
+
+// A member's own table, in the form of its answer to a guest.
+
+export interface OwnTable {
+  readonly rows: PushPullColumns;
+  readonly serf: SerfState;
+}
+
+/** What `node` believes now; undefined if the table cannot be encoded. */
+export function ownTable({
+  swim,
+  members,
+  membership,
+}: Pick<SerfNode, "swim" | "members" | "membership">): OwnTable | undefined {
+  const state = encodePushPull({ kind: "pushPull", join: false, nodes: swim.rows(), userState: EMPTY_BYTES });
+  const rows = decodePushPullColumns(state);
+  if (!rows.ok) return undefined;
+  const serf = {
+    time: membership.clock.time,
+    known: members.statusTimes(),
+    left: new Set(members.leftNames()),
+  };
+  return { rows: rows.value, serf };
+}

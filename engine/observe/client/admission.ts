@@ -1,0 +1,215 @@
+/**
+ * Decides whether an observer may join a pool as a member, by what a guest saw there before. Also says what joining means
+ * for the people who run the pool. Source: the pool's own rules, consul leader.go shouldHandleMember, serf config.go.
+ */
+import {
+  addressRange,
+  cidrContains,
+  formatAddress,
+  formatCidr,
+  networkBase,
+  parseCidr,
+  type Address,
+  type Cidr,
+} from "../../base/address.ts";
+import { joined, listed, say, term, textOf, type Words } from "../../base/sentence.ts";
+import { isConsulServer, type PoolLane } from "../../protocol/products/merge.ts";
+import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { isObserver } from "../../protocol/products/tags.ts";
+import {
+  memberRow,
+  type MemberRow,
+  type PoolInfo,
+  type PoolProblem,
+  type PoolView,
+} from "../../view/view.ts";
+
+/** The name and address under which an observer wants to join. */
+export interface MemberWish {
+  readonly name: string;
+  readonly address: Address;
+}
+
+/** Names that upstream allows where it checks them. Source: serf serf.go, validateNodeName. */
+export const MEMBER_NAME = /^[A-Za-z0-9.-]{1,128}$/;
+
+/** Why no observer may join such a pool, whoever is in it; undefined if one may. */
+export function refusalOfPool({ name, plane, environment, kind }: PoolInfo): PoolProblem | undefined {
+  if (environment === "production") {
+    return refused(
+      say`${name} is marked as production. Lanekeeper observes such pools as a guest and never joins them.`,
+      GUEST,
+    );
+  }
+  if (plane === "wan") {
+    return refused(
+      say`${name} is a WAN pool: only Consul servers join a WAN pool, and an observer that joined as one would appear in the catalog.`,
+      GUEST,
+    );
+  }
+  return kind === "nomad" ? onlyServersJoin(name) : undefined;
+}
+
+/** Each Nomad server refuses such a member, which would then see a pool that does not see it. */
+function onlyServersJoin(pool: string): PoolProblem {
+  return refused(say`${pool} is a pool of Nomad servers, which only servers join.`, GUEST);
+}
+
+/** Why we must not join the pool that the guest saw; undefined if we may. */
+export function refusalToJoin({ name, address }: MemberWish, view: PoolView): PoolProblem | undefined {
+  const pool = refusalOfPool(view.info);
+  if (pool !== undefined) return pool;
+  const members = rowsOf(view);
+  if (members.some(({ tags }) => tags["role"] === "nomad")) return onlyServersJoin(view.info.name);
+  if (!MEMBER_NAME.test(name)) {
+    return refused(
+      say`"${name}" isn't a valid member name.`,
+      say`Use up to 128 letters, digits, dots and dashes.`,
+    );
+  }
+  const namesake = members.find((member) => member.name === name && !isFormerObserver(member));
+  if (namesake !== undefined) {
+    return refused(
+      say`The pool knows a member ${name}: it is ${term(namesake.state)} at ${namesake.address}. Two members of one name make a real agent leave.`,
+      say`Choose another name.`,
+    );
+  }
+  const neighbour = members.find(
+    (member) => member.address === formatAddress(address) && member.state !== "left",
+  );
+  if (neighbour !== undefined) {
+    return refused(
+      say`${neighbour.address} is the address of ${neighbour.name}.`,
+      say`Choose another address or port.`,
+    );
+  }
+  return riskToLanes(members) ?? unreachableFromPool(address, members);
+}
+
+/** What joining does and what it leaves behind. The user reads and confirms this first. */
+export function consequencesOfJoining(wish: MemberWish, view: PoolView): string {
+  const others = rowsOf(view).filter(({ state }) => state === "alive").length;
+  const hours = view.info.kind === "consul" ? 72 : 24;
+  const catalog =
+    view.info.kind === "consul"
+      ? say`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
+      : "";
+  return [
+    joined([
+      say`This joins ${view.info.name} as a member: ${wish.name} at ${formatAddress(wish.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
+      catalog,
+    ]),
+    say`Detaching leaves gracefully: the pool shows ${wish.name} as left, and forgets it after 24 hours.`,
+    say`If this machine crashes, sleeps or loses its connection, the pool lists ${wish.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
+    say`If members of another pool appear, it stops exchanging states and leaves the pool.`,
+  ]
+    .map((line) => textOf(line))
+    .join("\n");
+}
+
+/** Describes the pool that the guest saw, so that strangers are refused. `isKnown` finds members that joined since. */
+export function laneOf(
+  view: PoolView,
+  ranges: readonly Cidr[],
+  ownName: string,
+  isKnown: (name: string) => boolean,
+): PoolLane {
+  const members = rowsOf(view);
+  const seen = new Set(members.map(({ name }) => name));
+  const isConsul = members.some(isConsulAgent);
+  const guests = isConsul ? members.filter((member) => !isConsulAgent(member)).map(({ name }) => name) : [];
+  return {
+    product: isConsul ? "consul" : "serf",
+    plane: "lan",
+    datacenter: members.find(isConsulAgent)?.tags["dc"] ?? "",
+    ranges,
+    isKnown: (name) => seen.has(name) || isKnown(name),
+    guests: [...guests, ownName],
+  };
+}
+
+const GUEST = say`Observe it as a guest (shadow): that shows the members and leaves no trace.`;
+
+function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
+  const agents = members.filter((member) => isConsulAgent(member) && member.state !== "left");
+  const datacenters = [...new Set(agents.map(({ tags }) => tags["dc"] ?? ""))];
+  if (datacenters.length > 1) {
+    const names = listed(datacenters.map((name) => name || say`none`));
+    return refused(
+      say`This pool has members of ${names}. It may have merged with another pool, or it is a WAN pool.`,
+      GUEST,
+    );
+  }
+  const stray = agents.find(
+    ({ name, tags }) =>
+      nodeOfWanName(name, tags["dc"] ?? "") !== undefined &&
+      tags["wan_join_port"] === undefined &&
+      isServer(tags),
+  );
+  if (stray === undefined) return undefined;
+  return refused(
+    say`${stray.name} is a member of a WAN pool. A LAN and a WAN pool may have merged here.`,
+    GUEST,
+  );
+}
+
+/** A member that the others cannot reach would be suspected at once, and again and again. */
+function unreachableFromPool(address: Address, members: readonly MemberRow[]): PoolProblem | undefined {
+  const isLocal = addressRange(address.ip) === "loopback";
+  const stranger = members.find(({ ip, state }) => state === "alive" && isLoopback(ip) !== isLocal);
+  if (stranger === undefined) return undefined;
+  const text = formatAddress(address);
+  return refused(
+    say`${stranger.name} at ${stranger.address} cannot reach ${text}: one of them is a loopback address.`,
+    say`Choose an address of this machine that all members can reach.`,
+  );
+}
+
+/** An observer that has left: its name is free again. */
+function isFormerObserver({ state, tags }: MemberRow): boolean {
+  return state === "left" && isObserver(Object.entries(tags));
+}
+
+function isLoopback(ip: string): boolean {
+  return ip !== "" && addressRange(ip) === "loopback";
+}
+
+function isConsulAgent({ tags }: MemberRow): boolean {
+  return tags["role"] === "consul" || tags["role"] === "node";
+}
+
+function isServer(tags: Readonly<Record<string, string>>): boolean {
+  return isConsulServer(Object.entries(tags));
+}
+
+function rowsOf(view: PoolView): MemberRow[] {
+  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  return rows.filter(({ state }) => state !== "reaped");
+}
+
+function refused(message: Words, advice: Words): PoolProblem {
+  return { kind: "refused", message, advice };
+}
+
+// Proposes ranges that cover the members of the first answer. The user confirms them before we ask any member there.
+
+/** Most ranges that are proposed: /24 for IPv4 and /64 for IPv6, which a person can read and judge. */
+const RANGES_MAX = 50;
+
+/** Distinct ranges of the addresses, in the order of first appearance. */
+export function coveringRanges(ips: readonly string[]): string[] {
+  const ranges = new Set<string>();
+  for (const ip of ips) {
+    if (ip === "") continue;
+    const prefixBits = ip.includes(":") ? 64 : 24;
+    ranges.add(formatCidr({ base: networkBase(ip, prefixBits), prefixBits }));
+    if (ranges.size >= RANGES_MAX) break;
+  }
+  return [...ranges];
+}
+
+/** Ranges of the addresses that lie outside the confirmed ranges. Nobody there is asked. */
+export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
+  const cidrs = confirmed.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
+  return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));
+}

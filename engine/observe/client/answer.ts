@@ -1,0 +1,192 @@
+/** What one answer says about each member, by gossip or from an agent's API. */
+import { parseHostPort } from "../../base/address.ts";
+import { unreachable } from "../../base/assert.ts";
+import type { StreamEnd, StreamId } from "../../base/machine.ts";
+import type { Result } from "../../base/result.ts";
+import type { Instant } from "../../base/time.ts";
+import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
+import {
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolProblem,
+  type RaftPeer,
+} from "../../view/view.ts";
+import type { WireError } from "../../protocol/wire/error.ts";
+import type { Framing, PacketSecurity } from "../../protocol/wire/packet.ts";
+import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { StreamOpener } from "../../protocol/wire/stream.ts";
+import type { Endpoint } from "./door.ts";
+import type { Ledger } from "./ledger.ts";
+import { streamProblem, wireProblem } from "./problems.ts";
+import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
+import type { ListedMember } from "../../protocol/serf/tags.ts";
+
+export class ListedStates {
+  private readonly states: Uint8Array;
+  private readonly incarnations: Uint32Array;
+
+  /** Has room for member ids below `capacity`. */
+  constructor(capacity: number) {
+    this.states = new Uint8Array(capacity);
+    this.incarnations = new Uint32Array(capacity);
+  }
+
+  says(id: MemberId, state: MemberState, incarnation: number): void {
+    this.states[id] = stateCode(state);
+    this.incarnations[id] = incarnation;
+  }
+
+  names(id: MemberId): boolean {
+    return (this.states[id] ?? 0) !== 0;
+  }
+
+  state(id: MemberId): MemberState {
+    return stateOf(this.states[id]);
+  }
+
+  /** A copy for a table of `count` members, without the unused room. */
+  cut(count: number): { readonly states: Uint8Array; readonly incarnations: Uint32Array } {
+    return { states: this.states.slice(0, count), incarnations: this.incarnations.slice(0, count) };
+  }
+}
+
+/** The member at the vantage's address. If an answer lists several there, one that is alive. */
+export function memberAt(ledger: Ledger, vantage: string, states: Uint8Array): MemberId | undefined {
+  const address = parseHostPort(vantage, 0);
+  if (!address.ok) return undefined;
+  const { host: ip, port } = address.value;
+  let found: MemberId | undefined;
+  for (let id = 0; id < states.length; id += 1) {
+    if (states[id] === 0 || !ledger.isAt(id, { ip, port })) continue;
+    if (states[id] === stateCode("alive")) return id;
+    found ??= id;
+  }
+  return found;
+}
+
+/** The state in one row. Serf's list of members that left decides between failed and left, as in `serf members`. */
+export function stateOfRow(
+  rows: PushPullColumns,
+  row: number,
+  name: string,
+  serf: SerfState | undefined,
+): MemberState {
+  const state = rows.state(row);
+  switch (state) {
+    case "alive":
+    case "suspect":
+      return state;
+    case "dead":
+      return serf?.left.has(name) === true ? "left" : "failed";
+    case "left":
+      return serf === undefined || serf.left.has(name) ? "left" : "failed";
+    default:
+      return unreachable(state);
+  }
+}
+
+/** What an answer says about one member; `unknown` if it does not name it. */
+export function stateIn(
+  { table }: Ledger,
+  id: MemberId,
+  rows: PushPullColumns,
+  serf: SerfState | undefined,
+): MemberState {
+  const name = table.name(id);
+  const row = rows.names.indexOf(name);
+  if (row >= 0) return stateOfRow(rows, row, name, serf);
+  if (serf?.left.has(name) === true) return "left";
+  return serf?.known.has(name) === true ? "failed" : "unknown";
+}
+
+/** What an answer says about the members that we know already. */
+export function answerOfKnown(
+  ledger: Ledger,
+  rows: PushPullColumns,
+  serf: SerfState | undefined,
+): ListedStates {
+  const answer = new ListedStates(ledger.table.count);
+  for (let row = 0; row < rows.count; row += 1) {
+    const name = rows.names[row] ?? "";
+    const id = ledger.table.find(name);
+    if (id !== undefined) answer.says(id, stateOfRow(rows, row, name, serf), rows.incarnations[row] ?? 0);
+  }
+  for (const name of serf?.known.keys() ?? []) {
+    const id = ledger.table.find(name);
+    if (id !== undefined && !answer.names(id))
+      answer.says(id, serf?.left.has(name) === true ? "left" : "failed", ledger.incarnation(id));
+  }
+  return answer;
+}
+
+const HEAD_BYTES = 16;
+
+/** One push/pull in progress: the bytes so far, and the time by which it must be complete. */
+export class Reading {
+  /** First bytes of the answer, by which other services are recognised. */
+  head: Uint8Array = new Uint8Array(0);
+  private receivedBytes = 0;
+  private readonly opener: StreamOpener;
+
+  constructor(
+    readonly stream: StreamId,
+    readonly endpoint: Endpoint,
+    security: PacketSecurity,
+    readonly dueAt: Instant,
+  ) {
+    this.opener = new StreamOpener({ ...security, dialed: true });
+  }
+
+  /** The plain message once it is complete, or why it cannot be read. */
+  push(bytes: Uint8Array): Result<Uint8Array, WireError> | undefined {
+    if (this.receivedBytes < HEAD_BYTES) {
+      this.head = Uint8Array.from([...this.head, ...bytes.subarray(0, HEAD_BYTES - this.head.length)]);
+    }
+    this.receivedBytes += bytes.length;
+    return this.opener.push(bytes);
+  }
+
+  /** The layers around the message, such as encryption. */
+  get framing(): readonly Framing[] {
+    return this.opener.framing;
+  }
+
+  /** Whether the member took the connection and closed it without a byte. */
+  isTurnedAway(reason: StreamEnd): boolean {
+    return this.receivedBytes === 0 && (reason === "ended" || reason === "reset");
+  }
+
+  /** Why the stream ended before the message was complete. */
+  problemAtEnd(reason: StreamEnd, hasKey: boolean, hasAnswered: boolean): PoolProblem {
+    const { text } = this.endpoint;
+    if (reason !== "ended" || this.receivedBytes === 0)
+      return streamProblem(text, reason, this.receivedBytes, hasAnswered);
+    const ended = this.opener.end();
+    return ended.ok
+      ? streamProblem(text, reason, this.receivedBytes)
+      : wireProblem(text, ended.error, this.head, hasKey);
+  }
+}
+
+/** The result of one round of questions to an agent's API, in one form for Consul and Serf. */
+export interface AgentReading {
+  /** The address that was asked, as users see it. */
+  readonly vantage: string;
+  /** Name of the member that answered; undefined if it does not say. */
+  readonly self: string | undefined;
+  /** Undefined if the answer had the same bytes as the one before. */
+  readonly members: readonly ListedMember[] | undefined;
+  /** Why members may be missing from the list; undefined if it is complete. */
+  readonly partial: PoolProblem | undefined;
+  /** The pool's Lamport clock; absent if the agent does not tell it, or if the list may lack members. */
+  readonly clock?: number | undefined;
+  /** Undefined if the agent does not say. */
+  readonly isEncrypted: boolean | undefined;
+  /** What else could not be read. */
+  readonly problems: readonly PoolProblem[];
+  /** Undefined when Raft's configuration could not be read, or was not asked for. */
+  readonly raft: readonly RaftPeer[] | undefined;
+  readonly coordinates: readonly (readonly [name: string, coordinate: VivaldiCoordinate])[];
+}

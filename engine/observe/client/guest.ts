@@ -1,0 +1,428 @@
+/**
+ * Watches a pool without being a member of it: reads full states from members in turn, pings one member a second, and
+ * reads the gossip that comes with the acks. A sans-I/O machine; everything it sends goes through its `GuestDoor`.
+ *
+ * Invariant: nothing that was heard is ever sent on. Invariant: a packet that answers no question of ours is dropped.
+ */
+import { formatAddress, type Address } from "../../base/address.ts";
+import { unreachable } from "../../base/assert.ts";
+import {
+  bytesIn,
+  type Input,
+  type Machine,
+  type Outbox,
+  type StreamEnd,
+  type StreamId,
+} from "../../base/machine.ts";
+import type { Random } from "../../base/random.ts";
+import { t } from "../../base/sentence.ts";
+import { earliest, NEVER, type Instant } from "../../base/time.ts";
+import { decodeCoordinate, type VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
+import { decodeLeaveIntent, type LeaveIntent } from "../../protocol/serf/messages.ts";
+import { decodeSerfState, type SerfState } from "../../protocol/serf/pushPullMessage.ts";
+import type { MemberProbe } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { openPacket, type Framing, type PacketSecurity } from "../../protocol/wire/packet.ts";
+import {
+  MESSAGE_TYPE,
+  type Dead,
+  type HeardAlive,
+  type PacketMessage,
+  type Suspect,
+} from "../../protocol/wire/messages.ts";
+import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
+import { bulkScale, MemberPaces, ReadingAllowance, readScale, type GuestBudget } from "./budget.ts";
+import type { Endpoint, GuestDoor } from "./door.ts";
+import {
+  isAboutKey,
+  labelAppeared,
+  noState,
+  PoolProblems,
+  quarantined,
+  waitsForUser,
+  wireProblem,
+  type PoolProblemsChanged,
+} from "./problems.ts";
+import { Probes, type ProbeAnswered } from "./probes.ts";
+import { Reading } from "./answer.ts";
+import { testimonyOf, type Testimony } from "./ringWitness.ts";
+import { Rounds, type Target } from "./rounds.ts";
+
+export type GuestCommand =
+  /** A question of the user; answered by `probed` with the same id. */
+  | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
+  /** The host name that the user gave has a new address. */
+  | { readonly kind: "seed"; readonly address: Address }
+  /** Stops asking for good. */
+  | { readonly kind: "stop" };
+
+export type GuestEvent =
+  | {
+      readonly kind: "stateRead";
+      readonly from: string;
+      readonly rows: PushPullColumns;
+      readonly serf: SerfState | undefined;
+      readonly rings?: Testimony;
+    }
+  | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | HeardAlive | Dead }
+  | { readonly kind: "leave"; readonly from: string; readonly intent: LeaveIntent }
+  | {
+      readonly kind: "pong";
+      readonly name: string;
+      readonly rttMs: number;
+      readonly coordinate: VivaldiCoordinate | undefined;
+    }
+  | { readonly kind: "unanswered"; readonly address: string; readonly problem: PoolProblem }
+  | PoolProblemsChanged
+  /** A packet that answers no question of ours: its sender takes us for a member, or floods us. */
+  | { readonly kind: "unasked"; readonly from: string }
+  | ProbeAnswered;
+
+export interface GuestOptions {
+  readonly seed: Address;
+  readonly security: PacketSecurity;
+  readonly budget: GuestBudget;
+  /** How long a ping may take: the pool's probe timeout, and some extra time for the network. */
+  readonly pingTimeoutMs: number;
+  /** How long a push/pull may take in all. Source: memberlist config.go, TCPTimeout. */
+  readonly streamTimeoutMs: number;
+}
+
+interface OpenPing {
+  readonly target: Target;
+  readonly sentAt: Instant;
+}
+
+/** After this many unanswered pings we report that UDP is blocked, if TCP answers. */
+const SILENT_PINGS_MAX = 4;
+/** The same if UDP has worked before: members may only be down or busy. */
+const LOST_PINGS_MAX = 20;
+/** After this many answers that don't fit the pool, an address is not asked any more. */
+const MISFITS_MAX = 2;
+/** After this many members in a row refused our key, nobody is asked any more: each refusal leaves an error in a log. */
+const KEY_REFUSALS_MAX = 3;
+/** Questions whose late answers are still recognised. */
+const ASKED_LATELY_MAX = 256;
+
+export class Guest implements Machine<GuestCommand, GuestEvent> {
+  private readonly rounds: Rounds;
+  private readonly pings = new Map<number, OpenPing>();
+  private readonly paces: MemberPaces;
+  private readonly probes: Probes;
+  /** Sequence numbers of the latest questions, to recognise late answers. */
+  private readonly askedLately = new Set<number>();
+  /** Push/pulls in progress: usually one, and more while a member does not answer, since the others are still asked. */
+  private readonly readings = new Map<StreamId, Reading>();
+  private nextReadAt: Instant = 0;
+  private lastReadAt: Instant = 0;
+  private nextPingAt: Instant = 0;
+  private keyRefusals = 0;
+  /** Members whose error made us change keys, until they answer. */
+  private readonly keyFollowed = new Set<string>();
+  private silentPings = 0;
+  private hasHeardPong = false;
+  private readonly poolProblems: PoolProblems;
+  private isStopped = false;
+  /** Serf and Consul have no labels. */
+  private mayGetLabel = false;
+  private readonly misfits = new Map<string, number>();
+  private readonly allowance = new ReadingAllowance();
+
+  constructor(
+    private readonly door: GuestDoor,
+    private readonly options: GuestOptions,
+    private readonly random: Random,
+  ) {
+    this.rounds = new Rounds(door, options.seed, random);
+    this.poolProblems = new PoolProblems(options.security.keyring !== undefined);
+    this.paces = new MemberPaces(options.budget.pingIntervalMs);
+    this.probes = new Probes(
+      door,
+      options.security,
+      this.paces,
+      options.pingTimeoutMs,
+      (member, lastAt) => this.rounds.find(member, lastAt),
+      () => this.nextSeqNo(),
+    );
+  }
+
+  get deadline(): Instant {
+    if (this.isStopped) return NEVER;
+    let at = this.nextReadAt;
+    for (const { dueAt } of this.readings.values()) at = earliest(at, dueAt);
+    for (const { sentAt } of this.pings.values()) at = earliest(at, sentAt + this.options.pingTimeoutMs);
+    return earliest(earliest(at, this.nextPingAt), this.probes.deadline);
+  }
+
+  step(now: Instant, input: Input<GuestCommand>, out: Outbox<GuestEvent>): void {
+    if (this.isStopped) return;
+    switch (input.kind) {
+      case "datagram":
+        this.handlePacket(now, input.from, bytesIn(input.bytes), out);
+        break;
+      case "streamOpened":
+        if (this.readings.has(input.stream)) this.door.ask(input.stream, out);
+        else this.probes.streamOpened(input.stream, out);
+        break;
+      case "streamData":
+        if (this.readings.has(input.stream)) this.readOn(now, input.stream, bytesIn(input.bytes), out);
+        else this.probes.streamData(now, input.stream, bytesIn(input.bytes), out);
+        break;
+      case "streamClosed":
+        if (this.readings.has(input.stream)) this.readEnded(now, input.stream, input.reason, out);
+        else this.probes.streamClosed(input.stream, out);
+        break;
+      case "deadline":
+        break;
+      case "command":
+        this.handleCommand(now, input.command, out);
+        break;
+    }
+    this.due(now, out);
+  }
+
+  private handleCommand(now: Instant, command: GuestCommand, out: Outbox<GuestEvent>): void {
+    switch (command.kind) {
+      case "probe":
+        return this.probes.ask(now, command.probeId, command.probe, out);
+      case "seed":
+        this.door.addSeed(command.address);
+        return this.rounds.begin(command.address);
+      case "stop":
+        for (const stream of this.readings.keys()) out.close(stream);
+        this.isStopped = true;
+        return;
+      default:
+        return unreachable(command);
+    }
+  }
+
+  private due(now: Instant, out: Outbox<GuestEvent>): void {
+    if (this.isStopped) return;
+    for (const { stream, dueAt } of [...this.readings.values()]) {
+      if (now < dueAt) continue;
+      out.close(stream);
+      this.readEnded(now, stream, "timeout", out);
+    }
+    this.expirePings(now, out);
+    if (now >= this.nextReadAt) this.startReading(now, out);
+    if (now >= this.nextPingAt) this.ping(now, out);
+    this.probes.due(now, out);
+  }
+
+  private startReading(now: Instant, out: Outbox<GuestEvent>): void {
+    const { readIntervalMs, memberReadIntervalMs } = this.options.budget;
+    const endpoint = this.rounds.nextToRead(now, memberReadIntervalMs, (endpoint) =>
+      this.isBeingRead(endpoint),
+    );
+    this.lastReadAt = now;
+    this.nextReadAt = now + readIntervalMs * readScale(this.rounds.size);
+    if (endpoint === undefined) return;
+    const stream = this.door.dial(endpoint, out);
+    const dueAt = now + this.options.streamTimeoutMs;
+    this.readings.set(stream, new Reading(stream, endpoint, this.options.security, dueAt));
+  }
+
+  private isBeingRead({ text }: Endpoint): boolean {
+    return [...this.readings.values()].some(({ endpoint }) => endpoint.text === text);
+  }
+
+  private readOn(now: Instant, stream: StreamId, bytes: Uint8Array, out: Outbox<GuestEvent>): void {
+    const reading = this.readings.get(stream);
+    const plain = reading?.push(bytes);
+    if (reading === undefined || plain === undefined) return;
+    out.close(stream);
+    this.readings.delete(stream);
+    const { endpoint, framing, head } = reading;
+    const isError = plain.ok && plain.value[0] === MESSAGE_TYPE.err;
+    // An agent that could not decrypt our question sends its error with its own key. If we have that key, we ask again,
+    // but only once: members whose keys differ would have us change keys forever.
+    if (!(isError && this.keyFollowed.has(endpoint.text)) && this.followKey(framing) && isError) {
+      this.keyFollowed.add(endpoint.text);
+      return;
+    }
+    if (plain.ok && !isError) this.poolProblems.answered(endpoint.text, framing, out);
+    if (plain.ok) return this.answered(now, endpoint, plain.value, out);
+    const hasKey = this.options.security.keyring !== undefined;
+    this.unanswered(now, endpoint, wireProblem(endpoint.text, plain.error, head, hasKey), out);
+  }
+
+  /** Keys are rotated: switches to the key that the pool encrypts with, if we have it. True if that was another one. */
+  private followKey(framing: readonly Framing[]): boolean {
+    const { keyring } = this.options.security;
+    const encryption = framing.find((wrapper) => wrapper.layer === "encryption");
+    const key = keyring?.all[encryption?.keyIndex ?? 0];
+    return key !== undefined && key !== keyring?.primary && keyring?.use(key).ok === true;
+  }
+
+  private readEnded(now: Instant, stream: StreamId, reason: StreamEnd, out: Outbox<GuestEvent>): void {
+    const reading = this.readings.get(stream);
+    if (reading === undefined) return;
+    this.readings.delete(stream);
+    const { endpoint } = reading;
+    const hasKey = this.options.security.keyring !== undefined;
+    // Once is no sign: a member that is stopping closes connections too. Asking continues, since a proxy may do it for long.
+    if (this.mayGetLabel && reading.isTurnedAway(reason) && this.rounds.hasFailed(endpoint))
+      return this.unanswered(now, endpoint, labelAppeared(endpoint.text), out, false);
+    const problem = reading.problemAtEnd(reason, hasKey, this.rounds.hasAnswered(endpoint));
+    this.unanswered(now, endpoint, problem, out);
+  }
+
+  private answered(now: Instant, endpoint: Endpoint, plain: Uint8Array, out: Outbox<GuestEvent>): void {
+    const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
+    if (rows?.ok !== true) {
+      const hasKey = this.options.security.keyring !== undefined;
+      return this.unanswered(now, endpoint, noState(endpoint.text, plain, hasKey), out);
+    }
+    this.door.tally.countReceived(MESSAGE_TYPE.pushPull);
+    const serf = decodeSerfState(rows.value.userState);
+    if (!this.rounds.fits(rows.value)) {
+      return this.misfit(now, endpoint, t`it lists none of the members of this pool`, out);
+    }
+    this.keyRefusals = 0;
+    this.misfits.delete(endpoint.text);
+    this.keyFollowed.delete(endpoint.text);
+    this.rounds.answered(endpoint);
+    const isFirst = this.rounds.size === 0;
+    this.rounds.learn(rows.value, serf.ok ? serf.value?.left : undefined);
+    if (isFirst)
+      this.nextReadAt = this.lastReadAt + this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
+    if (this.rounds.hasNewcomer) this.readSoon();
+    const store = decodeRingStore(rows.value.userState);
+    this.mayGetLabel ||= this.door.isRing || store !== undefined;
+    out.event({
+      kind: "stateRead",
+      from: endpoint.text,
+      rows: rows.value,
+      serf: serf.ok ? serf.value : undefined,
+      ...(store === undefined ? {} : { rings: testimonyOf(store, rows.value) }),
+    });
+    if (this.silentPings >= LOST_PINGS_MAX) this.hasHeardPong = false;
+    if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);
+  }
+
+  /** Looks before the pause of a large pool is over. */
+  private readSoon(since = this.lastReadAt): void {
+    const pauseMs = this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
+    this.nextReadAt = earliest(this.nextReadAt, since + pauseMs);
+  }
+
+  private unanswered(
+    now: Instant,
+    endpoint: Endpoint,
+    problem: PoolProblem,
+    out: Outbox<GuestEvent>,
+    isGivenUp = waitsForUser(problem),
+  ): void {
+    this.rounds.failed(endpoint, now, isGivenUp);
+    // Another member may answer: ask it soon, even in a large pool with long pauses between two questions.
+    this.readSoon(now);
+    if (isAboutKey(problem)) this.keyRefusals += 1;
+    if (this.keyRefusals >= KEY_REFUSALS_MAX) this.nextReadAt = this.nextPingAt = NEVER;
+    out.event({ kind: "unanswered", address: endpoint.text, problem });
+  }
+
+  private misfit(now: Instant, endpoint: Endpoint, why: string, out: Outbox<GuestEvent>): void {
+    const count = (this.misfits.get(endpoint.text) ?? 0) + 1;
+    this.misfits.set(endpoint.text, count);
+    if (count < MISFITS_MAX) return this.rounds.failed(endpoint, now, false);
+    this.unanswered(now, endpoint, quarantined(endpoint.text, why), out);
+  }
+
+  private ping(now: Instant, out: Outbox<GuestEvent>): void {
+    if (this.door.isRing) {
+      this.nextPingAt = NEVER;
+      return;
+    }
+    this.nextPingAt = now + this.options.budget.pingIntervalMs * (this.poolProblems.isUdpBlocked ? 10 : 1);
+    const target = this.rounds.nextToPing();
+    if (target === undefined || !this.paces.take(target.endpoint.text, now)) return;
+    const seqNo = this.nextSeqNo();
+    this.pings.set(seqNo, { target, sentAt: now });
+    this.door.say({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+  }
+
+  /** Random each time: an answer is recognised by its number alone, so nobody must be able to guess the next one. */
+  private nextSeqNo(): number {
+    const seqNo = this.random.uint32();
+    this.askedLately.add(seqNo);
+    for (const oldest of this.askedLately) {
+      if (this.askedLately.size <= ASKED_LATELY_MAX) break;
+      this.askedLately.delete(oldest);
+    }
+    return seqNo;
+  }
+
+  private expirePings(now: Instant, out: Outbox<GuestEvent>): void {
+    for (const [seqNo, { target, sentAt }] of this.pings) {
+      if (now < sentAt + this.options.pingTimeoutMs) continue;
+      this.pings.delete(seqNo);
+      this.silentPings += 1;
+      if (!this.hasHeardPong && this.silentPings === SILENT_PINGS_MAX) this.reportUdp(target.endpoint, out);
+    }
+  }
+
+  private reportUdp(endpoint: Endpoint, out: Outbox<GuestEvent>): void {
+    if (!this.hasHeardPong) this.poolProblems.udpFails(endpoint.text, out);
+  }
+
+  private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Outbox<GuestEvent>): void {
+    if (!this.allowance.take(now)) return out.event({ kind: "unasked", from: formatAddress(from) });
+    const opened = openPacket(bytes, this.options.security);
+    const messages = opened.ok ? opened.value.messages : [];
+    for (const { kind } of messages) this.door.tally.countReceived(MESSAGE_TYPE[kind]);
+    if (messages.some((message) => this.probes.handle(now, message, out))) return;
+    const answered = messages.find((message) => message.kind === "ackResp" && this.pings.has(message.seqNo));
+    // Packets that answer no question of ours are dropped. An answer may come from another address than the one we asked:
+    // a machine may have several, or be behind NAT. Source: memberlist state.go, invokeAckHandler.
+    if (answered?.kind !== "ackResp") {
+      const isLate = messages.some(
+        (message) =>
+          (message.kind === "ackResp" || message.kind === "nackResp") && this.askedLately.has(message.seqNo),
+      );
+      if (!isLate) out.event({ kind: "unasked", from: formatAddress(from) });
+      return;
+    }
+    const ping = this.pings.get(answered.seqNo);
+    if (ping === undefined) return;
+    this.pings.delete(answered.seqNo);
+    this.udpPasses(out);
+    this.rounds.answeredPing(ping.target.name);
+    const coordinate = decodeCoordinate(answered.payload);
+    out.event({
+      kind: "pong",
+      name: ping.target.name,
+      rttMs: now - ping.sentAt,
+      coordinate: coordinate.ok ? coordinate.value : undefined,
+    });
+    for (const message of messages) this.handleGossip(ping.target.endpoint.text, message, out);
+  }
+
+  private udpPasses(out: Outbox<GuestEvent>): void {
+    this.silentPings = 0;
+    this.hasHeardPong = true;
+    this.poolProblems.udpPasses(out);
+  }
+
+  private handleGossip(from: string, message: PacketMessage, out: Outbox<GuestEvent>): void {
+    switch (message.kind) {
+      case "alive":
+        if (this.rounds.meet(message.node, message)) this.readSoon();
+        return out.event({ kind: "gossip", from, message });
+      case "suspect":
+      case "dead":
+        return out.event({ kind: "gossip", from, message });
+      case "user": {
+        const intent = decodeLeaveIntent(message.payload);
+        if (intent.ok && intent.value !== undefined) out.event({ kind: "leave", from, intent: intent.value });
+        return;
+      }
+      case "ping":
+      case "indirectPing":
+      case "ackResp":
+      case "nackResp":
+        return;
+    }
+  }
+}

@@ -1,0 +1,421 @@
+/**
+ * Folds what members say into a view: states from push/pulls, and the suspect, alive and dead messages that
+ * come with acks. Knows nothing of sockets; `nowMs` is ms since 1970.
+ *
+ * An observer never decides by itself that a member has failed: it shows what members say.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { unreachable } from "../../base/assert.ts";
+import { say, type Words } from "../../base/sentence.ts";
+import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import type { LeaveIntent } from "../../protocol/serf/messages.ts";
+import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../../protocol/serf/tags.ts";
+import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem, RaftPeer } from "../../view/view.ts";
+import type { Dead, HeardAlive, Suspect } from "../../protocol/wire/messages.ts";
+import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentReading } from "./answer.ts";
+import { Absences, Accusations, changeNews, CutOff, isGone, isStaying, supersedes } from "./belief.ts";
+import { datacenterOf, MemberLimit, SeenIdentities } from "./table.ts";
+import type { GuestEvent } from "./guest.ts";
+import { Ledger } from "./ledger.ts";
+import { Mixes } from "./mixes.ts";
+import { Origins } from "./origins.ts";
+import type { Testimony } from "./ringWitness.ts";
+import { Silence, Vantages } from "./vantages.ts";
+
+const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
+
+const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
+
+const RAFT_KNOWN_MS = 600_000;
+
+const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
+  none: "unknown",
+  alive: "alive",
+  leaving: "leaving",
+  left: "left",
+  failed: "failed",
+};
+
+export class Observer {
+  readonly ledger: Ledger;
+  private readonly vantages = new Vantages();
+  private readonly cutOff = new CutOff(this.vantages);
+  private readonly accusations: Accusations;
+  private readonly silence: Silence;
+  private readonly mixes: Mixes;
+  private readonly identities = new SeenIdentities();
+  private readonly absences = new Absences();
+  private readonly origins: Origins;
+  private poolProblems: readonly PoolProblem[] = [];
+  private readonly limit: MemberLimit;
+
+  /** At most `membersMax` members are taken in; 20,000 when absent. */
+  constructor(info: PoolInfo, membersMax?: number) {
+    this.ledger = new Ledger(info);
+    this.accusations = new Accusations(this.ledger);
+    this.mixes = new Mixes(this.ledger);
+    this.origins = new Origins(this.ledger);
+    this.silence = new Silence(this.ledger, this.vantages);
+    this.limit = new MemberLimit(this.ledger.table, membersMax);
+  }
+
+  /** Takes the full state that the member at `vantage` (`ip:port`) gave. */
+  handleState(
+    nowMs: number,
+    vantage: string,
+    rows: PushPullColumns,
+    serf: SerfState | undefined,
+    rings?: Testimony,
+  ): void {
+    this.vantages.hasRings(vantage, rings);
+    if (this.cutOff.isAcross(vantage, (id) => stateIn(this.ledger, id, rows, serf))) {
+      this.rememberAnswer(nowMs, vantage, answerOfKnown(this.ledger, rows, serf));
+      return this.mixes.judge(nowMs);
+    }
+    if (this.cutOff.isHome(vantage)) this.restore(nowMs, vantage, answerOfKnown(this.ledger, rows, serf));
+    const answer = new ListedStates(this.ledger.table.count + rows.count + (serf?.known.size ?? 0));
+    this.limit.begin();
+    for (let row = 0; row < rows.count; row += 1) {
+      const name = rows.names[row] ?? "";
+      if (!this.limit.takesIn(name)) continue;
+      const id = this.ledger.table.idOf(name, nowMs);
+      const incarnation = rows.incarnations[row] ?? 0;
+      const state = stateOfRow(rows, row, name, serf);
+      const isSame = this.identities.isSame(id, rows, row);
+      if (!isSame || !this.mixes.claims.isEmpty) this.compareAddress(id, rows, row, state, nowMs, vantage);
+      if (!isSame) this.handleIdentity(id, rows, row, incarnation, nowMs, vantage);
+      if (!this.ledger.isBelieved(id, state, incarnation))
+        this.handleRow(nowMs, vantage, id, state, incarnation);
+      answer.says(id, state, incarnation);
+    }
+    for (const { id, state } of this.onlyRemembered(nowMs, answer, serf)) {
+      const incarnation = this.ledger.incarnation(id);
+      this.handleRow(nowMs, vantage, id, state, incarnation);
+      answer.says(id, state, incarnation);
+    }
+    if (serf !== undefined && this.origins.handleAnswer(nowMs, vantage, serf)) this.mixes.touch();
+    if (rings !== undefined) this.mixes.handleRings(nowMs, rings);
+    this.rememberAnswer(nowMs, vantage, answer);
+    this.mixes.judge(nowMs);
+  }
+
+  /** Before the cut was noticed, the other side's reports marked members here as failed. Restores them. */
+  private restore(nowMs: number, vantage: string, told: ListedStates): void {
+    const own = this.ledger.get("accusations").filter(({ accuser }) => !isGone(told.state(accuser)));
+    const accused = new Set(own.map((accusation) => accusation.accused));
+    for (let id = 0; id < this.ledger.table.count; id += 1) {
+      const held = this.ledger.state(id);
+      const isTheirWord = held === "failed" || (held === "suspect" && !accused.has(id));
+      if (isTheirWord && told.state(id) === "alive")
+        this.change(nowMs, id, "alive", this.ledger.incarnation(id), vantage, "");
+    }
+  }
+
+  /** Takes gossip that came with an ack of the member at `by`. */
+  handleGossip(nowMs: number, by: string, message: Suspect | HeardAlive | Dead): void {
+    if (this.cutOff.isAcross(by)) return;
+    this.handleRumor(nowMs, by, message);
+    this.mixes.judge(nowMs);
+  }
+
+  private handleRumor(nowMs: number, by: string, message: Suspect | HeardAlive | Dead): void {
+    const id = this.ledger.table.find(message.node);
+    if (id === undefined && (message.kind !== "alive" || !this.limit.takesIn(message.node))) return;
+    switch (message.kind) {
+      case "suspect":
+        return this.handleSuspect(nowMs, message);
+      case "dead": {
+        const state = message.from === message.node ? "left" : "failed";
+        return this.believe(nowMs, id ?? 0, state, message.incarnation, message.from);
+      }
+      case "alive":
+        return this.handleAlive(nowMs, by, message);
+      default:
+        return unreachable(message);
+    }
+  }
+
+  /** A member announced that it leaves, or was forced out. */
+  handleLeave(nowMs: number, by: string, { node, prune }: Omit<LeaveIntent, "time">): void {
+    const id = this.ledger.table.find(node);
+    if (id === undefined) return;
+    const held = this.ledger.state(id);
+    const incarnation = this.ledger.incarnation(id);
+    if (isGone(held)) this.change(nowMs, id, prune ? "reaped" : "left", incarnation, by, "forced");
+    else if (held === "alive") this.change(nowMs, id, "leaving", incarnation, by, "");
+  }
+
+  /** A ping of ours was answered. */
+  handlePong(nowMs: number, name: string, rttMs: number, coordinate: Coordinate | undefined): void {
+    const id = this.ledger.table.find(name);
+    if (id !== undefined) this.ledger.setRtt(id, rttMs, coordinate, nowMs);
+    this.mixes.judge(nowMs);
+  }
+
+  /** Takes what an agent's API told. Only one agent is asked, so its answer replaces what we had. */
+  handleReading(nowMs: number, { vantage, self, members, partial, problems, ...rest }: AgentReading): void {
+    this.mixes.answered(nowMs, this.vantages.answeredAtMs);
+    const wasPartial = this.vantages.lastOf(vantage).partial;
+    if (members !== undefined) this.handleList(nowMs, vantage, members, partial !== undefined);
+    else this.vantages.answeredAgain(vantage, nowMs);
+    const selfId = self === undefined ? undefined : this.ledger.table.find(self);
+    if (selfId !== undefined) this.vantages.isMember(vantage, selfId);
+    this.vantages.mayLack(vantage, partial?.message);
+    const info = this.ledger.get("info");
+    if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
+      this.ledger.set("info", { ...info, encrypted: rest.isEncrypted });
+    this.handleRaft(nowMs, vantage, rest.raft);
+    for (const [name, coordinate] of rest.coordinates) {
+      const id = this.ledger.table.find(name);
+      if (id !== undefined) this.ledger.setCoordinate(id, coordinate);
+    }
+    this.setPoolProblems(partial === undefined ? problems : [partial, ...problems]);
+    if (this.origins.handleClock(nowMs, rest.clock) || (partial === undefined) !== (wasPartial === undefined))
+      this.mixes.touch();
+    this.silence.answered(nowMs, vantage);
+    this.mixes.judge(nowMs);
+  }
+
+  /** If Raft's peers cannot be read for `RAFT_KNOWN_MS`, they count as unknown. */
+  private handleRaft(nowMs: number, vantage: string, peers: readonly RaftPeer[] | undefined): void {
+    const [held] = this.ledger.get("raft") ?? [];
+    if (peers === undefined && (held === undefined || nowMs - held.readAtMs < RAFT_KNOWN_MS)) return;
+    if (JSON.stringify(held?.peers) !== JSON.stringify(peers)) this.mixes.touch();
+    this.ledger.set("raft", peers === undefined ? [] : [{ vantage, readAtMs: nowMs, peers }]);
+  }
+
+  /** The member at `vantage` did not answer. After two failures in a row its claims no longer count. */
+  vantageFailed(nowMs: number, vantage: string, problem: PoolProblem): void {
+    if (!this.vantages.isAnswering(vantage)) this.mixes.forget(vantage);
+    this.vantages.failed(vantage, problem);
+    this.silence.failed(nowMs, vantage, problem);
+    this.publishVantages();
+  }
+
+  /** Problems of the pool as a whole, such as UDP that does not pass. */
+  setPoolProblems(problems: readonly PoolProblem[]): void {
+    this.poolProblems = problems;
+    this.publishVantages();
+  }
+
+  /** Notes which address a vantage lists for a member: two addresses under one name are a conflict if that lasts. */
+  private compareAddress(
+    id: MemberId,
+    rows: PushPullColumns,
+    row: number,
+    state: MemberState,
+    nowMs: number,
+    vantage: string,
+  ): void {
+    const said = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
+    const isSame = this.ledger.isAt(id, said);
+    if (state !== "alive" || (isSame && this.mixes.claims.isEmpty)) return;
+    const held = this.ledger.address(id);
+    if (held !== UNKNOWN_ADDRESS) this.mixes.claims.handle(id, vantage, formatAddress(said), held, nowMs);
+  }
+
+  /** A member that is missing from a complete list was reaped. One missing from a partial list may only be hidden. */
+  private handleList(
+    nowMs: number,
+    vantage: string,
+    members: readonly ListedMember[],
+    isPartial: boolean,
+  ): void {
+    const answer = new ListedStates(this.ledger.table.count + members.length);
+    this.limit.begin();
+    for (const { name, ip, port, tags, versions, status } of members) {
+      if (!this.limit.takesIn(name)) continue;
+      const id = this.ledger.table.idOf(name, nowMs);
+      const state = STATE_OF_STATUS[status];
+      this.setIdentity(nowMs, id, ip, port, tags, vantage);
+      this.ledger.setVersions(id, versions);
+      if (this.ledger.state(id) !== state) this.change(nowMs, id, state, 0, vantage, "");
+      answer.says(id, state, 0);
+    }
+    const { states, incarnations } = answer.cut(this.ledger.table.count);
+    this.vantages.answered(vantage, nowMs, states, incarnations);
+    if (isPartial) return;
+    states.forEach((code, id) => {
+      if (code === 0 && this.ledger.state(id) !== "reaped") this.change(nowMs, id, "reaped", 0, vantage, "");
+    });
+  }
+
+  private handleIdentity(
+    id: MemberId,
+    rows: PushPullColumns,
+    row: number,
+    incarnation: number,
+    nowMs: number,
+    vantage: string,
+  ): void {
+    if (incarnation < this.ledger.incarnation(id)) return;
+    this.identities.remember(id, rows, row);
+    const tags = decodeTags(rows.meta(row));
+    this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], vantage);
+    this.ledger.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
+  }
+
+  private setIdentity(nowMs: number, id: MemberId, ip: string, port: number, tags: Tags, by: string): void {
+    if (this.ledger.isAt(id, { ip, port }) && this.ledger.table.hasTags(id, tags)) return;
+    const name = this.ledger.table.name(id);
+    const isNew = this.ledger.state(id) === "unknown";
+    const tagSet = this.ledger.table.tagSetId(tags);
+    const datacenter = datacenterOf(name, tags, this.ledger.get("info"));
+    const isChanged = this.ledger.setIdentity(id, ip, port, tagSet, datacenter);
+    if (isChanged) this.mixes.touch();
+    if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, say`address or tags`);
+  }
+
+  /** Takes a row of a push/pull. A member that was gone is alive again if a vantage newly, or alone, says so. */
+  private handleRow(
+    nowMs: number,
+    vantage: string,
+    id: MemberId,
+    state: MemberState,
+    incarnation: number,
+  ): void {
+    const held = this.ledger.state(id);
+    const isUnlisted = held === "reaped" && !this.vantages.isMentioned(id, nowMs);
+    const isNews = isUnlisted || this.vantages.said(vantage, id) !== "alive";
+    const isReturn = isGone(held) && state === "alive" && isNews;
+    const heldMs = nowMs - (this.ledger.table.columns.stateSinceMs[id] ?? 0);
+    if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, vantage, "");
+    else this.believe(nowMs, id, state, incarnation, vantage);
+  }
+
+  private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: string): void {
+    const held = { state: this.ledger.state(id), incarnation: this.ledger.incarnation(id) };
+    if (supersedes({ state, incarnation }, held)) this.change(nowMs, id, state, incarnation, by, "");
+  }
+
+  private change(
+    nowMs: number,
+    id: MemberId,
+    state: MemberState,
+    incarnation: number,
+    by: string,
+    detail: Words,
+  ): void {
+    const held = this.ledger.state(id);
+    // Every failure begins with a suspicion (SWIM §4.2), but we may miss a short one between two questions.
+    if (held === "alive" && state === "failed") {
+      this.notify(nowMs, "memberSuspected", id, by, say`not seen, but it must have come before the failure`);
+    }
+    // The first answer does not say since when a state has lasted. Only `suspect` and `leaving` have surely just begun.
+    const isOld = held === "unknown" && LASTING.has(state) && this.vantages.answeredAtMs === 0;
+    this.ledger.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
+    if (state !== "suspect") this.accusations.drop(id);
+    if (held === state) return;
+    this.origins.handleChange(nowMs, held, state);
+    // A suspect still takes part: a suspicion changes no pool.
+    if (!isPresent({ state: held }) || !isPresent({ state })) this.mixes.touch();
+    const news = changeNews(held, state);
+    if (news !== undefined) this.notify(nowMs, news.kind, id, by, detail === "" ? news.detail : detail);
+  }
+
+  private handleSuspect(nowMs: number, { node, from, incarnation }: Suspect): void {
+    const accused = this.ledger.table.idOf(node, nowMs);
+    const held = this.ledger.state(accused);
+    if (incarnation < this.ledger.incarnation(accused) || isGone(held)) return;
+    if (held !== "suspect") this.change(nowMs, accused, "suspect", incarnation, from, "");
+    this.accusations.add(accused, from, incarnation, nowMs);
+  }
+
+  private handleAlive(nowMs: number, by: string, message: HeardAlive): void {
+    const id = this.ledger.table.idOf(message.node, nowMs);
+    const held = { state: this.ledger.state(id), incarnation: this.ledger.incarnation(id) };
+    if (!supersedes({ state: "alive", incarnation: message.incarnation }, held)) return;
+    if (held.state === "unknown") this.origins.handleNewName(id);
+    this.identities.forget(id);
+    const tags = decodeTags(message.meta);
+    this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
+    if (message.versions !== undefined) this.ledger.setVersions(id, message.versions);
+    this.change(nowMs, id, "alive", message.incarnation, by, "");
+  }
+
+  /** Members that failed or left, which Serf still remembers although memberlist's table has dropped them. */
+  private *onlyRemembered(
+    nowMs: number,
+    answer: ListedStates,
+    serf: SerfState | undefined,
+  ): Generator<{ id: MemberId; state: MemberState }> {
+    for (const name of serf?.known.keys() ?? []) {
+      const known = this.ledger.table.find(name);
+      if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
+      const state = serf?.left.has(name) === true ? "left" : "failed";
+      yield { id: this.ledger.table.idOf(name, nowMs), state };
+    }
+  }
+
+  private rememberAnswer(nowMs: number, vantage: string, answer: ListedStates): void {
+    const after = answer.cut(this.ledger.table.count);
+    const before = this.vantages.lastOf(vantage);
+    const self = memberAt(this.ledger, vantage, after.states);
+    if (self !== undefined) this.vantages.isMember(vantage, self);
+    const isReturned = this.mixes.returns.answered(vantage, before, after, nowMs, (id) =>
+      this.vantages.namersOf(id),
+    );
+    const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
+    // Who lists whom is evidence, and so is how long a claim lasts.
+    if (isReturned || !this.mixes.claims.isEmpty || isListNew) this.mixes.touch();
+    this.mixes.answered(nowMs, this.vantages.answeredAtMs);
+    this.vantages.answered(vantage, nowMs, after.states, after.incarnations);
+    this.silence.answered(nowMs, vantage);
+    for (let id = 0; id < this.ledger.table.count; id += 1) {
+      if (this.ledger.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, vantage);
+    }
+    this.publishVantages();
+  }
+
+  /** A member that no list names any more was reaped. Unless it was gone already, that must last for some time. */
+  private forget(nowMs: number, id: MemberId, isNamedNow: boolean, vantage: string): void {
+    const isNamed = isNamedNow || this.vantages.isMentioned(id, nowMs);
+    const isLost = this.absences.isForgotten(id, isNamed, nowMs);
+    if (isNamed || !(isLost || isGone(this.ledger.state(id)))) return;
+    const detail = isLost ? say`no member that was asked lists it anymore` : "";
+    this.change(nowMs, id, "reaped", this.ledger.incarnation(id), vantage, detail);
+  }
+
+  private publishVantages(): void {
+    this.ledger.set("vantages", this.vantages.list());
+    this.ledger.set("problems", [
+      ...this.poolProblems,
+      ...this.limit.problems(),
+      ...this.vantages.problems(),
+    ]);
+  }
+
+  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: Words): void {
+    const member = this.ledger.table.name(id);
+    this.ledger.notify({ atMs: nowMs, kind, member, by, incarnation: this.ledger.incarnation(id), detail });
+  }
+}
+
+/**
+ * Passes a guest's events to the observer that folds them, for live pools and for pools in virtual time.
+ * `nowMs`: ms since 1970. Unasked datagrams and answers to probes do not change the view.
+ */
+export function handleGuestEvent(observer: Observer, nowMs: number, event: GuestEvent): void {
+  switch (event.kind) {
+    case "stateRead":
+      return observer.handleState(nowMs, event.from, event.rows, event.serf, event.rings);
+    case "gossip":
+      return observer.handleGossip(nowMs, event.from, event.message);
+    case "leave":
+      return observer.handleLeave(nowMs, event.from, event.intent);
+    case "pong":
+      return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
+    case "unanswered":
+      return observer.vantageFailed(nowMs, event.address, event.problem);
+    case "poolProblems":
+      return observer.setPoolProblems(event.problems);
+    case "unasked":
+    case "probed":
+      return;
+    default:
+      return unreachable(event);
+  }
+}

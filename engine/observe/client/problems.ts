@@ -1,0 +1,286 @@
+/** A message for each way in which observing a pool fails: what happened, where, and what to do. */
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import type { Outbox, StreamEnd } from "../../base/machine.ts";
+import { joined, listed, say, withFacts, type Words } from "../../base/sentence.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import type { WireError } from "../../protocol/wire/error.ts";
+import type { Framing } from "../../protocol/wire/packet.ts";
+import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
+
+/** First bytes that identify other services. */
+const BANNERS: readonly (readonly [RegExp, Words])[] = [
+  [/^HTTP\/|^<!doctype|^<html/i, say`an HTTP server`],
+  [/^SSH-/, say`an SSH server`],
+  [/^\x16\x03|^\x15\x03/, say`a TLS server`],
+  [/^220[ -]/, say`a mail or FTP server`],
+];
+
+/** Why a stream ended before an answer. `hasAnswered`: earlier questions were answered there. */
+export function streamProblem(
+  address: string,
+  reason: StreamEnd,
+  receivedBytes: number,
+  hasAnswered = false,
+): PoolProblem {
+  switch (reason) {
+    case "refused":
+      return problem("noListener", say`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
+    case "unreachable":
+      return problem("unreachable", say`${address} cannot be reached from this machine.`, CHECK_ROUTE);
+    case "timeout":
+      return receivedBytes > 0
+        ? problem("stalled", say`${address} stopped after ${receivedBytes} bytes of its answer.`, CHECK_LOAD)
+        : problem("timeout", say`${address} did not answer in time.`, CHECK_ROUTE);
+    case "ended":
+    case "reset":
+    case "failed":
+      if (receivedBytes > 0) return cutOff(address, receivedBytes);
+      return hasAnswered ? closedThisTime(address) : closedAtOnce(address);
+  }
+}
+
+/** Why the bytes of an answer could not be read. `head` are its first bytes. */
+export function wireProblem(
+  address: string,
+  error: WireError,
+  head: Uint8Array,
+  hasKey: boolean,
+): PoolProblem {
+  const banner = bannerOf(head);
+  if (banner !== undefined) {
+    return problem("notGossip", say`${address} is ${banner}, not a gossip port.`, CHECK_PORT);
+  }
+  switch (error.kind) {
+    case "encrypted":
+      return problem("keyNeeded", say`The pool at ${address} is encrypted.`, say`Set its gossip key.`);
+    case "noKeyFits":
+      return problem("wrongKey", say`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
+    case "notEncrypted":
+      return noKeyThere(address);
+    case "labelMismatch":
+      return problem("labelMismatch", say`The label does not fit: ${error.message}.`, CHECK_LABEL);
+    case "tooLarge":
+      return problem("tooLarge", say`The answer of ${address} is refused: ${error.message}.`, CHECK_PORT);
+    case "truncated":
+    case "malformed":
+    case "unsupported":
+    case "checksum":
+      return notGossip(address, say`${error.layer}, byte ${error.offset}: ${error.message}`, hasKey);
+  }
+}
+
+function notGossip(address: string, what: Words, hasKey: boolean): PoolProblem {
+  const advice = hasKey ? joined([CHECK_PORT, CHECK_KEY]) : CHECK_PORT;
+  return problem("garbage", say`The answer of ${address} isn't gossip: ${what}.`, advice);
+}
+
+/** A member answered with something else than its state. */
+export function noState(address: string, plain: Uint8Array, hasKey: boolean): PoolProblem {
+  const message = decodeStreamMessage(plain);
+  if (!message.ok) return wireProblem(address, message.error, plain, hasKey);
+  if (message.value.kind === "err") return peerProblem(address, message.value.error);
+  return notGossip(address, say`a ${message.value.kind} instead of a state`, hasKey);
+}
+
+/** The peer's own error text, as memberlist sends it. Source: memberlist net.go, errResp. */
+export function peerProblem(address: string, text: string): PoolProblem {
+  if (/remote state is not encrypted/i.test(text)) {
+    return problem("keyNeeded", say`The pool at ${address} is encrypted.`, say`Set its gossip key.`);
+  }
+  if (/encryption is not configured/i.test(text)) {
+    return noKeyThere(address);
+  }
+  if (/could decrypt/i.test(text)) {
+    return problem("wrongKey", say`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
+  }
+  return problem(
+    "refused",
+    say`${address} answered with an error: ${text.slice(0, 200)}.`,
+    say`See the agent's log.`,
+  );
+}
+
+function udpBlocked(address: string): PoolProblem {
+  return problem(
+    "udpBlocked",
+    say`${address} answers over TCP but not over UDP. Suspicions are read every few seconds, so short ones are missed.`,
+    say`To see all of them, open UDP on the gossip port.`,
+  );
+}
+
+/** Who reads our encrypted question has the key. Source: memberlist config.go, GossipVerifyOutgoing. */
+function openAnswers(addresses: readonly string[]): PoolProblem {
+  return problem(
+    "keyNotNeeded",
+    say`Only a part of the pool encrypts its gossip. Answers without encryption come from ${listed(addresses)}.`,
+    say`Until \`encrypt_verify_outgoing\` and then \`encrypt_verify_incoming\` are true on every agent, others can read this gossip and add to it.`,
+  );
+}
+
+export function quarantined(address: string, why: Words): PoolProblem {
+  return problem(
+    "quarantined",
+    say`Lanekeeper no longer asks ${address}: ${why}.`,
+    say`If you expected that, stop observing and start again.`,
+  );
+}
+
+export function unresolved(host: string): PoolProblem {
+  return problem(
+    "unresolved",
+    say`hostname "${host}" had no resolvable IPs.`,
+    say`Check the name, or give an address.`,
+  );
+}
+
+/** Problems that only the user can solve: asking again would not help. */
+export function waitsForUser({ kind }: PoolProblem): boolean {
+  return [
+    "wrongKey",
+    "keyNeeded",
+    "keyNotNeeded",
+    "labelMismatch",
+    "notGossip",
+    "quarantined",
+    "unresolved",
+  ].includes(kind);
+}
+
+/** Problems with the key, which all members of a pool share. */
+export function isAboutKey({ kind }: PoolProblem): boolean {
+  return kind === "wrongKey" || kind === "keyNeeded" || kind === "keyNotNeeded";
+}
+
+const CHECK_PORT = say`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8302, Nomad 4648.`;
+const CHECK_ROUTE = say`Check the route and the firewall between this machine and the member.`;
+const CHECK_LOAD = say`Ask another member, or try again later.`;
+const CHECK_KEY = say`Compare the fingerprint of your key with that of the agents' key. During a key rotation, give both keys.`;
+const CHECK_LABEL = say`Give the label from the agents' config.`;
+const CHECK_RING = say`If it is a pool of Loki, Tempo or Mimir, choose that (\`--ring\`, kind \`ring\`). Lanekeeper asks them in another way.`;
+
+function noKeyThere(address: string): PoolProblem {
+  return problem(
+    "keyNotNeeded",
+    say`The member at ${address} has no gossip key, but one was given.`,
+    say`Observe the pool without a key. If only some members encrypt their gossip, ask one that does.`,
+  );
+}
+
+function closedAtOnce(address: string): PoolProblem {
+  const service = usualService(address);
+  if (service !== undefined) {
+    return problem(
+      "notGossip",
+      say`${address} closed the connection without a byte; that is ${service}.`,
+      CHECK_PORT,
+    );
+  }
+  return problem(
+    "labelMismatch",
+    say`${address} closed the connection without an answer. It may have another label, belong to another kind of pool, or not be a gossip port.`,
+    joined([CHECK_LABEL, CHECK_RING, CHECK_PORT]),
+  );
+}
+
+/** A member that verifies labels closes a stream with another one, and doesn't say which it wants. */
+export function labelAppeared(address: string): PoolProblem {
+  return problem(
+    "labelMismatch",
+    say`${address} now closes connections without an answer. The pool probably has a new label.`,
+    say`Observe it again with its \`cluster_label\`, or Alertmanager's \`--cluster.label\`, as the label (\`--label\`).`,
+  );
+}
+
+/** Happens when a hanging agent is killed, or when an agent behind a proxy restarts. */
+function closedThisTime(address: string): PoolProblem {
+  return problem(
+    "stalled",
+    say`${address} closed the connection without an answer. It answered before.`,
+    say`Check whether the agent is running. Lanekeeper keeps asking it.`,
+  );
+}
+
+function cutOff(address: string, receivedBytes: number): PoolProblem {
+  return problem(
+    "garbage",
+    say`${address} closed the connection after ${receivedBytes} bytes of its answer.`,
+    CHECK_LOAD,
+  );
+}
+
+function bannerOf(head: Uint8Array): Words | undefined {
+  const text = String.fromCharCode(...head.subarray(0, 16));
+  return BANNERS.find(([pattern]) => pattern.test(text))?.[1];
+}
+
+export function problem(kind: PoolProblem["kind"], message: Words, advice: Words): PoolProblem {
+  return { kind, message: withFacts(message, hideSecrets), advice };
+}
+
+export interface PoolProblemsChanged {
+  readonly kind: "poolProblems";
+  readonly problems: readonly PoolProblem[];
+}
+
+/** Problems of the whole pool that come and go while it is watched. Each change is told. */
+export class PoolProblems {
+  private udpBlockedAt: string | undefined = undefined;
+  /** Members that have the key, but whose last answer was not encrypted. */
+  private readonly openly = new Set<string>();
+
+  constructor(private readonly hasKey: boolean) {}
+
+  get isUdpBlocked(): boolean {
+    return this.udpBlockedAt !== undefined;
+  }
+
+  /** `at` answers over TCP, but not over UDP. */
+  udpFails(at: string, out: Outbox<PoolProblemsChanged>): void {
+    if (this.isUdpBlocked) return;
+    this.udpBlockedAt = at;
+    this.notify(out);
+  }
+
+  udpPasses(out: Outbox<PoolProblemsChanged>): void {
+    if (!this.isUdpBlocked) return;
+    this.udpBlockedAt = undefined;
+    this.notify(out);
+  }
+
+  /** In a pool on its way to encryption, a member that has the key reads what is encrypted and answers in clear. */
+  answered(from: string, framing: readonly Framing[], out: Outbox<PoolProblemsChanged>): void {
+    const isOpen = this.hasKey && !framing.some(({ layer }) => layer === "encryption");
+    if (isOpen === this.openly.has(from)) return;
+    if (isOpen) this.openly.add(from);
+    else this.openly.delete(from);
+    this.notify(out);
+  }
+
+  private notify(out: Outbox<PoolProblemsChanged>): void {
+    const udp = this.udpBlockedAt === undefined ? [] : [udpBlocked(this.udpBlockedAt)];
+    const open = this.openly.size === 0 ? [] : [openAnswers([...this.openly])];
+    out.event({ kind: "poolProblems", problems: [...udp, ...open] });
+  }
+}
+
+const SERVICES: ReadonlyMap<number, Words> = new Map<number, Words>([
+  [8300, say`Consul's server RPC port`],
+  [8500, say`Consul's HTTP port`],
+  [8501, say`Consul's HTTPS port`],
+  [8502, say`Consul's gRPC port`],
+  [8600, say`Consul's DNS port`],
+  [7373, say`Serf's RPC port`],
+  [4646, say`Nomad's HTTP port`],
+  [4647, say`Nomad's RPC port`],
+  [22, "SSH"],
+  [80, "HTTP"],
+  [443, "HTTPS"],
+]);
+
+/**
+ * Ports of other services, to tell users what they probably reached. Source: consul, nomad and serf default ports.
+ * What usually listens on the port of `ip:port`; undefined if the port is not in the list.
+ */
+export function usualService(address: string): Words | undefined {
+  return SERVICES.get(Number(address.slice(address.lastIndexOf(":") + 1)));
+}

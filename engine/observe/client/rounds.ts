@@ -1,0 +1,228 @@
+/**
+ * Decides whom to ask next: members take turns, so each is asked rarely. Only endpoints that the door admitted are in
+ * here: addresses outside the confirmed ranges are shown in the view but never asked.
+ */
+import { formatAddress, type Address } from "../../base/address.ts";
+import type { Random } from "../../base/random.ts";
+import { t } from "../../base/sentence.ts";
+import type { Instant } from "../../base/time.ts";
+import { hostOf } from "../../view/ring.ts";
+import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { Endpoint, type GuestDoor } from "./door.ts";
+
+/** A member that may be pinged, by its exact name: a wrong one leaves a warning in its log. */
+export interface Target {
+  readonly name: string;
+  readonly endpoint: Endpoint;
+}
+
+interface Asked {
+  readonly endpoint: Endpoint;
+  readAt: Instant;
+  hasAnswered: boolean;
+  failures: number;
+  isGivenUp: boolean;
+  /** It left the pool in order, or was forced out. */
+  hasLeft: boolean;
+  /** It came while the pool was watched, and has not been asked yet. */
+  isNew: boolean;
+}
+
+const BACKOFF_MS_MAX = 60_000;
+/** One less than `Silence` takes for a silent pool. */
+const MISSES_MAX = 2;
+/** Of those who come together, so many are asked before all others: they know best where they come from. */
+const NEWCOMERS_MAX = 3;
+/** A member that others list as dead but that answers us is behind a cut. After this many failures we drop it too. */
+const SILENCES_MAX = 4;
+
+export class Rounds {
+  private readonly asked = new Map<string, Asked>();
+  private seed: Endpoint | undefined;
+  private targets: Target[] = [];
+  private nextTarget = 0;
+  /** Questions since the last list that brought none, and who gave the last sign of life. */
+  private misses = 0;
+  private lastHeard: Asked | undefined;
+  /** Addresses of all members in the last answer, dead ones too, and of members behind a cut. */
+  private addresses: ReadonlyMap<string, Address> = new Map();
+
+  constructor(
+    private readonly door: GuestDoor,
+    seed: Address,
+    private readonly random: Random,
+  ) {
+    this.begin(seed);
+  }
+
+  /** From now on this address is asked, whatever the members list. */
+  begin(seed: Address): void {
+    const admitted = this.door.admit(seed);
+    this.seed = admitted instanceof Endpoint ? admitted : undefined;
+    if (this.seed !== undefined) this.remember(this.seed);
+  }
+
+  /** Gossip names a member that no answer has listed yet. */
+  meet(name: string, address: Address): boolean {
+    if (this.addresses.size === 0 || this.addresses.has(name)) return false;
+    const endpoint = this.door.admit(address);
+    const newcomers = [...this.asked.values()].filter(({ isNew }) => isNew).length;
+    return endpoint instanceof Endpoint && newcomers < NEWCOMERS_MAX && this.remember(endpoint, true);
+  }
+
+  /** Number of members of the pool as last read. */
+  get size(): number {
+    return this.addresses.size;
+  }
+
+  /** Whether somebody came who is asked before all others. */
+  get hasNewcomer(): boolean {
+    return [...this.asked.values()].some(({ isNew }) => isNew);
+  }
+
+  /**
+   * The endpoint whose last read is oldest, except those being read. The seed comes first, later newcomers do; after failures
+   * the wait grows.
+   */
+  nextToRead(
+    now: Instant,
+    intervalMs: number,
+    isBeingRead: (endpoint: Endpoint) => boolean = () => false,
+  ): Endpoint | undefined {
+    let best: Asked | undefined;
+    const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
+    for (const candidate of this.asked.values()) {
+      // Behind a cut, one that was forced out still answers.
+      if (candidate.hasLeft && candidate.failures > 0 && isAnyAnswering) continue;
+      const waitMs = Math.min(BACKOFF_MS_MAX, intervalMs * 2 ** Math.min(8, candidate.failures));
+      if (candidate.isGivenUp || now < candidate.readAt + (candidate.failures > 0 ? waitMs : intervalMs))
+        continue;
+      if (isBeingRead(candidate.endpoint)) continue;
+      // In a rolling restart, many addresses in a row are outdated, though the pool is not silent.
+      if (this.misses >= MISSES_MAX && candidate === this.lastHeard && candidate.failures === 0) {
+        best = candidate;
+        break;
+      }
+      const isBefore = best === undefined || (candidate.isNew ? !best.isNew : candidate.readAt < best.readAt);
+      if (isBefore && (candidate.isNew || best?.isNew !== true)) best = candidate;
+    }
+    if (best === undefined) return undefined;
+    best.readAt = now;
+    best.isNew = false;
+    return best.endpoint;
+  }
+
+  /** The next member to ping. Undefined if that one was given up: it would only log another error. */
+  nextToPing(): Target | undefined {
+    if (this.nextTarget >= this.targets.length) {
+      this.nextTarget = 0;
+      this.shuffle();
+    }
+    const target = this.targets[this.nextTarget];
+    this.nextTarget += 1;
+    const isGivenUp = target !== undefined && this.asked.get(target.endpoint.text)?.isGivenUp === true;
+    return isGivenUp ? undefined : target;
+  }
+
+  /** The endpoint of a member of the last answer, or else of `lastAt`; or why nothing may be sent to it. */
+  find(name: string, lastAt?: Address): Endpoint | string {
+    const address = this.addresses.get(name) ?? lastAt;
+    return address === undefined ? t`no member is called ${JSON.stringify(name)}` : this.door.admit(address);
+  }
+
+  /** Whether an answer can come from this pool: it must share a member with the answers before. */
+  fits(rows: PushPullColumns): boolean {
+    if (this.addresses.size === 0 || rows.names.some((name) => this.addresses.has(name))) return true;
+    // All members of a ring may have restarted, and have new names.
+    const hosts = new Set(this.door.isRing ? [...this.addresses.keys()].map(hostOf) : []);
+    return rows.names.some((name) => hosts.has(hostOf(name)));
+  }
+
+  /** Takes the members of an answer; those alive may be pinged and read. `left` has the names that Serf lists as left. */
+  learn(rows: PushPullColumns, left: ReadonlySet<string> = new Set()): void {
+    const targets: Target[] = [];
+    const addresses = new Map<string, Address>();
+    let newcomers = 0;
+    for (let row = 0; row < rows.count; row += 1) {
+      const name = rows.names[row] ?? "";
+      const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
+      addresses.set(name, address);
+      const state = rows.state(row);
+      const asked = this.asked.get(formatAddress(address));
+      if (asked !== undefined) asked.hasLeft = state === "left" || (state === "dead" && left.has(name));
+      if (state === "dead" || state === "left") continue;
+      const endpoint = this.door.admit(address);
+      if (!(endpoint instanceof Endpoint)) continue;
+      const isNew = this.addresses.size > 0 && !this.addresses.has(name) && newcomers < NEWCOMERS_MAX;
+      if (this.remember(endpoint, isNew) && isNew) newcomers += 1;
+      targets.push({ name, endpoint });
+    }
+    const listed = new Set(targets.map(({ endpoint }) => endpoint.text));
+    for (const [text, { hasAnswered, failures }] of this.asked) {
+      const isBehindCut = hasAnswered && failures < SILENCES_MAX;
+      if (!listed.has(text) && text !== this.seed?.text && !isBehindCut) this.asked.delete(text);
+    }
+    // Other members forget the dead within a minute. Those that we still ask keep their address here.
+    for (const [name, address] of this.addresses) {
+      const asked = this.asked.get(formatAddress(address));
+      if (addresses.has(name) || asked === undefined) continue;
+      asked.hasLeft ||= left.has(name);
+      addresses.set(name, address);
+    }
+    this.addresses = addresses;
+    this.targets = targets;
+  }
+
+  hasAnswered({ text }: Endpoint): boolean {
+    return this.asked.get(text)?.hasAnswered === true;
+  }
+
+  /** Whether its last question had no answer. */
+  hasFailed({ text }: Endpoint): boolean {
+    return (this.asked.get(text)?.failures ?? 0) > 0;
+  }
+
+  answered(endpoint: Endpoint): void {
+    const asked = this.asked.get(endpoint.text);
+    if (asked !== undefined) Object.assign(asked, { hasAnswered: true, failures: 0 });
+    this.misses = 0;
+    this.lastHeard = asked;
+  }
+
+  answeredPing(name: string): void {
+    const address = this.addresses.get(name);
+    if (address !== undefined) this.lastHeard = this.asked.get(formatAddress(address));
+  }
+
+  failed(endpoint: Endpoint, now: Instant, isGivenUp: boolean): void {
+    const asked = this.asked.get(endpoint.text);
+    if (asked === undefined) return;
+    this.misses += 1;
+    asked.failures += 1;
+    asked.readAt = now;
+    asked.isGivenUp = isGivenUp;
+  }
+
+  /** Returns whether it was not known yet. */
+  private remember(endpoint: Endpoint, isNew = false): boolean {
+    if (this.asked.has(endpoint.text)) return false;
+    this.asked.set(endpoint.text, {
+      endpoint,
+      readAt: -Infinity,
+      hasAnswered: false,
+      failures: 0,
+      isGivenUp: false,
+      hasLeft: false,
+      isNew,
+    });
+    return true;
+  }
+
+  private shuffle(): void {
+    for (let i = this.targets.length - 1; i > 0; i -= 1) {
+      const j = this.random.below(i + 1);
+      const [a, b] = [this.targets[i], this.targets[j]];
+      if (a !== undefined && b !== undefined) [this.targets[i], this.targets[j]] = [b, a];
+    }
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Where a view comes from: a live pool, a test cluster or a recording. All have this one interface.
+ * The implementations that open sockets are in `host/` and `cluster/`.
+ */
+import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals } from "../../view/vitals.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { KeyringAnswer } from "../../view/keyring.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import type { PoolView } from "../../view/view.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
+import type { MessageTally } from "../../protocol/wire/tally.ts";
+
+/** A watched pool: a snapshot, then deltas. */
+export interface PoolSource {
+  /** The picture now; the next delta continues it. */
+  snapshot(): PoolView;
+  /** What changed since the last call or snapshot; undefined when nothing did. */
+  takeDelta(): ViewDelta | undefined;
+  /** Events since the last call, oldest first, at most `EVENTS_KEPT_MAX` (older ones are dropped). */
+  takeEvents(): readonly PoolEvent[];
+  /** Called at most once between two takes, as soon as there is something to take. */
+  onChange(listener: () => void): void;
+  /** Sends a probe that the user asked for; absent if members cannot be asked. Detaching answers all open probes. */
+  probe?(probe: MemberProbe): Promise<ProbeAnswer>;
+  /** Reads the asked agent's own gossip counters; absent if no agent is asked. */
+  agentMetrics?(): Promise<AgentMetricsAnswer>;
+  /** Asks which gossip keys the members have; absent if no agent is asked. */
+  keyring?(): Promise<KeyringAnswer>;
+  /** Messages sent and received since the last question; absent if the source sees no packets. */
+  wireMessages?(wish: WireWish): WireAnswer;
+  /** Stops and frees everything; a member leaves gracefully first. */
+  detach(): Promise<void>;
+}
+
+/** Most events that wait for a reader. */
+export const EVENTS_KEPT_MAX = 10_000;
+
+/** Builds a view's vitals from a message tally and the ledger's round trips. */
+const TYPE_OF: Readonly<Record<MessageKind, number>> = {
+  ping: MESSAGE_TYPE.ping,
+  indirectPing: MESSAGE_TYPE.indirectPing,
+  ack: MESSAGE_TYPE.ackResp,
+  nack: MESSAGE_TYPE.nackResp,
+  suspect: MESSAGE_TYPE.suspect,
+  alive: MESSAGE_TYPE.alive,
+  dead: MESSAGE_TYPE.dead,
+  user: MESSAGE_TYPE.user,
+  pushPull: MESSAGE_TYPE.pushPull,
+};
+
+export function vitalsOf(
+  { received, sent }: MessageTally,
+  rtts: readonly number[],
+  { bytes, health }: Pick<Vitals, "bytes" | "health"> = {},
+): Vitals {
+  return {
+    received: MESSAGE_KINDS.map((kind) => received[TYPE_OF[kind]] ?? 0),
+    sent: MESSAGE_KINDS.map((kind) => sent[TYPE_OF[kind]] ?? 0),
+    rtts: rtts.slice(0, 1 + rtts.reduce((last, count, bucket) => (count > 0 ? bucket : last), -1)),
+    ...(bytes === undefined ? {} : { bytes }),
+    ...(health === undefined ? {} : { health }),
+  };
+}

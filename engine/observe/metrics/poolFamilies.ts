@@ -1,0 +1,346 @@
+/**
+ * Makes metric families of watched pools. Names in labels come from the network, so their number and length are bounded:
+ * smaller datacenters are counted together, and members have their own series only if the user asks for that.
+ */
+import { visible } from "../../base/visible.ts";
+import { isMix } from "../../diagnose/verdict/finding.ts";
+import { isPartialView } from "../../view/remediation.ts";
+import { EVENT_KINDS } from "../../view/event.ts";
+import { MEMBER_STATES, memberRow, stateOf, type FindingRow, type PoolView } from "../../view/view.ts";
+import type { Labels, MetricFamily, Sample } from "./exposition.ts";
+import type { PoolCounters } from "./poolMeter.ts";
+
+/** One pool at one moment. */
+export interface PoolReading {
+  /** The `pool` label. */
+  readonly name: string;
+  /** Distinguishes pools with the same name. */
+  readonly id: string;
+  /** Undefined before the first view. */
+  readonly view: PoolView | undefined;
+  readonly counters: PoolCounters;
+}
+
+/** Most datacenters with their own series. The members of all smaller ones count as `(other)`. */
+export const DATACENTERS_MAX = 50;
+/** Most series of findings. */
+const FINDINGS_MAX = 100;
+const LABEL_LENGTH_MAX = 128;
+/** Reaped members are not counted. */
+const SHOWN_STATES = MEMBER_STATES.filter((state) => state !== "reaped");
+
+/** A pool that has a view, with its label. */
+interface Seen {
+  readonly labels: Labels;
+  readonly view: PoolView;
+}
+
+/** Families of all pools together, in a fixed order. */
+export function poolFamilies(readings: readonly PoolReading[], withMembers = false): MetricFamily[] {
+  const labelled = readings.map((reading) => ({ reading, labels: { pool: poolLabel(reading, readings) } }));
+  const seen = labelled.flatMap(({ reading: { view }, labels }) =>
+    view === undefined ? [] : [{ labels, view }],
+  );
+  // While no member answers, the last known states are old and not reported: these series pause.
+  const current = seen.filter(({ view }) => isAnswering(view));
+  const up = labelled.map(({ reading: { view }, labels }) =>
+    gauge(labels, view !== undefined && isAnswering(view) ? 1 : 0),
+  );
+  return [
+    family(
+      "lanekeeper_up",
+      "gauge",
+      "1 while at least one member answers. While 0, members and findings are not exported.",
+      up,
+    ),
+    infoFamily(seen),
+    ...stateFamilies(current),
+    ...answerFamilies(seen),
+    raftFamily(current),
+    ...trafficFamilies(seen),
+    ...eventFamilies(labelled.map(({ reading: { counters }, labels }) => ({ counters, labels }))),
+    ...(withMembers ? memberFamilies(current) : []),
+  ];
+}
+
+function infoFamily(seen: readonly Seen[]): MetricFamily {
+  return family(
+    "lanekeeper_pool",
+    "info",
+    "Name and kind of the pool, and how it is observed.",
+    seen.map(({ labels, view: { info } }) => ({
+      suffix: "_info",
+      labels: infoLabels(labels, info),
+      value: 1,
+    })),
+  );
+}
+
+/** Who is in the pool, and what is wrong with it. */
+function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
+  return [
+    family(
+      "lanekeeper_members",
+      "gauge",
+      "Members by datacenter and state, as reported by the members that were asked.",
+      seen.flatMap(memberCounts),
+    ),
+    family(
+      "lanekeeper_cross_dc_members",
+      "gauge",
+      "Members of other datacenters in a pool that should have only one.",
+      seen.map(({ labels, view }) => gauge(labels, crossing(view))),
+    ),
+    family(
+      "lanekeeper_mixed",
+      "gauge",
+      "1 while a finding, however certain, says that the pool has merged with another one. A new federation may be intended.",
+      seen.map(({ labels, view }) => gauge(labels, view.findings.some(isAccident) ? 1 : 0)),
+    ),
+    family(
+      "lanekeeper_findings",
+      "gauge",
+      "Findings by kind and certainty. Kinds P, R, W, M, H and B are merged pools.",
+      seen.flatMap(findingCounts),
+    ),
+    family(
+      "lanekeeper_accusations",
+      "gauge",
+      "Open suspicions: one member reports that another one doesn't answer.",
+      seen.map(({ labels, view }) => gauge(labels, view.accusations.length)),
+    ),
+  ];
+}
+
+/** Who was asked, and when somebody last answered. */
+function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
+  return [
+    family(
+      "lanekeeper_seen_whole",
+      "gauge",
+      "0 while ACLs may hide members. Then there may be more members than counted, and merged pools may be missed.",
+      seen.map(({ labels, view }) => gauge(labels, isPartialView(view) ? 0 : 1)),
+    ),
+    family(
+      "lanekeeper_vantages",
+      "gauge",
+      "Members that Lanekeeper asks, by whether the last request was answered.",
+      seen.flatMap(({ labels, view: { vantages } }) => {
+        const answering = vantages.filter(({ problem }) => problem === undefined).length;
+        return [
+          gauge({ ...labels, answers: "yes" }, answering),
+          gauge({ ...labels, answers: "no" }, vantages.length - answering),
+        ];
+      }),
+    ),
+    family(
+      "lanekeeper_last_answer_timestamp_seconds",
+      "gauge",
+      "When a member last sent its list. time() minus this is the age of the data.",
+      seen.map(({ labels, view }) => gauge(labels, answeredAtMs(view) / 1_000)),
+      "seconds",
+    ),
+  ];
+}
+
+function raftFamily(seen: readonly Seen[]): MetricFamily {
+  return family(
+    "lanekeeper_raft_peers",
+    "gauge",
+    "Raft peers as reported by a server. Not exported if Raft isn't read.",
+    seen.flatMap(({ labels, view: { raft = [] } }) =>
+      raft.length === 0 ? [] : [gauge(labels, Math.max(...raft.map(({ peers }) => peers.length)))],
+    ),
+  );
+}
+
+function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
+  const directed = (of: (view: PoolView) => readonly [out: number, into: number]): Sample[] =>
+    seen.flatMap(({ labels, view }) => {
+      const [out, into] = of(view);
+      return [total({ ...labels, direction: "out" }, out), total({ ...labels, direction: "in" }, into)];
+    });
+  return [
+    family(
+      "lanekeeper_traffic_packets",
+      "counter",
+      "Datagrams that the observer sent and received. With an API: requests and answers.",
+      directed(({ traffic }) => [traffic.packetsOut, traffic.packetsIn]),
+    ),
+    family(
+      "lanekeeper_traffic_bytes",
+      "counter",
+      "Bytes that the observer sent and received.",
+      directed(({ traffic }) => [traffic.bytesOut, traffic.bytesIn]),
+      "bytes",
+    ),
+    family(
+      "lanekeeper_traffic_streams",
+      "counter",
+      "TCP connections that the observer opened to members.",
+      seen.map(({ labels, view }) => total(labels, view.traffic.streamsOut)),
+    ),
+    family(
+      "lanekeeper_unasked_packets",
+      "counter",
+      "Datagrams that were not an answer: a member mistakes the observer for another member.",
+      seen.map(({ labels, view }) => total(labels, view.traffic.packetsUnasked)),
+    ),
+  ];
+}
+
+function eventFamilies(pools: readonly { labels: Labels; counters: PoolCounters }[]): MetricFamily[] {
+  const counted = (of: (counters: PoolCounters) => number): Sample[] =>
+    pools.map(({ labels, counters }) => total(labels, of(counters)));
+  return [
+    family(
+      "lanekeeper_events",
+      "counter",
+      "Events in the pool since Lanekeeper began to observe it, by kind.",
+      pools.flatMap(({ labels, counters }) =>
+        EVENT_KINDS.map((kind) => total({ ...labels, kind }, counters.events.get(kind) ?? 0)),
+      ),
+    ),
+    family(
+      "lanekeeper_suspicions",
+      "counter",
+      "Members that became suspect.",
+      counted(({ events }) => events.get("memberSuspected") ?? 0),
+    ),
+    family(
+      "lanekeeper_refutes",
+      "counter",
+      "Suspicions that the suspect refuted.",
+      counted(({ events }) => events.get("memberRefuted") ?? 0),
+    ),
+    family(
+      "lanekeeper_flaps",
+      "counter",
+      "Members that came back within a minute after they failed.",
+      counted(({ flaps }) => flaps),
+    ),
+    family(
+      "lanekeeper_rtt_seconds",
+      "histogram",
+      "Round-trip times of the observer's pings.",
+      pools.flatMap(({ labels, counters }) => counters.rtt.samples(labels)),
+      "seconds",
+    ),
+  ];
+}
+
+function memberFamilies(seen: readonly Seen[]): MetricFamily[] {
+  const rows = seen.flatMap(({ labels, view }) =>
+    Array.from({ length: view.count }, (_, id) => memberRow(view, id))
+      .filter(({ state }) => state !== "reaped")
+      .map((row) => ({ row, labels: { ...labels, member: labelText(row.name) } })),
+  );
+  return [
+    family(
+      "lanekeeper_member_alive",
+      "gauge",
+      "1 while the member is seen alive, 0 in any other state.",
+      distinct(rows.map(({ row, labels }) => gauge(labels, row.state === "alive" ? 1 : 0))),
+    ),
+    family(
+      "lanekeeper_member_rtt_seconds",
+      "gauge",
+      "Last round-trip time to the member.",
+      distinct(
+        rows.flatMap(({ row: { rttMs }, labels }) =>
+          rttMs === undefined ? [] : [gauge(labels, rttMs / 1_000)],
+        ),
+      ),
+      "seconds",
+    ),
+  ];
+}
+
+/** Keeps each series once: names may differ only in invisible characters, or only after the length limit. */
+function distinct(samples: readonly Sample[]): Sample[] {
+  return [...new Map(samples.map((sample) => [Object.values(sample.labels).join("\n"), sample])).values()];
+}
+
+/** Members by state, for each of the largest datacenters and for all others together. A state without members is 0. */
+function memberCounts({ labels, view }: Seen): Sample[] {
+  const byDatacenter = new Map<string, number[]>();
+  for (let id = 0; id < view.count; id += 1) {
+    const code = view.columns.state[id] ?? 0;
+    if (stateOf(code) === "reaped") continue;
+    const datacenter = labelText(view.strings[view.columns.datacenter[id] ?? 0] ?? "");
+    const counts = byDatacenter.get(datacenter) ?? new Array<number>(MEMBER_STATES.length).fill(0);
+    counts[code] = (counts[code] ?? 0) + 1;
+    byDatacenter.set(datacenter, counts);
+  }
+  const largest = [...byDatacenter].sort(([, a], [, b]) => sum(b) - sum(a));
+  const shown = largest.slice(0, DATACENTERS_MAX);
+  const others = largest.slice(DATACENTERS_MAX).map(([, counts]) => counts);
+  if (others.length > 0)
+    shown.push(["(other)", MEMBER_STATES.map((_, code) => sum(others.map((each) => each[code] ?? 0)))]);
+  return shown.flatMap(([dc, counts]) =>
+    SHOWN_STATES.map((state) => gauge({ ...labels, dc, state }, counts[MEMBER_STATES.indexOf(state)] ?? 0)),
+  );
+}
+
+function findingCounts({ labels, view }: Seen): Sample[] {
+  const counts = new Map<string, Sample>();
+  for (const { kind, certainty } of view.findings) {
+    const key = `${kind} ${certainty}`;
+    if (counts.size >= FINDINGS_MAX && !counts.has(key)) continue;
+    counts.set(key, gauge({ ...labels, kind, certainty }, (counts.get(key)?.value ?? 0) + 1));
+  }
+  return [...counts.values()];
+}
+
+/** Kind W, while only possible, does not count: most federations are intended, and endless alerts are turned off. */
+function isAccident(finding: FindingRow): boolean {
+  return isMix(finding) && !(finding.kind === "W" && finding.certainty === "possible");
+}
+
+function crossing({ edges }: PoolView): number {
+  return new Set(edges.filter(({ expected }) => !expected).flatMap(({ members }) => members)).size;
+}
+
+function infoLabels(labels: Labels, { kind, plane, attach, environment }: PoolView["info"]): Labels {
+  return { ...labels, kind, plane, attach, environment };
+}
+
+/** Whether any asked member answers. A source that asks nobody, such as a test cluster, is always up to date. */
+function isAnswering({ vantages }: PoolView): boolean {
+  return vantages.length === 0 || vantages.some(({ problem }) => problem === undefined);
+}
+
+function answeredAtMs({ vantages, atMs }: PoolView): number {
+  return vantages.length === 0 ? atMs : Math.max(...vantages.map((vantage) => vantage.answeredAtMs));
+}
+
+function poolLabel({ name, id }: PoolReading, all: readonly PoolReading[]): string {
+  const isShared = all.some((other) => other.id !== id && labelText(other.name) === labelText(name));
+  return isShared ? `${labelText(name)} (${labelText(id)})` : labelText(name);
+}
+
+function labelText(text: string): string {
+  return visible(text).slice(0, LABEL_LENGTH_MAX);
+}
+
+function family(
+  name: string,
+  type: MetricFamily["type"],
+  help: string,
+  samples: readonly Sample[],
+  unit?: MetricFamily["unit"],
+): MetricFamily {
+  return unit === undefined ? { name, type, help, samples } : { name, type, help, samples, unit };
+}
+
+function gauge(labels: Labels, value: number): Sample {
+  return { suffix: "", labels, value };
+}
+
+function total(labels: Labels, value: number): Sample {
+  return { suffix: "_total", labels, value };
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((a, b) => a + b, 0);
+}

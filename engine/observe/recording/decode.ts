@@ -1,0 +1,190 @@
+/** Decodes lines of a recording to entries of a tape. Checks every index in them before it is used. */
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
+import { NO_TRAFFIC, type PoolInfo, type PoolView, type Vantage } from "../../view/view.ts";
+import {
+  savedName,
+  type DeltaLine,
+  type EventLine,
+  type LineColumns,
+  type LineVantage,
+  type ViewLine,
+} from "./line.ts";
+
+/** Remembers how many texts, tag sets and members there are so far, because later lines refer to them. */
+export class LineDecoder {
+  private revision = 0;
+  private count = 0;
+  private texts = 0;
+  private tagSets = 0;
+  private answers = new Map<string, Pick<Vantage, "states" | "incarnations">>();
+
+  /** A decoder that continues from the same place independently. */
+  copy(): LineDecoder {
+    const copy = new LineDecoder();
+    [copy.revision, copy.count, copy.texts, copy.tagSets] = [
+      this.revision,
+      this.count,
+      this.texts,
+      this.tagSets,
+    ];
+    copy.answers = this.answers;
+    return copy;
+  }
+
+  view(line: ViewLine): Result<PoolView, string> {
+    const { columns, vantages, coordinates, info, raft, atMs, count, strings, tagSets } = line;
+    this.answers = new Map();
+    [this.count, this.texts, this.tagSets] = [line.count, line.strings.length, line.tagSets.length];
+    const wrong =
+      this.wrongTagSets(line.tagSets) ??
+      this.wrongColumns(columns, line.count, line.count) ??
+      this.wrongIds(line);
+    if (wrong !== undefined) return fail(wrong);
+    this.revision += 1;
+    return ok({
+      revision: this.revision,
+      atMs,
+      count,
+      strings,
+      tagSets,
+      info: poolInfo(info),
+      columns: memberColumns(columns, line.count, line.atMs),
+      coordinates: new Map(coordinates),
+      vantages: this.vantages(vantages ?? []),
+      accusations: line.accusations ?? [],
+      edges: line.edges ?? [],
+      findings: line.findings ?? [],
+      problems: line.problems ?? [],
+      traffic: line.traffic ?? NO_TRAFFIC,
+      ...(raft === undefined ? {} : { raft }),
+    });
+  }
+
+  delta(line: DeltaLine): Result<ViewDelta, string> {
+    if (this.revision === 0) return fail(t`a change before the first view`);
+    const { ids, columns, strings = [], tagSets = [], vantages, info, ...lists } = line;
+    const added = line.count - this.count;
+    if (added < 0 || added > ids.length) return fail(t`${line.count} members after ${this.count}`);
+    [this.count, this.texts] = [line.count, this.texts + strings.length];
+    this.tagSets += tagSets.length;
+    const wrong =
+      this.wrongTagSets(tagSets) ??
+      (ids.some((id) => id >= line.count) ? t`a member that is not there` : undefined) ??
+      this.wrongColumns(columns, ids.length, line.count) ??
+      this.wrongIds(line);
+    if (wrong !== undefined) return fail(wrong);
+    this.revision += 1;
+    return ok({
+      ...defined({ ...lists, kind: undefined, sentences: undefined }),
+      revision: this.revision,
+      atMs: line.atMs,
+      count: line.count,
+      strings,
+      tagSets,
+      rows: { ids: Uint32Array.from(ids), columns: memberColumns(columns, ids.length, line.atMs) },
+      ...(info === undefined ? {} : { info: poolInfo(info) }),
+      ...(vantages === undefined ? {} : { vantages: this.vantages(vantages) }),
+    });
+  }
+
+  event(line: EventLine): PoolEvent {
+    const { event, atMs, member, by, incarnation, detail } = line;
+    const rest = { atMs, member, by, incarnation, ...linksOf(line) };
+    const kind = EVENT_KINDS.find((each) => each === event);
+    if (kind !== undefined) return { ...rest, kind, detail };
+    return { ...rest, kind: "note", detail: `${event} ${detail}`.trim() };
+  }
+
+  private wrongTagSets(sets: readonly (readonly number[])[]): string | undefined {
+    return sets.every((set) => set.every((id) => id < this.texts)) ? undefined : t`a tag that is not there`;
+  }
+
+  private wrongColumns(columns: LineColumns, rows: number, count: number): string | undefined {
+    for (const [name, kind] of COLUMN_LIST) {
+      const column = columns[savedName(name, kind)];
+      if (column === undefined) continue;
+      if (column.length !== rows * (kind.width ?? 1)) return t`columns of different lengths`;
+      const limit = { text: this.texts, tagSet: Math.max(1, this.tagSets) }[kind.holds as string] ?? Infinity;
+      if (typeof column !== "string" && column.some((id) => (id ?? 0) >= limit))
+        return kind.holds === "text" ? t`a text that is not there` : t`tags that are not there`;
+    }
+    return count === 0 && rows > 0 ? t`rows without members` : undefined;
+  }
+
+  private wrongIds({
+    accusations = [],
+    edges = [],
+    findings = [],
+    coordinates = [],
+  }: Lists): string | undefined {
+    const named = [
+      ...accusations.flatMap(({ accused, accuser }) => [accused, accuser]),
+      ...[...edges, ...findings].flatMap(({ members }) => members),
+      ...coordinates.map(([id]) => id),
+    ];
+    return named.every((id) => id < this.count) ? undefined : t`a member that is not there`;
+  }
+
+  private vantages(lines: readonly LineVantage[]): Vantage[] {
+    const vantages = lines.map(
+      ({ member, address, answeredAtMs, problem, partial, states, incarnations }) => {
+        const before = this.answers.get(address) ?? NOTHING_SAID;
+        const id = member !== undefined && member < this.count ? member : undefined;
+        return {
+          member: id,
+          address,
+          answeredAtMs,
+          problem,
+          states: states === undefined ? before.states : Uint8Array.from(states, Number),
+          incarnations: incarnations === undefined ? before.incarnations : Uint32Array.from(incarnations),
+          ...(partial === undefined ? {} : { partial }),
+        };
+      },
+    );
+    this.answers = new Map(vantages.map((vantage) => [vantage.address, vantage]));
+    return vantages;
+  }
+}
+
+type Lists = Pick<ViewLine, "accusations" | "edges" | "findings" | "coordinates">;
+
+const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0) };
+
+function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
+  return { ...rest, encrypted };
+}
+
+function memberColumns(saved: LineColumns, rows: number, atMs: number): MemberColumns {
+  const columns = allocateColumns(rows);
+  for (const [name, kind] of COLUMN_LIST) {
+    const [values = [], column] = [saved[savedName(name, kind)], columns[name]];
+    for (let i = 0; i < values.length; i += 1) {
+      const value = values[i] ?? NaN;
+      column[i] = kind.holds === "time" ? atMs - Number(value) : Number(value);
+    }
+  }
+  return columns;
+}
+
+/** Removes the fields that are absent, because a delta must not have them as undefined. */
+function defined<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], undefined> } {
+  const entries = Object.entries(value).filter(([, field]) => field !== undefined);
+  return Object.fromEntries(entries) as { [K in keyof T]: Exclude<T[K], undefined> };
+}
+
+/** Release 0.1.0 wrote neither field, only these two details, which therefore never change. */
+function linksOf({ event, detail, fault, sequel }: EventLine): Pick<PoolEvent, "fault" | "sequel"> {
+  if (event === "memberSuspected") return (sequel ?? detail) === "confirms" ? { sequel: "confirms" } : {};
+  if (event !== "fault") return {};
+  if (fault !== undefined) return sequel === undefined ? { fault } : { fault, sequel };
+  const what = detail.replace(/^undone: /, "");
+  const number = Array.from(what).reduce(
+    (sum, letter) => (Math.imul(sum, 31) + letter.charCodeAt(0)) >>> 0,
+    0,
+  );
+  return what === detail ? { fault: number } : { fault: number, sequel: "undone" };
+}

@@ -1,0 +1,185 @@
+/**
+ * What a pool looked like before, in a limited number of bytes: a whole view now and then, the deltas between them, and
+ * the events. When the room is used up, the oldest stretch is dropped.
+ */
+import { assert } from "../../base/assert.ts";
+import { allocateColumns } from "../../view/columns.ts";
+import { ViewFold, type ViewDelta } from "../../view/delta.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { Accusation, FindingRow, PoolView, Vantage } from "../../view/view.ts";
+import { timeOf, type Tape, type TapeEntry } from "./tape.ts";
+
+/** A whole view and the deltas that follow it. */
+interface Stretch {
+  readonly view: PoolView;
+  readonly deltas: ViewDelta[];
+  readonly viewBytes: number;
+  bytes: number;
+}
+
+/** The part of the room that events may take. */
+const EVENTS_SHARE = 1 / 8;
+/** A stretch ends when its deltas are as large as its view and as this minimum, bytes. */
+const STRETCH_BYTES_MIN = 65_536;
+const STRETCH_DELTAS_MAX = 2_000;
+
+export class History implements Tape {
+  private readonly stretches: Stretch[] = [];
+  private fold: ViewFold | undefined;
+  private kept: PoolEvent[] = [];
+  private readonly meter = new SizeMeter();
+  private bytes = 0;
+  private firstMs: number | undefined;
+
+  constructor(private readonly bytesMax: number) {
+    assert(bytesMax > 0, "a history has room");
+  }
+
+  hear(entry: TapeEntry): void {
+    switch (entry.kind) {
+      case "view":
+        return this.begin(entry.view);
+      case "delta":
+        return this.follow(entry.delta);
+      case "events":
+        return this.keep(entry.events);
+    }
+  }
+
+  /** First and last moment that can be shown, ms since 1970. */
+  get span(): { readonly fromMs: number; readonly toMs: number } | undefined {
+    const [first] = this.stretches;
+    const last = this.stretches.at(-1);
+    if (first === undefined || last === undefined) return undefined;
+    return { fromMs: first.view.atMs, toMs: last.deltas.at(-1)?.atMs ?? last.view.atMs };
+  }
+
+  /** Whether older moments were dropped. */
+  get isCut(): boolean {
+    return this.firstMs !== this.stretches[0]?.view.atMs;
+  }
+
+  /** Events after the first view, oldest first. */
+  get events(): readonly PoolEvent[] {
+    return this.kept;
+  }
+
+  /** The view as it was at `atMs`, or the first one if that is later. */
+  viewAt(atMs: number): PoolView | undefined {
+    let stretch = this.stretches[0];
+    for (const later of this.stretches) if (later.view.atMs <= atMs) stretch = later;
+    if (stretch === undefined) return undefined;
+    const fold = new ViewFold(stretch.view);
+    for (const delta of stretch.deltas) {
+      if (delta.atMs > atMs) break;
+      fold.apply(delta);
+    }
+    return fold.view();
+  }
+
+  /** All that is kept, in the order of a recording. */
+  entries(): TapeEntry[] {
+    const fromMs = this.span?.fromMs ?? Infinity;
+    const changes = this.stretches.flatMap(({ view, deltas }): TapeEntry[] => [
+      { kind: "view", view },
+      ...deltas.map((delta) => ({ kind: "delta", delta }) as const),
+    ]);
+    const events = this.kept
+      .filter(({ atMs }) => atMs > fromMs)
+      .map((event): TapeEntry => ({ kind: "events", events: [event] }));
+    return [...changes, ...events].sort((a, b) => (timeOf(a) ?? 0) - (timeOf(b) ?? 0));
+  }
+
+  private begin(view: PoolView): void {
+    this.firstMs ??= view.atMs;
+    this.fold = new ViewFold(view);
+    const bytes = this.meter.view(view);
+    this.stretches.push({ view, deltas: [], viewBytes: bytes, bytes });
+    this.bytes += bytes;
+    this.makeRoom();
+  }
+
+  private follow(delta: ViewDelta): void {
+    const stretch = this.stretches.at(-1);
+    if (stretch === undefined || this.fold === undefined) return;
+    this.fold.apply(delta);
+    const bytes = this.meter.delta(delta);
+    stretch.deltas.push(delta);
+    stretch.bytes += bytes;
+    this.bytes += bytes;
+    const isFull = stretch.bytes > 2 * Math.max(STRETCH_BYTES_MIN, stretch.viewBytes);
+    if (isFull || stretch.deltas.length >= STRETCH_DELTAS_MAX) this.begin(this.fold.view());
+    else this.makeRoom();
+  }
+
+  /** Drops events that came with the first view: they tell the state at the beginning, not news. */
+  private keep(events: readonly PoolEvent[]): void {
+    const firstMs = this.firstMs ?? Infinity;
+    for (const event of events) if (event.atMs > firstMs) this.kept.push(event);
+    const most = Math.max(100, Math.floor((this.bytesMax * EVENTS_SHARE) / EVENT_BYTES));
+    if (this.kept.length > 1.25 * most) this.kept = this.kept.slice(-most);
+  }
+
+  private makeRoom(): void {
+    const room = this.bytesMax * (1 - EVENTS_SHARE);
+    while (this.bytes > room && this.stretches.length > 1) {
+      const gone = this.stretches.shift();
+      this.bytes -= gone?.bytes ?? 0;
+    }
+  }
+}
+
+// How much memory views and deltas take, in bytes. Estimates are rather too high, so that a history keeps its limit.
+
+const ROW_BYTES = Object.values(allocateColumns(1)).reduce((sum, { byteLength }) => sum + byteLength, 0);
+const TEXT_BYTES = 24;
+const ACCUSATION_BYTES = 64;
+const FINDING_BYTES = 1_024;
+const BASE_BYTES = 400;
+/** An event, texts included. */
+const EVENT_BYTES = 200;
+
+/** Entries share the answers of a vantage until they change, so each answer is counted only where it first appears. */
+export class SizeMeter {
+  private readonly counted = new WeakSet();
+
+  view(view: PoolView): number {
+    return (
+      BASE_BYTES +
+      ROW_BYTES * view.count +
+      // Earlier views share the texts themselves.
+      8 * (view.strings.length + view.tagSets.length) +
+      80 * view.coordinates.size +
+      this.lists(view)
+    );
+  }
+
+  delta(delta: ViewDelta): number {
+    const texts = delta.strings.reduce((sum, text) => sum + TEXT_BYTES + 2 * text.length, 0);
+    return (
+      BASE_BYTES +
+      (ROW_BYTES + 4) * delta.rows.ids.length +
+      texts +
+      48 * delta.tagSets.length +
+      80 * (delta.coordinates?.length ?? 0) +
+      this.lists(delta)
+    );
+  }
+
+  private lists({ accusations = [], findings = [], vantages = [] }: Lists): number {
+    let answers = 0;
+    for (const { states } of vantages) {
+      answers += 120;
+      if (this.counted.has(states)) continue;
+      this.counted.add(states);
+      answers += 5 * states.length;
+    }
+    return ACCUSATION_BYTES * accusations.length + FINDING_BYTES * findings.length + answers;
+  }
+}
+
+interface Lists {
+  readonly accusations?: readonly Accusation[];
+  readonly findings?: readonly FindingRow[];
+  readonly vantages?: readonly Vantage[];
+}

@@ -1,0 +1,109 @@
+/** Reads the past of a pool, and makes the report of its last merge: a summary and a picture. */
+import { utcText } from "../../base/time.ts";
+import { t } from "../../base/sentence.ts";
+import { applyDelta } from "../../view/delta.ts";
+import { aliveOf, firstContact, incidentSummary, type Incident, type Response } from "../../view/incident.ts";
+import { isAlarm, isOver } from "../../view/poolStatus.ts";
+import type { PoolView } from "../../view/view.ts";
+import type { Tape, TapeEntry } from "./tape.ts";
+
+/** Pools that merge again sooner, ms, are still the same incident. */
+const RELAPSE_MS = 3_600_000;
+const PICTURE = "members.svg";
+
+/** How many members of the other side were alive from then on. */
+interface Level {
+  readonly atMs: number;
+  readonly alive: number;
+}
+
+export class IncidentReport implements Tape {
+  /** Undefined while no merge was seen. */
+  incident: Incident | undefined;
+  private view: PoolView | undefined;
+  private levels: Level[] = [];
+  private mergedAtMs = -Infinity;
+
+  /** `fromMs`: when observing began. */
+  constructor(private readonly fromMs: number) {}
+
+  hear(entry: TapeEntry): void {
+    if (entry.kind === "view") this.see(entry.view);
+    else if (entry.kind === "delta" && this.view !== undefined) this.see(applyDelta(this.view, entry.delta));
+  }
+
+  /** The summary first. `recording`: the name of the file beside them. */
+  files(response: Response, recording: string): { readonly name: string; readonly text: string }[] {
+    const { incident, levels } = this;
+    if (incident === undefined) return [];
+    const history = [
+      "### History",
+      t`![Members of the other side that were alive in this pool](${PICTURE})`,
+      t`In VS Code with Lanekeeper, [the recording](${recording}) opens at the peak.`,
+    ];
+    return [
+      { name: "incident.md", text: `${incidentSummary(incident, response)}${history.join("\n\n")}\n` },
+      { name: PICTURE, text: picture(levels, incident.last.atMs) },
+    ];
+  }
+
+  private see(view: PoolView): void {
+    const { fromMs } = this;
+    const isFirst = this.view === undefined;
+    this.view = view;
+    const { atMs } = view;
+    const alarms = view.findings.filter(isAlarm);
+    const merge = alarms.find((each) => !isOver(view, each));
+    const finding = merge ?? alarms[0];
+    const alive = finding === undefined ? 0 : aliveOf(view, finding);
+    const last = { atMs, alive, merge };
+    const wasMerged = this.incident?.last.merge !== undefined;
+    const isAnother = merge !== undefined && !wasMerged && atMs - this.mergedAtMs > RELAPSE_MS;
+    if (merge !== undefined || wasMerged) this.mergedAtMs = atMs;
+    if (this.incident !== undefined && !isAnother) {
+      const isPeak = finding !== undefined && alive > aliveOf(this.incident.view, this.incident.finding);
+      // The pool's clock names the joiner only after the members have come.
+      const { contact: known } = this.incident;
+      const later =
+        merge !== undefined && merge !== this.incident.last.merge
+          ? firstContact(view, merge, fromMs)
+          : undefined;
+      const contact = known === undefined ? later : { ...known, through: known.through ?? later?.through };
+      this.incident = { ...this.incident, ...(isPeak ? { view, finding } : {}), contact, last };
+      if (alive !== this.levels.at(-1)?.alive) this.levels.push({ atMs, alive });
+    } else if (finding !== undefined) {
+      // The kept past may begin long after observing did.
+      const noticedMs = isFirst ? Math.max(fromMs, finding.sinceMs) : atMs;
+      this.incident = {
+        view,
+        finding,
+        fromMs,
+        noticedMs,
+        contact: firstContact(view, finding, fromMs),
+        last,
+      };
+      this.levels = [last];
+    }
+  }
+}
+
+/** It has no names, and its own background, so that it can be pasted anywhere. */
+function picture(levels: readonly Level[], toMs: number): string {
+  const [left, right, top, bottom] = [56, 624, 40, 150];
+  const fromMs = levels[0]?.atMs ?? toMs;
+  const peak = levels.reduce((most, { alive }) => Math.max(most, alive), 1);
+  const x = (atMs: number): number =>
+    Math.round(left + ((right - left) * (atMs - fromMs)) / Math.max(1, toMs - fromMs));
+  const y = (alive: number): number => Math.round(bottom - ((bottom - top) * alive) / peak);
+  const steps = levels.map(({ atMs, alive }) => `H${x(atMs)}V${y(alive)}`).join("");
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="640" height="180" viewBox="0 0 640 180" font-family="sans-serif" font-size="12">
+<rect width="640" height="180" fill="#fff"/>
+<text x="${left}" y="22" font-weight="bold">Members of the other side that were alive in this pool</text>
+<path d="M${left} ${bottom}${steps}H${right}V${bottom}Z" fill="#fde3c8" stroke="#b35900"/>
+<text x="${left - 8}" y="${top + 4}" text-anchor="end">${peak}</text>
+<text x="${left - 8}" y="${bottom + 4}" text-anchor="end">0</text>
+<text x="${left}" y="${bottom + 18}">${utcText(fromMs)}</text>
+<text x="${right}" y="${bottom + 18}" text-anchor="end">${utcText(toMs)}</text>
+</svg>
+`;
+}

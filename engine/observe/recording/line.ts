@@ -1,0 +1,221 @@
+/**
+ * The lines of a recording as they are in the file; `FORMAT.md` explains each field. Recordings come from anywhere:
+ * these schemas check them, and the types are derived from the schemas.
+ */
+import * as v from "valibot";
+import { isSentence, type Sentence } from "../../base/sentence.ts";
+import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
+import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
+
+/** The version that we write; a reader refuses newer ones. */
+export const RECORDING_VERSION = 1;
+/** Limits for reading, so that no file can take all memory. */
+export const LINE_LENGTH_MAX = 64 * 1_048_576;
+export const MEMBERS_MAX = 200_000;
+const TEXT_LENGTH_MAX = 65_536;
+
+const text = v.pipe(v.string(), v.maxLength(TEXT_LENGTH_MAX));
+const time = v.pipe(v.number(), v.finite());
+const number = time;
+const count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(4_294_967_295));
+const member = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MEMBERS_MAX - 1));
+const members = v.array(member);
+const counts = v.array(count);
+/** One digit for each member. */
+const states = v.pipe(v.string(), v.regex(new RegExp(`^[0-${MEMBER_STATES.length - 1}]*$`)));
+
+const DEPTH_MAX = 16;
+
+/** Each fact stands in its pattern once, so that the text is hardly longer than the data. */
+function isStored(value: unknown, depth = 0): value is Sentence {
+  if (!isSentence(value)) return false;
+  const places = value.pattern.match(/\{\d+\}/g) ?? [];
+  const isFact = (fact: unknown): boolean =>
+    typeof fact === "string" || typeof fact === "number" || (depth < DEPTH_MAX && isStored(fact, depth + 1));
+  return places.every((place, at) => place === `{${at}}`) && value.facts.every(isFact);
+}
+
+/** The texts of a line once more, as data. */
+const sentences = v.optional(v.array(v.custom<Sentence>((value) => isStored(value))));
+
+/** The first line. */
+export const headerLine = v.object({
+  lanekeeper: v.literal("recording"),
+  version: v.pipe(v.number(), v.integer(), v.minValue(1)),
+  /** What wrote it, such as "lanekeeper 0.1.0". */
+  tool: text,
+  startedAtMs: time,
+  /** Names, addresses and tags are pseudonyms. */
+  redacted: v.boolean(),
+});
+export type HeaderLine = v.InferOutput<typeof headerLine>;
+
+/** Times are ms before the line's `atMs`, states a text of digits, a missing round trip is null. */
+const FORMS = {
+  text: counts,
+  tagSet: counts,
+  number: counts,
+  state: states,
+  time: v.array(number),
+  duration: v.array(v.nullable(number)),
+} as const satisfies Record<ColumnKind["holds"], unknown>;
+
+/** A column's name in the line. */
+export function savedName(name: string, { holds }: ColumnKind): string {
+  return holds === "time" ? name.replace(/Ms$/, "") : name;
+}
+
+/** The rows in the line. A column that is younger than the recording is not there. */
+const columns = v.object(
+  Object.fromEntries(
+    COLUMN_LIST.map(([name, kind]) => [savedName(name, kind), v.optional(FORMS[kind.holds])]),
+  ),
+);
+export type LineColumns = v.InferOutput<typeof columns>;
+
+const PROBLEM_KINDS = [
+  ...["unresolved", "noListener", "unreachable", "timeout", "notGossip", "wrongKey", "keyNeeded"],
+  ...["keyNotNeeded", "labelMismatch", "garbage", "tooLarge", "stalled", "udpBlocked", "quarantined"],
+  ...["refused", "overLimit", "forbidden", "tls", "notAgent", "partial", "internal"],
+] as const;
+const problem = v.object({ kind: v.picklist(PROBLEM_KINDS), message: text, advice: text });
+
+const info = v.object({
+  id: text,
+  name: text,
+  kind: v.picklist(POOL_KINDS),
+  plane: v.picklist(["lan", "wan"]),
+  attach: v.picklist(["shadow", "api", "member", "cluster", "simulation", "recording", "evidence"]),
+  environment: v.picklist(["production", "staging", "development", "unknown"]),
+  encrypted: v.optional(v.boolean()),
+});
+
+/** Without `states` and `incarnations`, they are the same as for this address in the line before. */
+const vantage = v.object({
+  member: v.optional(member),
+  address: text,
+  answeredAtMs: time,
+  problem: v.optional(problem),
+  partial: v.optional(text),
+  states: v.optional(states),
+  incarnations: v.optional(counts),
+});
+export type LineVantage = v.InferOutput<typeof vantage>;
+
+const coordinate = v.object({
+  vec: v.pipe(v.array(number), v.maxLength(64)),
+  error: number,
+  adjustment: number,
+  height: number,
+});
+
+const lists = {
+  accusations: v.optional(
+    v.array(v.object({ accused: member, accuser: member, sinceMs: time, incarnation: count })),
+  ),
+  vantages: v.optional(v.array(vantage)),
+  edges: v.optional(
+    v.array(
+      v.object({
+        id: text,
+        plane: v.picklist(["lan", "wan"]),
+        from: text,
+        to: text,
+        members,
+        firstSeenMs: time,
+        address: text,
+        expected: v.boolean(),
+      }),
+    ),
+  ),
+  findings: v.optional(
+    v.array(
+      v.object({
+        id: text,
+        kind: text,
+        certainty: v.picklist(["certain", "likely", "possible"]),
+        sentence: text,
+        evidence: v.array(text),
+        toBeCertain: text,
+        needsLanes: v.exactOptional(v.literal(true)),
+        firstStep: text,
+        members,
+        sinceMs: time,
+      }),
+    ),
+  ),
+  problems: v.optional(v.array(problem)),
+  traffic: v.optional(
+    v.object({
+      packetsOut: number,
+      bytesOut: number,
+      packetsIn: number,
+      bytesIn: number,
+      streamsOut: number,
+      packetsUnasked: number,
+      budgetPacketsPerSecond: number,
+      budgetBytesPerSecond: number,
+    }),
+  ),
+  raft: v.optional(
+    v.array(
+      v.object({
+        vantage: text,
+        readAtMs: time,
+        peers: v.array(
+          v.object({ id: text, node: text, address: text, voter: v.boolean(), leader: v.boolean() }),
+        ),
+      }),
+    ),
+  ),
+  coordinates: v.optional(v.array(v.tuple([member, coordinate]))),
+  sentences,
+};
+
+/** A whole view. */
+const viewLine = v.object({
+  kind: v.literal("view"),
+  atMs: time,
+  count: v.pipe(count, v.maxValue(MEMBERS_MAX)),
+  info,
+  strings: v.array(text),
+  tagSets: v.array(counts),
+  columns,
+  ...lists,
+});
+export type ViewLine = v.InferOutput<typeof viewLine>;
+
+/** The changes since the line before. */
+const deltaLine = v.object({
+  kind: v.literal("delta"),
+  atMs: time,
+  count: v.pipe(count, v.maxValue(MEMBERS_MAX)),
+  info: v.optional(info),
+  strings: v.optional(v.array(text)),
+  tagSets: v.optional(v.array(counts)),
+  ids: members,
+  columns,
+  ...lists,
+});
+export type DeltaLine = v.InferOutput<typeof deltaLine>;
+
+const eventLine = v.object({
+  kind: v.literal("event"),
+  atMs: time,
+  /** One of `PoolEvent`'s kinds; a reader takes an unknown one for a note. */
+  event: text,
+  member: text,
+  by: text,
+  incarnation: count,
+  detail: text,
+  fault: v.exactOptional(count),
+  sequel: v.exactOptional(v.picklist(["undone", "confirms"])),
+  sentences,
+});
+export type EventLine = v.InferOutput<typeof eventLine>;
+
+/** The last line of a recording that was ended properly; `reason` says why it ended. */
+const endLine = v.object({ kind: v.literal("end"), atMs: time, reason: text });
+
+export const anyLine = v.variant("kind", [viewLine, deltaLine, eventLine, endLine]);
+export type AnyLine = v.InferOutput<typeof anyLine>;

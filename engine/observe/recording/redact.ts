@@ -1,0 +1,228 @@
+/**
+ * Removes names from a tape: members, addresses, datacenters and tags get pseudonyms, the same ones throughout. Times,
+ * states, incarnations, round trips and coordinates stay. Keys are never in a view, and so never in a recording.
+ */
+import { parseIp } from "../../base/address.ts";
+import { unreachable } from "../../base/assert.ts";
+import { withFacts } from "../../base/sentence.ts";
+import { textColumns, type MemberColumns } from "../../view/columns.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { PoolInfo, PoolView, ReportedRaft } from "../../view/view.ts";
+import { Pseudonyms } from "./pseudonyms.ts";
+import { withWords, type TapeEntry } from "./tape.ts";
+
+type Lists = Partial<Omit<ViewDelta, "rows" | "strings" | "tagSets" | "coordinates">>;
+
+/** Words in a pool's name that reveal nothing. */
+const PLAIN_WORDS = new Set(["", "lan", "wan", "LAN", "WAN", "api", "rpc", "http:", "https:", "pool"]);
+
+export class Redactor {
+  private readonly names: Pseudonyms;
+  private texts = 0;
+
+  /** `salt` must be random, have at least 16 bytes and be stored nowhere; otherwise somebody could try all addresses. */
+  constructor(salt: Uint8Array) {
+    this.names = new Pseudonyms(salt);
+  }
+
+  /** Of a sentence, only the facts are read. They come last, when the names of the rows are known. */
+  entry(entry: TapeEntry): TapeEntry {
+    return withWords(this.data(entry), (words) => withFacts(words, (fact) => redactFact(fact, this.names)));
+  }
+
+  private data(entry: TapeEntry): TapeEntry {
+    switch (entry.kind) {
+      case "view":
+        return { kind: "view", view: this.view(entry.view) };
+      case "delta":
+        return { kind: "delta", delta: this.delta(entry.delta) };
+      case "events":
+        return { kind: "events", events: entry.events.map((event) => this.event(event)) };
+      default:
+        return unreachable(entry);
+    }
+  }
+
+  private view(view: PoolView): PoolView {
+    this.texts = 0;
+    const { columns, count, strings } = view;
+    return { ...view, strings: this.strings(strings, columns, count), ...this.lists(view) };
+  }
+
+  private delta(delta: ViewDelta): ViewDelta {
+    const { rows, strings } = delta;
+    return { ...delta, strings: this.strings(strings, rows.columns, rows.ids.length), ...this.lists(delta) };
+  }
+
+  /** Hides every text that a row has in a column, whatever it looks like. */
+  private strings(strings: readonly string[], columns: MemberColumns, rows: number): string[] {
+    const named = new Set<number>();
+    for (const column of textColumns(columns)) {
+      for (let row = 0; row < rows; row += 1) named.add(column[row] ?? 0);
+    }
+    const first = this.texts;
+    this.texts += strings.length;
+    return strings.map((text, index) =>
+      named.has(first + index) ? this.names.of(text) : this.names.ofTag(text),
+    );
+  }
+
+  private lists({ info, vantages, edges, findings, raft }: Lists): Lists {
+    const idOf = (id: string): string => redactText(id, this.names, isOfId);
+    return {
+      ...(info === undefined ? {} : { info: this.info(info) }),
+      ...(vantages === undefined
+        ? {}
+        : { vantages: vantages.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
+      ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
+      ...(edges === undefined
+        ? {}
+        : {
+            edges: edges.map((edge) => ({
+              ...edge,
+              id: idOf(edge.id),
+              from: this.names.of(edge.from),
+              to: this.names.of(edge.to),
+              address: this.names.ofAddress(edge.address),
+            })),
+          }),
+      ...(findings === undefined
+        ? {}
+        : {
+            findings: findings.map((finding) => ({ ...finding, id: idOf(finding.id) })),
+          }),
+    };
+  }
+
+  /** The pool's name and id contain what the user typed, so every word of them counts as a name from here on. */
+  private info(info: PoolInfo): PoolInfo {
+    for (const word of `${info.id} ${info.name}`.split(/[\s/]+/)) {
+      if (!PLAIN_WORDS.has(word)) this.names.ofAddress(word.replace(/^\[|\]$/g, ""));
+    }
+    return {
+      ...info,
+      id: this.names.of(`id/${info.id}`),
+      name: `pool ${this.names.of(`name/${info.name}`)}`,
+    };
+  }
+
+  private raft({ vantage, readAtMs, peers }: ReportedRaft): ReportedRaft {
+    return {
+      vantage: this.names.ofAddress(vantage),
+      readAtMs,
+      peers: peers.map((peer) => ({
+        ...peer,
+        id: this.names.of(peer.id),
+        node: peer.node === "(unknown)" ? peer.node : this.names.of(peer.node),
+        address: this.names.ofAddress(peer.address),
+      })),
+    };
+  }
+
+  private event(event: PoolEvent): PoolEvent {
+    return { ...event, member: this.names.of(event.member), by: this.names.ofAddress(event.by) };
+  }
+}
+
+/**
+ * A fact of one word is a name. One of several is what an agent or the system said, or a whole sentence of a recording that has
+ * no `sentences`: there, common words stay. This lists what may stay, not what must go.
+ */
+function redactFact(fact: string, names: Pseudonyms): string {
+  return redactText(fact, names, (word) => fact.includes(" ") && isCommon(word.toLowerCase()));
+}
+
+/** `mix/P/dc1/dc2`, `edge/lan/dc1/dc2`. */
+function isOfId(word: string): boolean {
+  return /^(?:mix|edge|lan|wan|[PRWMHB])$/.test(word);
+}
+
+/** The characters of names and addresses; all others separate words. */
+const WORDS = /[\p{L}\p{N}_.\-:[\]%@]+/gu;
+const PUNCTUATION = /[.:,]+$/;
+const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:[\]]+):(\d{1,5})$/;
+/** Numbers, pseudonyms, and words of ours that have more than letters in them. */
+const HARMLESS = /^(\d+(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
+/** Words in Node's error messages about connections and files. */
+const ERRORS = new Set([
+  ...["ECONNREFUSED", "ECONNRESET", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EPIPE"],
+  ...["EADDRINUSE", "EADDRNOTAVAIL", "EACCES", "ENOSPC", "EROFS", "EAI_AGAIN", "getaddrinfo"],
+]);
+
+/** Checks every word: what is neither a number nor one that `mayStay` counts as a name. */
+function redactText(text: string, names: Pseudonyms, mayStay: (word: string) => boolean): string {
+  let plain = text;
+  for (const original of odd(names.originals)) plain = plain.replaceAll(original, names.of(original));
+  return plain.replace(WORDS, (word) => {
+    const tail = PUNCTUATION.exec(word)?.[0] ?? "";
+    return `${redactWord(word.slice(0, word.length - tail.length), names, mayStay)}${tail}`;
+  });
+}
+
+/** Names with spaces or other signs in them, which are not a single word. */
+function* odd(originals: Iterable<string>): Generator<string> {
+  for (const original of originals) if (!/^[\p{L}\p{N}_.\-:[\]%@]+$/u.test(original)) yield original;
+}
+
+function redactWord(word: string, names: Pseudonyms, mayStay: (word: string) => boolean): string {
+  if (word === "") return "";
+  const known = names.find(word);
+  if (known !== undefined) return known;
+  if (parseIp(word).ok) return names.of(word);
+  if (ENDPOINT.test(word)) return names.ofAddress(word);
+  return HARMLESS.test(word) || ERRORS.has(word) || mayStay(word) || !/[\p{L}\p{N}]/u.test(word)
+    ? word
+    : names.of(word);
+}
+
+function isCommon(word: string): boolean {
+  return COMMON.has(word) || COMMON.has(word.replace(/s$/, ""));
+}
+
+/** Common words of error messages, and of the texts in recordings without `sentences`. Redaction hides all others. */
+const VOCABULARY = `
+a about above accept accepted acl add added address addresses after again agent ahead aimed alertmanager
+alerts algorithm alive all allowed alone already also always among an and announced another answer answered
+any anymore anything apart api appear appeared apply are array ask asked asking at auth away b back basic be
+became because become been before began begin behind being belong between bigint block blocked body boolean
+bootstrap both bridge bridging brought busy but by byte ca called came can cannot carry catalog certain
+certificate change changed characters check checksum choose claimed claims client clock closed closes cluster
+code collect come command common compare compound compress compressed compression config configuration
+configured confirmed conflict conflicting connect connection consisted consul container coordinates correct
+cortex cost could count crash crashes curl current cut damaged dashes data datacenter datagrams declared
+decompresses decrypt deeper defined delay delete deleted deleting describe destname detach detached detaching
+details diagnose did didn differ different digits directory disk dns do docker does doesn don dots down
+dropped duplicated during each early edge elect elected else empty encrypt encrypted encryption end ended
+endpoint enterprise env envelope environments error even eventmember ever every exchanging excluded exists
+expect expected expired expr fail failed failing failure federated few field file finally find fingerprint
+finish firewall first fit folder follow for force-leave force-left forget forgotten found frame free from
+front ftp full gave gets give given go goes gone good gossip gossiped gracefully grpc guest h had half-mixed
+happens harmless has have header health healthy heard hears heartbeats held here hide history hits holds host
+hostname hours how http id if in index info inside instance instead integer intended into ip is isn it itself
+jobs join joined joining journalctl json jumped just kafka keep kept key keygen keyring kill kind know known
+label lamport lan lane lanekeeper laptop larger last later lead leader least leave leaving left leftmembers
+length lets letters levels lies limits line list list-peers listed listen live log loki long longer look
+loopback loses loss lost lstart lzw m machine mail majority make management many map marked may meant meets
+member memberlist mended merge merged message mimir mingled minute missed missing mix mixed mixes mode more
+most move must name named need needed neither nested network never new next no nobody node nomad none nor not
+notes nothing now number observe observed observer observing of off often old on once one one-sided only open
+operator or order other otherwise ours out outage outdated output outside over overwritten own p packet
+padding page part partition passing passphrase paste path pause paused payload peer pem people permission
+ping pkcs plain plan point policy pool port poses primary probably probed products program proxy put
+pyroscope queries question quorum quota r raft raise range re-added reach reached read read-only readable
+reading real reason receive received reconnect redirects refers refusal refused refuses region registered
+rejected remote remove remove-peer removing rename renew reply report reported request requested requires
+resolvable resolved rest restart returns reverse review ring rogue role rolled rolling room rotation round
+route rows rpc rule run runbook running s same save say scale scraper scripts second see seed seen segment
+sender sending sends sense sent separate serf server service set setting several sh shadow share shared short
+should shouldn show shown side signed silences silent size skips sleep slow small smaller snappy snapshot so
+some somebody sooner sourcenode split ssh stands start started state status stays steps still stood stop
+stopped stranger stream struct such suspect suspicion system t tag take taken tcp tell tempo terminal text
+than that the their them themselves then there these they this those three through time tls to together token
+told too trace tries trigger true trusted try turn twice two type udp under unencrypted unknown unmix unpacks
+unset until up use used user usually valid value verification verifies version vote voter vs w wait waited
+waiting wan warns was watched watching way we well went were what when where whether which whichever while
+who whoever whole whose window with within without would write wrong wrote yet you your zone denied
+`;
+const COMMON = new Set(VOCABULARY.split(/\s+/));

@@ -1,0 +1,203 @@
+/** Writes what it hears as lines of a recording, until a limit is reached. The caller decides where the lines go. */
+import { ENGLISH, textOf, type Sentence } from "../../base/sentence.ts";
+import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { PoolView, Vantage } from "../../view/view.ts";
+import {
+  RECORDING_VERSION,
+  savedName,
+  type AnyLine,
+  type DeltaLine,
+  type EventLine,
+  type HeaderLine,
+  type LineColumns,
+  type LineVantage,
+  type ViewLine,
+} from "./line.ts";
+import type { Redactor } from "./redact.ts";
+import { timeOf, withWords, type Tape, type TapeEntry } from "./tape.ts";
+
+export interface WriterOptions {
+  /** The program that writes, such as "lanekeeper 0.1.0". */
+  readonly tool: string;
+  readonly startedAtMs: number;
+  /** Without one, names, addresses and tags are written as they are. */
+  readonly redactor: Redactor | undefined;
+  /** Limit in characters; when it is reached, the recording is ended properly. */
+  readonly lengthMax: number;
+  /** Limit in ms; none if absent. */
+  readonly durationMsMax?: number;
+}
+
+/** Largest recording, in characters: enough for hours of a pool of 10,000. */
+export const RECORDING_LENGTH_MAX = 512 * 1_048_576;
+
+export class RecordingWriter implements Tape {
+  private readonly encoder = new LineEncoder();
+  /** Characters so far. */
+  length = 0;
+  private hasEnded = false;
+  private lastMs: number;
+
+  constructor(
+    private readonly write: (line: string) => void,
+    private readonly options: WriterOptions,
+    /** Called once, with the limit that was reached. */
+    private readonly onFull: (limit: "size" | "time") => void = () => undefined,
+  ) {
+    const { tool, startedAtMs, redactor } = options;
+    this.lastMs = startedAtMs;
+    this.put({
+      lanekeeper: "recording",
+      version: RECORDING_VERSION,
+      tool,
+      startedAtMs,
+      redacted: redactor !== undefined,
+    });
+  }
+
+  hear(entry: TapeEntry): void {
+    if (this.hasEnded) return;
+    this.lastMs = Math.max(this.lastMs, timeOf(entry) ?? 0);
+    const { redactor, lengthMax } = this.options;
+    const shown = redactor === undefined ? entry : redactor.entry(entry);
+    for (const line of this.encoder.lines(shown)) this.put(line);
+    if (this.length < lengthMax) return;
+    this.end("the largest size was reached");
+    this.onFull("size");
+  }
+
+  /** Call this now and then, because time also passes while nothing is heard. */
+  tick(nowMs: number): void {
+    const { startedAtMs, durationMsMax = Infinity } = this.options;
+    if (this.hasEnded || nowMs - startedAtMs < durationMsMax) return;
+    this.end("the longest time was reached");
+    this.onFull("time");
+  }
+
+  end(reason: string): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.put({ kind: "end", atMs: this.lastMs, reason });
+  }
+
+  private put(line: AnyLine | HeaderLine): void {
+    const text = JSON.stringify(line);
+    this.length += text.length + 1;
+    this.write(text);
+  }
+}
+
+// Encodes entries of a tape as lines of a recording. Leaves out the answers of vantages that have not changed.
+
+export class LineEncoder {
+  private answers = new Map<string, Uint8Array>();
+
+  /** Texts are written in English, and once more as data, so that a reader can translate and redact them. */
+  lines(entry: TapeEntry): AnyLine[] {
+    const entries =
+      entry.kind === "events" ? entry.events.map((event) => ({ ...entry, events: [event] })) : [entry];
+    return entries.flatMap((each): AnyLine[] => {
+      const sentences = new Map<string, Sentence>();
+      const plain = withWords(each, (words) => {
+        const text = textOf(words, ENGLISH);
+        if (typeof words !== "string") sentences.set(text, words);
+        return text;
+      });
+      const lines =
+        plain.kind === "events"
+          ? plain.events.map(eventLine)
+          : [plain.kind === "view" ? this.view(plain.view) : this.delta(plain.delta)];
+      return sentences.size === 0
+        ? lines
+        : lines.map((line) => ({ ...line, sentences: [...sentences.values()] }));
+    });
+  }
+
+  private view({ atMs, count, columns, vantages, coordinates, ...rest }: PoolView): ViewLine {
+    this.answers = new Map();
+    // The reader counts revisions itself; undefined fields are not printed.
+    const lists = editable({ ...rest, revision: undefined, coordinates: [...coordinates] });
+    return {
+      kind: "view",
+      atMs,
+      count,
+      ...lists,
+      columns: lineColumns(columns, count, atMs),
+      vantages: this.vantages(vantages),
+    };
+  }
+
+  private delta({ atMs, count, rows, vantages, strings, tagSets, ...rest }: ViewDelta): DeltaLine {
+    const { ids, columns } = rows;
+    return {
+      kind: "delta",
+      atMs,
+      count,
+      ...(strings.length === 0 ? {} : { strings: [...strings] }),
+      ...(tagSets.length === 0 ? {} : { tagSets: editable(tagSets) }),
+      ids: [...ids],
+      columns: lineColumns(columns, ids.length, atMs),
+      ...editable({ ...rest, revision: undefined }),
+      ...(vantages === undefined ? {} : { vantages: this.vantages(vantages) }),
+    };
+  }
+
+  private vantages(vantages: readonly Vantage[]): LineVantage[] {
+    const lines = vantages.map((vantage) => {
+      const { states, incarnations, address, ...rest } = vantage;
+      const isSame = this.answers.get(address) === states;
+      const answer = isSame ? {} : { states: digits(states), incarnations: [...incarnations] };
+      return { address, ...editable({ ...rest, strays: undefined, partitions: undefined }), ...answer };
+    });
+    this.answers = new Map(vantages.map(({ address, states }) => [address, states]));
+    return lines;
+  }
+}
+
+function eventLine({ kind, atMs, member, by, incarnation, detail, fault, sequel }: PoolEvent): EventLine {
+  const links = { ...(fault === undefined ? {} : { fault }), ...(sequel === undefined ? {} : { sequel }) };
+  return { kind: "event", event: kind, atMs, member, by, incarnation, detail: textOf(detail), ...links };
+}
+
+type Editable<T> = T extends Sentence
+  ? never
+  : T extends readonly (infer Item)[]
+    ? number extends T["length"]
+      ? Editable<Item>[]
+      : { -readonly [K in keyof T]: Editable<T[K]> }
+    : T extends object
+      ? { -readonly [K in keyof T]: Editable<T[K]> }
+      : T;
+
+/** Only changes the type: lines are printed, never changed, and their sentences are text by now. */
+function editable<T>(value: T): Editable<T> {
+  return value as Editable<T>;
+}
+
+function lineColumns(columns: MemberColumns, count: number, atMs: number): LineColumns {
+  const saved = COLUMN_LIST.map(([name, kind]) => {
+    const rows = columns[name].subarray(0, (kind.width ?? 1) * count);
+    return [savedName(name, kind), savedColumn(rows, kind, atMs)] as const;
+  });
+  return Object.fromEntries(saved);
+}
+
+function savedColumn(rows: Numbers, { holds }: ColumnKind, atMs: number): string | (number | null)[] {
+  switch (holds) {
+    case "state":
+      return digits(rows);
+    case "duration":
+      return Array.from(rows, (ms) => (Number.isFinite(ms) ? Math.round(ms * 1_000) / 1_000 : null));
+    case "time":
+      // 0, an unknown time, must stay exactly 0 when it is read, although `atMs` has a fraction.
+      return Array.from(rows, (ms) => (ms === 0 ? atMs : Math.round(atMs - ms)));
+    default:
+      return Array.from(rows);
+  }
+}
+
+function digits(states: Numbers): string {
+  return states.join("");
+}

@@ -1,0 +1,173 @@
+/** What a member says of itself by its tags, in one form for Consul, Nomad and Serf. */
+import { textFromBytes } from "../../base/bytes.ts";
+import { hideIn } from "../../base/hideSecrets.ts";
+import { decodeSerfPushPull } from "../serf/pushPullMessage.ts";
+import { OBSERVER_TAGS } from "./tags.ts";
+
+/** Who wrote the tags; `serf` is any agent that is neither Consul nor Nomad. */
+export type Product = "consul" | "nomad" | "serf";
+export type Role = "server" | "client" | "unknown";
+
+/** A member's tags. Records made from network data have no prototype. */
+export type TagRecord = Readonly<Record<string, string | undefined>>;
+
+/** What the tags say. A missing text is "", a missing number is 0. */
+export interface AgentFacts {
+  readonly product: Product;
+  readonly role: Role;
+  readonly datacenter: string;
+  /** Nomad's region: the part of a member's name after the dot. */
+  readonly region: string;
+  readonly segment: string;
+  /** Consul Enterprise's admin partition; "" for the default one. */
+  readonly partition: string;
+  /** Release, such as `1.8.7`, without prerelease or revision. */
+  readonly build: string;
+  /** Consul's or Nomad's node id, which a machine keeps for its whole life. */
+  readonly nodeId: string;
+  readonly raftVersion: number;
+  /** How many servers it waits for before the first election; 0 if it does not say. */
+  readonly expect: number;
+  /** The server is configured to elect itself as leader. */
+  readonly isBootstrap: boolean;
+  readonly rpcPort: number;
+  /** The server's port in the WAN pool. Only its LAN tags have this: without it, the tags are those of the WAN pool. */
+  readonly wanJoinPort: number;
+  /** A server of Consul says that it has no ACLs, so that none hide anybody. */
+  readonly hasNoAcls: boolean;
+  /** The tag `env`, `environment` or `stage` of a plain Serf agent. */
+  readonly environment?: string;
+  /** Its tag `cluster`. */
+  readonly cluster?: string;
+  /** It is Lanekeeper, which joined as a member. */
+  readonly isObserver?: true;
+}
+
+/** Facts of a member of which no tags are known. */
+export const NO_FACTS: AgentFacts = {
+  product: "serf",
+  role: "unknown",
+  datacenter: "",
+  region: "",
+  segment: "",
+  partition: "",
+  build: "",
+  nodeId: "",
+  raftVersion: 0,
+  expect: 0,
+  isBootstrap: false,
+  rpcPort: 0,
+  wanJoinPort: 0,
+  hasNoAcls: false,
+};
+
+// Reads tags as numbers and releases. An invalid value counts as missing.
+
+/** A whole number; 0 if the tag is missing or invalid. */
+function numberTag(tags: TagRecord, key: string): number {
+  const text = tags[key] ?? "";
+  return /^\d{1,9}$/.test(text) ? Number(text) : 0;
+}
+
+/** `1.20.1` for the tag `1.20.1+ent:abc`; "" if it has no release. Source: consul agent/metadata/build.go, Build. */
+export function releaseTag(tags: TagRecord, key: string): string {
+  return /\d+\.\d+\.\d+/.exec((tags[key] ?? "").slice(0, 100))?.[0] ?? "";
+}
+
+// Tells what a member is by its Serf tags, for every product. Nothing is guessed from names or ports.
+
+/** Reads the tags of one member. */
+export function agentFacts(tags: TagRecord): AgentFacts {
+  const role = tags["role"] ?? "";
+  // Others call a role `node` too, but only Consul's agents tell their protocol and datacenter beside it.
+  const isConsul = tags["vsn"] !== undefined || tags["dc"] !== undefined || tags["build"] !== undefined;
+  if ((role === "consul" || role === "node") && isConsul) return consulFacts(tags);
+  return role === "nomad" ? nomadFacts(tags) : plainSerfFacts(tags);
+}
+
+/** The tags that Consul and Nomad have in common. */
+function sharedFacts(tags: TagRecord): AgentFacts {
+  return {
+    ...NO_FACTS,
+    datacenter: tags["dc"] ?? "",
+    build: releaseTag(tags, "build"),
+    nodeId: tags["id"] ?? "",
+    raftVersion: numberTag(tags, "raft_vsn"),
+    expect: numberTag(tags, "expect"),
+    isBootstrap: tags["bootstrap"] !== undefined,
+    rpcPort: numberTag(tags, "port"),
+  };
+}
+
+/** Tags of a Serf agent outside Consul and Nomad. Users choose them freely; `dc` and `datacenter` are common. */
+function plainSerfFacts(tags: TagRecord): AgentFacts {
+  const isObserver = OBSERVER_TAGS.every(([name, value]) => tags[name] === value);
+  const environment = tags["env"] ?? tags["environment"] ?? tags["stage"];
+  const cluster = tags["cluster"];
+  return {
+    ...NO_FACTS,
+    // Findings repeat these three.
+    ...(environment === undefined ? {} : { environment: hideIn("env", environment) }),
+    ...(cluster === undefined ? {} : { cluster: hideIn("cluster", cluster) }),
+    datacenter: hideIn("dc", tags["dc"] ?? tags["datacenter"] ?? ""),
+    ...(isObserver ? { isObserver } : {}),
+  };
+}
+
+// Consul's tags. Source: consul agent/consul/server_serf.go, client_serf.go; agent/metadata/server.go, IsConsulServer.
+
+/** The ports that an agent listens on unless it is told otherwise. Source: consul agent/config/default.go. */
+export const CONSUL_PORTS = { rpc: 8300, lan: 8301, wan: 8302 } as const;
+
+/** Facts of a member whose role is `consul` or `node`. */
+function consulFacts(tags: TagRecord): AgentFacts {
+  return {
+    ...sharedFacts(tags),
+    product: "consul",
+    role: tags["role"] === "node" ? "client" : isServer(tags) ? "server" : "unknown",
+    segment: tags["segment"] ?? "",
+    partition: partitionName(tags["ap"]),
+    wanJoinPort: numberTag(tags, "wan_join_port"),
+    hasNoAcls: tags["acls"] === "0",
+  };
+}
+
+/** Only some releases write the default partition out, and the Community Edition refuses commands that name one. */
+export function partitionName(written = ""): string {
+  return written === "default" ? "" : written;
+}
+
+/** Consul believes a server only when port, protocol and build can be read. */
+function isServer(tags: TagRecord): boolean {
+  return numberTag(tags, "port") > 0 && numberTag(tags, "vsn") > 0 && releaseTag(tags, "build") !== "";
+}
+
+/**
+ * Who leads, by what Serf carries in a push/pull: a new leader announces itself in its LAN pool.
+ * Source: consul agent/consul/leader.go, newLeaderEvent.
+ */
+export function leaderIn(userState: Uint8Array): string | undefined {
+  const state = decodeSerfPushPull(userState);
+  if (!state.ok) return undefined;
+  const news = state.value.events.flatMap(({ time, events }) =>
+    events.filter(({ name }) => name === "consul:new-leader").map(({ payload }) => ({ time, payload })),
+  );
+  const [last] = news.sort((a, b) => b.time - a.time);
+  return last === undefined ? undefined : textFromBytes(last.payload);
+}
+
+// Nomad's tags. Only servers gossip, all regions in one pool, under the name `node.region`.
+// Source: nomad nomad/server.go, setupSerf; nomad/util.go, isNomadServer.
+
+/** The ports that an agent listens on unless it is told otherwise. Source: nomad command/agent/config.go, DefaultConfig. */
+export const NOMAD_PORTS = { http: 4646, rpc: 4647, gossip: 4648 } as const;
+
+/** Facts of a member whose role is `nomad`. */
+function nomadFacts(tags: TagRecord): AgentFacts {
+  return {
+    ...sharedFacts(tags),
+    product: "nomad",
+    role: numberTag(tags, "port") > 0 ? "server" : "unknown",
+    region: tags["region"] ?? "",
+  };
+}

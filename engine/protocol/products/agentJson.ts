@@ -1,0 +1,256 @@
+/**
+ * Reads the bodies of Consul's HTTP API, as far as they concern gossip. Each reader takes JSON text and returns plain
+ * values, or a sentence that says what is wrong with the text.
+ * Source: consul agent/agent_endpoint.go, operator_endpoint.go, coordinate_endpoint.go; api/agent.go.
+ */
+import { parseIp } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+import { DIMENSIONS, type VivaldiCoordinate } from "../serf/coordinate.ts";
+import { SERF_STATUSES, type ListedMember, type SerfStatus, type Tags } from "../serf/tags.ts";
+import {
+  asList,
+  asRecord,
+  asText,
+  asUint,
+  field,
+  parseJson,
+  type JsonRecord,
+} from "../../base/foreignJson.ts";
+
+/** Most members that are taken from one answer. */
+export const LISTED_MEMBERS_MAX = 100_000;
+
+/** What `/v1/agent/self` says about the agent that answers. */
+export interface ConsulSelf {
+  readonly nodeName: string;
+  readonly datacenter: string;
+  /** The agent's admin partition in Consul Enterprise; "" if it names none. */
+  readonly partition: string;
+  readonly lan: SerfStats | undefined;
+  /** Servers only: clients are in no WAN pool. */
+  readonly wan: SerfStats | undefined;
+}
+
+/** Serf's own count of one pool. */
+export interface SerfStats {
+  /** All members that it remembers, including failed and left ones. */
+  readonly members: number;
+  readonly isEncrypted: boolean;
+  /** Its Lamport clock, which each join and leave moves. */
+  readonly clock: number | undefined;
+}
+
+/** A server of Raft's configuration. */
+export interface ConsulRaftPeer {
+  readonly id: string;
+  readonly node: string;
+  readonly address: string;
+  readonly voter: boolean;
+  readonly leader: boolean;
+}
+
+/** `/v1/agent/members`; undefined for `null`, which clients answer about the WAN. */
+export function readAgentMembers(text: string): Result<readonly ListedMember[] | undefined, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  if (json.value === null) return ok(undefined);
+  const list = asList(json.value);
+  return list === undefined ? fail(t`the body is no list of members`) : membersOf(list);
+}
+
+function membersOf(list: readonly unknown[]): Result<readonly ListedMember[], string> {
+  if (list.length > LISTED_MEMBERS_MAX) return fail(t`it lists ${list.length} members, more than are read`);
+  const members: ListedMember[] = [];
+  for (const entry of list) {
+    const member = readMember(asRecord(entry));
+    if (member === undefined) return fail(t`the body is a list, but not of members`);
+    members.push(member);
+  }
+  return ok(members);
+}
+
+/** What `/v1/agent/members` of Nomad's API says. Source: nomad api/agent.go. */
+export interface NomadMembers {
+  /** Name of the server that answers, `node.region`. */
+  readonly self: string;
+  readonly members: readonly ListedMember[];
+}
+
+export function readNomadMembers(text: string): Result<NomadMembers, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const record = asRecord(json.value);
+  const region = asText(field(record, "ServerRegion"));
+  const list = asList(field(record, "Members"));
+  if (region === undefined || list === undefined) return fail(t`the body is no member list of Nomad`);
+  const members = membersOf(list);
+  return members.ok
+    ? ok({ self: `${asText(field(record, "ServerName")) ?? ""}.${region}`, members: members.value })
+    : members;
+}
+
+/** Serf's count in `/v1/agent/self` of Nomad, whose servers are in one pool. */
+export function readNomadStats(text: string): Result<SerfStats, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const stats = readStats(asRecord(field(asRecord(field(asRecord(json.value), "stats")), "serf")));
+  return stats === undefined ? fail(t`the body does not describe a server of Nomad`) : ok(stats);
+}
+
+/** `/v1/agent/self`. */
+export function readSelf(text: string): Result<ConsulSelf, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const self = asRecord(json.value);
+  const config = asRecord(field(self, "Config"));
+  const nodeName = asText(field(config, "NodeName"));
+  if (nodeName === undefined) return fail(t`the body does not describe an agent of Consul`);
+  const stats = asRecord(field(self, "Stats"));
+  return ok({
+    nodeName,
+    datacenter: asText(field(config, "Datacenter")) ?? "",
+    partition: asText(field(config, "Partition")) ?? "",
+    lan: readStats(asRecord(field(stats, "serf_lan"))),
+    wan: readStats(asRecord(field(stats, "serf_wan"))),
+  });
+}
+
+/**
+ * Whether a server's Raft log has ever had an entry, as `/v1/agent/self` of Consul or Nomad says: a new server gets its
+ * first one from a leader. Undefined for a client.
+ */
+export function readHasRaftData(text: string): Result<boolean | undefined, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const self = asRecord(json.value);
+  const stats = asRecord(field(self, "Stats") ?? field(self, "stats"));
+  const raft = asRecord(field(stats, "raft"));
+  const counts = ["last_log_index", "last_snapshot_index"].map((name) => asText(field(raft, name)));
+  return ok(counts.includes(undefined) ? undefined : counts.some((count) => count !== "0"));
+}
+
+/** `/v1/operator/raft/configuration`. */
+export function readRaft(text: string): Result<readonly ConsulRaftPeer[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const servers = asList(field(asRecord(json.value), "Servers"));
+  if (servers === undefined) return fail(t`the body is no Raft configuration`);
+  const peers: ConsulRaftPeer[] = [];
+  for (const entry of servers) {
+    const server = asRecord(entry);
+    const id = asText(field(server, "ID"));
+    const address = asText(field(server, "Address"));
+    if (id === undefined || address === undefined) return fail(t`a Raft peer has no id or no address`);
+    const node = asText(field(server, "Node")) ?? "";
+    const [voter, leader] = [field(server, "Voter") === true, field(server, "Leader") === true];
+    peers.push({ id, node, address, voter, leader });
+  }
+  return ok(peers);
+}
+
+/** `/v1/status/leader`: `ip:port`, "" while there is none. */
+export function readLeader(text: string): Result<string, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const leader = asText(json.value);
+  return leader === undefined ? fail(t`the body is no leader's address`) : ok(leader);
+}
+
+/** `/v1/regions`, which only Nomad has, and which it tells without a token. */
+export function readRegions(text: string): Result<readonly unknown[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const regions = asList(json.value);
+  const isNamed = regions?.every((region) => asText(region) !== undefined) === true;
+  return regions === undefined || !isNamed ? fail(t`the body is no list of regions`) : ok(regions);
+}
+
+/** `/v1/coordinate/nodes`: by node name, seconds. Entries that are no coordinates are left out. */
+export function readCoordinates(
+  text: string,
+): Result<readonly (readonly [string, VivaldiCoordinate])[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const list = asList(json.value);
+  if (list === undefined) return fail(t`the body is no list of coordinates`);
+  return ok(
+    list.flatMap((entry) => {
+      const record = asRecord(entry);
+      const node = asText(field(record, "Node"));
+      const coordinate = readCoordinate(asRecord(field(record, "Coord")));
+      return node === undefined || coordinate === undefined ? [] : [[node, coordinate] as const];
+    }),
+  );
+}
+
+/** Reads the fields directly: a list has thousands of members, and `field` would make this much slower. */
+function readMember(record: JsonRecord = {}): ListedMember | undefined {
+  const name = asText(record["Name"]);
+  const status = statusOf(record["Status"]);
+  if (name === undefined || status === undefined) return undefined;
+  return {
+    name,
+    ip: canonicalIp(asText(record["Addr"]) ?? ""),
+    port: asUint(record["Port"], 65_535),
+    status,
+    tags: readTags(asRecord(record["Tags"]) ?? {}),
+    versions: [
+      asUint(record["ProtocolMin"], 255),
+      asUint(record["ProtocolMax"], 255),
+      asUint(record["ProtocolCur"], 255),
+      asUint(record["DelegateMin"], 255),
+      asUint(record["DelegateMax"], 255),
+      asUint(record["DelegateCur"], 255),
+    ],
+  };
+}
+
+/** Consul writes a number, Nomad the word. */
+function statusOf(value: unknown): SerfStatus | undefined {
+  if (typeof value === "number") return SERF_STATUSES[value] ?? "none";
+  return SERF_STATUSES.find((status) => status === value);
+}
+
+function readTags(record: JsonRecord): Tags {
+  const tags: [string, string][] = [];
+  for (const key of Object.keys(record)) {
+    const value = record[key];
+    if (typeof value === "string") tags.push([key, value]);
+  }
+  return tags;
+}
+
+/** Agents write IPv4 addresses in canonical form. A list has thousands, and this pattern is much faster than parsing. */
+const CANONICAL_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+
+function canonicalIp(text: string): string {
+  if (CANONICAL_IPV4.test(text)) return text;
+  const ip = parseIp(text);
+  return ip.ok ? ip.value : "";
+}
+
+/** Serf writes its statistics as texts. */
+function readStats(stats: JsonRecord | undefined): SerfStats | undefined {
+  const members = Number(asText(field(stats, "members")) ?? NaN);
+  if (!Number.isInteger(members) || members < 0) return undefined;
+  return {
+    members,
+    isEncrypted: field(stats, "encrypted") === "true",
+    clock: readClock(field(stats, "member_time")),
+  };
+}
+
+/** Serf writes its clocks as texts. */
+export function readClock(text: unknown): number | undefined {
+  return typeof text === "string" && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
+function readCoordinate(record: JsonRecord | undefined): VivaldiCoordinate | undefined {
+  const vec = (asList(field(record, "Vec")) ?? []).map(Number);
+  const [error = NaN, adjustment = NaN, height = NaN] = ["Error", "Adjustment", "Height"].map((name) =>
+    Number(field(record, name)),
+  );
+  const isFinite = [...vec, error, adjustment, height].every(Number.isFinite);
+  return vec.length === DIMENSIONS && isFinite ? { vec, error, adjustment, height } : undefined;
+}

@@ -1,0 +1,69 @@
+/** Parses the address of an HTTP API as people write it: `10.1.0.4`, `consul.example:8500`, `https://consul.example/x`. */
+import { parseHostPort } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+
+export interface ApiUrl {
+  /** Without a slash at its end. */
+  readonly url: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The port of an address that names none. */
+export interface UsualPorts {
+  readonly http: number;
+  readonly https: number;
+}
+
+/** An address without its login, so that it can be shown. */
+export interface BareUrl {
+  readonly text: string;
+  /** `name:password`; "" if the address has none. */
+  readonly login: string;
+}
+
+/** Takes the login out of `https://name:password@consul.example`. The error repeats nothing of it. */
+export function splitLogin(text: string): Result<BareUrl, string> {
+  const [scheme = ""] = /^\s*(?:[a-z]+:\/\/)?/i.exec(text) ?? [];
+  const rest = text.slice(scheme.length);
+  const at = rest.lastIndexOf("@");
+  if (at < 0 || /^\s*unix:/i.test(scheme)) return ok({ text, login: "" });
+  const written = rest.slice(0, at);
+  const decoded = /[/?#]/.test(written) ? undefined : percentDecoded(written);
+  return decoded === undefined
+    ? fail(
+        t`The login in the address can't be read. Write / as %2F, ? as %3F, # as %23 and % as %25 in a password`,
+      )
+    : ok({ text: scheme + rest.slice(at + 1), login: decoded.includes(":") ? decoded : `${decoded}:` });
+}
+
+function percentDecoded(text: string): string | undefined {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return undefined;
+  }
+}
+
+const CONSUL: UsualPorts = { http: 8500, https: 8501 };
+
+/** The scheme is `https` if `isTlsAsked`, even where `http://` is written: a token must not go out in clear then. */
+export function parseApiUrl(text: string, isTlsAsked = false, usual = CONSUL): Result<ApiUrl, string> {
+  const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
+  if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);
+  const [, scheme = "http", authority = "", path = ""] = match;
+  const written = scheme.toLowerCase();
+  if (written !== "http" && written !== "https")
+    return fail(t`"${scheme}://" is not read; write http:// or https://`);
+  if (authority.includes("@"))
+    return fail(
+      t`A name or password does not belong into the address: set CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH; the token is asked for by itself`,
+    );
+  const lower = isTlsAsked ? "https" : written;
+  const place = parseHostPort(authority, usual[lower]);
+  if (!place.ok) return place;
+  const { host, port } = place.value;
+  const shownHost = host.includes(":") ? `[${host}]` : host;
+  return ok({ url: `${lower}://${shownHost}:${port}${path.replace(/\/+$/, "")}`, host, port });
+}

@@ -1,0 +1,350 @@
+/**
+ * What this node believes about each member. Alive, suspect and dead messages come from gossip, push/pull or our own
+ * probes. They change the table and are passed on; if they are about us and wrong, we refute them.
+ *
+ *     alive ──suspect──▶ suspect ──time is up──▶ dead ──some time──▶ forgotten
+ *       ▲                   │                      │
+ *       └── alive, higher incarnation ─────────────┘        a dead message killing its own sender: left
+ *
+ * Source: SWIM §4.2; memberlist state.go aliveNode, suspectNode, deadNode, refute, mergeState.
+ */
+import { cidrContains } from "../../base/address.ts";
+import { sameBytes } from "../../base/bytes.ts";
+import type { Outbox } from "../../base/machine.ts";
+import type { Random } from "../../base/random.ts";
+import type { Instant } from "../../base/time.ts";
+import type { Alive, Dead, HeardAlive, PushPullNode, Suspect, Versions } from "../wire/messages.ts";
+import type { Awareness } from "./awareness.ts";
+import type { TransmitLimitedQueue } from "./broadcasts.ts";
+import type { Part, SwimCodec } from "./codec.ts";
+import { suspicionTimeoutMs, type SwimConfig } from "./config.ts";
+import type { SwimDelegate } from "./delegate.ts";
+import type { AccusationKind, SwimEvent } from "./events.ts";
+import { sameVersions, type Identity } from "./identities.ts";
+import type { MemberTable } from "./members.ts";
+import { Suspicion, Suspicions } from "./suspicion.ts";
+import type { Sleeper } from "./timers.ts";
+
+type Out = Outbox<SwimEvent>;
+
+interface MembershipParts {
+  readonly delegate: SwimDelegate;
+  readonly broadcasts: TransmitLimitedQueue<Part>;
+  readonly awareness: Awareness;
+  readonly random: Random;
+  readonly codec: SwimCodec;
+  readonly joinGossip: JoinGossip | undefined;
+}
+
+export class Membership implements Sleeper {
+  /** Set when we leave: from then on, we refute nothing about ourselves. */
+  hasLeft = false;
+  readonly heardBefore = new HeardBefore();
+  private readonly suspicions = new Suspicions();
+  private ownIncarnation = 0;
+
+  constructor(
+    private readonly name: string,
+    readonly table: MemberTable,
+    private readonly config: SwimConfig,
+    private readonly parts: MembershipParts,
+  ) {}
+
+  /** When the first suspicion runs out. */
+  get deadline(): Instant {
+    return this.suspicions.deadline;
+  }
+
+  get suspectCount(): number {
+    return this.suspicions.size;
+  }
+
+  /** Declares members dead whose suspicion has run out. */
+  due(now: Instant, out: Out): void {
+    for (const id of this.suspicions.expired(now)) {
+      const { name } = this.table.identity(id);
+      const incarnation = this.table.incarnation(id);
+      this.dead(now, { kind: "dead", incarnation, node: name, from: this.name }, out);
+    }
+  }
+
+  nextIncarnation(): number {
+    this.ownIncarnation = (this.ownIncarnation + 1) >>> 0;
+    return this.ownIncarnation;
+  }
+
+  /** Announces ourselves: at the start, and again when our meta changed. */
+  announce(now: Instant, alive: Alive, out: Out, onFinished?: () => void): void {
+    this.handleAlive(now, alive, out, { isBootstrap: true, onFinished });
+  }
+
+  /** Returns whether the message is settled: hearing it again would change nothing. */
+  alive(now: Instant, alive: HeardAlive, out: Out): boolean {
+    const refusal = this.refusalOf(alive);
+    if (refusal === undefined) {
+      return this.handleAlive(now, alive, out, { isBootstrap: false, onFinished: undefined });
+    }
+    out.event({ kind: "aliveRefused", name: alive.node, reason: refusal });
+    return false;
+  }
+
+  suspect(now: Instant, suspect: Suspect, out: Out): void {
+    const { table } = this;
+    const id = table.find(suspect.node);
+    if (id < 0 || suspect.incarnation < table.incarnation(id)) return;
+    const open = this.suspicions.get(id);
+    if (open !== undefined) return this.confirm(id, open, suspect, out);
+    if (!table.isAlive(id)) return;
+    if (suspect.node === this.name) {
+      return this.refute(id, suspect.incarnation, "suspect", suspect.from, out);
+    }
+    this.spread(suspect.node, suspect);
+    table.setIncarnation(id, suspect.incarnation);
+    table.setState(id, "suspect", now);
+    this.open(now, id, suspect, out);
+  }
+
+  /** Source: state.go deadNode. `onFinished` is called when our own goodbye has been spread. */
+  dead(now: Instant, dead: Dead, out: Out, onFinished?: () => void): void {
+    const { table } = this;
+    const id = table.find(dead.node);
+    if (id < 0 || dead.incarnation < table.incarnation(id)) return;
+    this.suspicions.delete(id);
+    if (table.isDeadOrLeft(id)) return;
+    if (dead.node === this.name && !this.hasLeft) {
+      return this.refute(id, dead.incarnation, "dead", dead.from, out);
+    }
+    this.spread(dead.node, dead, onFinished);
+    table.setIncarnation(id, dead.incarnation);
+    table.setState(id, dead.node === dead.from ? "left" : "dead", now);
+    out.event({ kind: "memberDead", member: table.member(id), from: dead.from });
+  }
+
+  /**
+   * Merges the other side's table. A member that is dead there only becomes suspect here: the other side may be wrong,
+   * or late.
+   * Source: state.go mergeState.
+   */
+  merge(now: Instant, rows: readonly PushPullNode[], out: Out): void {
+    for (const { name, ip, port, meta, incarnation, state, versions } of rows) {
+      switch (state) {
+        case "alive":
+          this.alive(now, { kind: "alive", incarnation, node: name, ip, port, meta, versions }, out);
+          break;
+        case "left":
+          this.dead(now, { kind: "dead", incarnation, node: name, from: name }, out);
+          break;
+        case "dead":
+        case "suspect":
+          this.suspect(now, { kind: "suspect", incarnation, node: name, from: this.name }, out);
+          break;
+      }
+    }
+  }
+
+  /** Removes members that are long dead, each time a pass over the table begins. Source: state.go resetNodes. */
+  reap(now: Instant, out: Out): void {
+    const forgotten = this.table.reap(this.config.gossipToTheDeadTimeMs, this.parts.random, now);
+    if (forgotten.length > 0) this.heardBefore.clear();
+    for (const name of forgotten) out.event({ kind: "memberReaped", name });
+  }
+
+  /** Why an alive message is ignored; undefined if it is not. */
+  private refusalOf(alive: HeardAlive): string | undefined {
+    if (this.hasLeft && alive.node === this.name) return "we have left";
+    const { versions } = alive;
+    // Differs from memberlist, which accepts an alive message without versions. Passing it on would crash old agents.
+    if (versions === undefined) return "it does not tell its versions";
+    const [pMin, pMax] = versions;
+    if (pMin === 0 || pMax === 0 || pMin > pMax) return `protocol versions ${pMin} to ${pMax} are no range`;
+    if (alive.ip === "" || alive.node === "") return "it has no name or no address";
+    if (!isAllowed(this.config, alive.ip)) return `${alive.ip} is not allowed here`;
+    return this.parts.delegate.notifyAlive(alive);
+  }
+
+  private handleAlive(
+    now: Instant,
+    alive: HeardAlive,
+    out: Out,
+    own: { readonly isBootstrap: boolean; readonly onFinished: (() => void) | undefined },
+  ): boolean {
+    const { table } = this;
+    const known = table.find(alive.node);
+    if (known < 0 && table.isFull) return false;
+    const isMoved = known >= 0 && hasMoved(table, known, alive);
+    if (isMoved && !this.mayMove(now, known)) {
+      this.conflict(known, alive, out);
+      return false;
+    }
+    const id = known >= 0 ? known : table.insert(identityOf(alive), this.parts.random, now);
+    // For a new address, rumours that we have handled before may count again.
+    if (isMoved) this.heardBefore.clear();
+
+    const isOurs = alive.node === this.name;
+    const before = table.incarnation(id);
+    if (isOurs ? alive.incarnation < before : alive.incarnation <= before && !isMoved) return !isOurs;
+    this.suspicions.delete(id);
+    if (isOurs && !own.isBootstrap) this.denyAlive(id, alive, out);
+    else this.believe(now, id, alive, out, own.onFinished);
+    return !isOurs;
+  }
+
+  private believe(now: Instant, id: number, alive: HeardAlive, out: Out, onFinished?: () => void): void {
+    const { table } = this;
+    const was = table.member(id);
+    if (this.parts.joinGossip?.isMuted === true) onFinished?.();
+    else this.spread(alive.node, withVersions(alive), onFinished);
+    table.setIdentity(id, identityOf(alive));
+    table.setIncarnation(id, alive.incarnation);
+    if (was.state !== "alive") table.setState(id, "alive", now);
+    if (was.state === "dead" || was.state === "left") {
+      out.event({ kind: "memberJoined", member: table.member(id) });
+      return;
+    }
+    if (was.state === "suspect") {
+      out.event({ kind: "memberRefuted", name: alive.node, incarnation: alive.incarnation });
+    }
+    if (!sameBytes(was.meta, alive.meta)) out.event({ kind: "memberUpdated", member: table.member(id) });
+  }
+
+  /**
+   * An alive message about us that we did not send: an echo of ours, or from an earlier node with our name and address.
+   */
+  private denyAlive(id: number, alive: HeardAlive, out: Out): void {
+    const { meta, versions } = this.table.identity(id);
+    const isEcho =
+      alive.incarnation === this.table.incarnation(id) &&
+      sameBytes(alive.meta, meta) &&
+      sameVersions(alive.versions, versions);
+    if (!isEcho) this.refute(id, alive.incarnation, "alive", "", out);
+  }
+
+  private mayMove(now: Instant, id: number): boolean {
+    const state = this.table.state(id);
+    const reclaimMs = this.config.deadNodeReclaimTimeMs;
+    const isReclaimable = reclaimMs > 0 && this.table.goneMs(id, now) > reclaimMs;
+    return state === "left" || (state === "dead" && isReclaimable);
+  }
+
+  private conflict(id: number, alive: HeardAlive, out: Out): void {
+    const existing = this.table.member(id);
+    this.parts.delegate.notifyConflict(existing, alive);
+    out.event({ kind: "addressConflict", existing, other: { ip: alive.ip, port: alive.port } });
+  }
+
+  private open(now: Instant, id: number, { node, from, incarnation }: Suspect, out: Out): void {
+    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = this.config;
+    const n = this.table.size;
+    // Neither we nor the suspect can confirm. If fewer other members exist than we want, we expect none.
+    const wanted = suspicionMult - 2;
+    const expected = n - 2 < wanted ? 0 : wanted;
+    const minMs = suspicionTimeoutMs(suspicionMult, n, probeIntervalMs);
+    const suspicion = new Suspicion(now, from, expected, minMs, suspicionMaxTimeoutMult * minMs);
+    const until = this.suspicions.set(id, suspicion);
+    const confirmationsExpected = expected;
+    out.event({ kind: "memberSuspected", name: node, from, incarnation, confirmationsExpected, until });
+  }
+
+  private confirm(id: number, suspicion: Suspicion, suspect: Suspect, out: Out): void {
+    const { node: name, from } = suspect;
+    if (!suspicion.confirm(from)) return;
+    const until = this.suspicions.set(id, suspicion);
+    this.spread(name, suspect);
+    out.event({ kind: "suspicionConfirmed", name, from, confirmations: suspicion.confirmations, until });
+  }
+
+  private spread(subject: string, rumour: Alive | Suspect | Dead, onFinished?: () => void): void {
+    this.parts.broadcasts.queue(subject, this.parts.codec.encode(rumour), onFinished);
+  }
+
+  /** Refutes an accusation with a higher incarnation than it names. */
+  private refute(
+    id: number,
+    accusedIncarnation: number,
+    accusation: AccusationKind,
+    from: string,
+    out: Out,
+  ): void {
+    let incarnation = this.nextIncarnation();
+    if (accusedIncarnation >= incarnation) {
+      incarnation = this.ownIncarnation = (accusedIncarnation + 1) >>> 0;
+    }
+    this.table.setIncarnation(id, incarnation);
+    const { address, meta, versions } = this.table.identity(id);
+    const { ip, port } = address;
+    const alive = { kind: "alive", incarnation, node: this.name, ip, port, meta, versions } as const;
+    // Queued under our address, as upstream does, so that it does not replace queued messages about our name.
+    this.spread(ip, withVersions(alive));
+    out.event({ kind: "refuted", accusation, from, incarnation });
+    if (this.parts.awareness.apply(1))
+      out.event({ kind: "awarenessChanged", score: this.parts.awareness.score });
+  }
+}
+
+/** Whether a member may have this address. Source: config.go IPAllowed. */
+export function isAllowed({ cidrsAllowed }: SwimConfig, ip: string): boolean {
+  if (cidrsAllowed === undefined || cidrsAllowed.length === 0) return true;
+  return cidrsAllowed.some((range) => cidrContains(range, ip));
+}
+
+function hasMoved(table: MemberTable, id: number, alive: HeardAlive): boolean {
+  const { address } = table.identity(id);
+  return address.port !== alive.port || address.ip !== alive.ip;
+}
+
+function identityOf({ node, ip, port, meta, versions }: HeardAlive): Identity {
+  return { name: node, address: { ip, port }, meta, versions };
+}
+
+const NO_VERSIONS: Versions = [1, 5, 2, 0, 0, 0];
+
+/** An alive message as we write it: always with six version bytes. */
+function withVersions(alive: HeardAlive): Alive {
+  return hasVersions(alive) ? alive : { ...alive, versions: NO_VERSIONS };
+}
+
+function hasVersions(alive: HeardAlive): alive is Alive {
+  return alive.versions !== undefined;
+}
+
+const WORDS = 256;
+
+/**
+ * Remembers which rumours a node has handled, by the number that a simulated world gives to each. In a pool of
+ * thousands, a death reaches every member some seventy times; the repeats change nothing until the table loses a name or
+ * a member moves. Only the latest numbers are remembered, so an older rumour is handled once more.
+ */
+export class HeardBefore {
+  /** One bit per number, as in a replay window. */
+  private bits: Uint32Array | undefined;
+  /** Index of the word that has the highest number so far. */
+  private newest = 0;
+
+  has(number: number): boolean {
+    const word = number >>> 5;
+    if (this.bits === undefined || word > this.newest || word <= this.newest - WORDS) return false;
+    return ((this.bits[word % WORDS] ?? 0) & (1 << (number & 31))) !== 0;
+  }
+
+  add(number: number): void {
+    const word = number >>> 5;
+    const bits = (this.bits ??= new Uint32Array(WORDS));
+    if (word <= this.newest - WORDS) return;
+    for (let next = Math.max(this.newest, word - WORDS) + 1; next <= word; next += 1) bits[next % WORDS] = 0;
+    this.newest = Math.max(this.newest, word);
+    bits[word % WORDS] = (bits[word % WORDS] ?? 0) | (1 << (number & 31));
+  }
+
+  clear(): void {
+    this.bits = undefined;
+  }
+}
+
+/**
+ * Stops gossip about joins while a test cluster is created. Its members learn of each other by push/pull; gossip would
+ * only repeat this, with every member passing on every join up to sixteen times. Accusations and deaths are passed on
+ * as always, and an accused member can still refute.
+ */
+export interface JoinGossip {
+  isMuted: boolean;
+}

@@ -1,0 +1,93 @@
+/**
+ * Decides who must no longer hear whom, on which ports and why, independent of any dialect. The hosts of each side drop,
+ * on receipt, what the other side's addresses send to their gossip ports. All other traffic stays: SSH, other ports, the
+ * WAN edges of a LAN pool. Only if whole addresses were chosen, it is cut between the two sides too.
+ */
+import type { Cidr } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { coverAddresses, EXACT, familyOf } from "./cidrs.ts";
+import type { Roster } from "./roster.ts";
+import { fingerprint, lineText, slug } from "./plainText.ts";
+import { GOSSIP_ONLY, portGroups } from "./ports.ts";
+import { refusalOf, type PolicyRefusal } from "./refusal.ts";
+import { splitMembers, type SideKey, type SidesRule } from "./sides.ts";
+import type { Policy, PolicyOptions, Side, Statement } from "./policy.ts";
+import { warningsOf } from "./warnings.ts";
+
+export function buildPolicy(
+  roster: Roster,
+  rule: SidesRule,
+  options: PolicyOptions,
+): Result<Policy, PolicyRefusal> {
+  const split = splitMembers(roster.members, rule);
+  const refusal = refusalOf(roster, split, rule, options);
+  if (refusal !== undefined) return fail(refusal);
+  const known = [
+    ...roster.members.map(({ ip }) => ip),
+    ...(roster.bystanders ?? []),
+    ...options.observerIps,
+  ].filter((ip) => ip !== "");
+  const side = (key: SideKey): Side => {
+    const members = split[key];
+    const own = new Set(members.map(({ ip }) => ip).filter((ip) => ip !== ""));
+    const ips = [...own];
+    const foreign = known.filter((ip) => !own.has(ip));
+    return {
+      key,
+      name: lineText(rule[key].name, 40),
+      members,
+      ips,
+      ranges: coverAddresses(ips, foreign, options.widening),
+      ports: portGroups(members, roster.kind, roster.plane, options.ports),
+    };
+  };
+  const [a, b] = [side("a"), side("b")];
+  const statements = [...statementsOn(a, b), ...statementsOn(b, a)].map((statement, index) => ({
+    ...statement,
+    number: index + 1,
+  }));
+  return ok({
+    id: policyId(roster, rule),
+    revision: fingerprint(JSON.stringify(statements)),
+    pool: lineText(roster.name),
+    kind: roster.kind,
+    plane: roster.plane,
+    a,
+    b,
+    statements,
+    warnings: warningsOf(roster, split, a, b, options),
+    confirmWithinSeconds: options.confirmWithinSeconds,
+    written: lineText(options.written),
+  });
+}
+
+/** Default options: gossip ports only, exact ranges, undone after a minute unless confirmed. */
+export const CAREFUL: PolicyOptions = {
+  ports: GOSSIP_ONLY,
+  widening: EXACT,
+  observerIps: [],
+  raftIsApart: false,
+  confirmWithinSeconds: 60,
+  written: "",
+};
+
+function statementsOn(here: Side, there: Side): Omit<Statement, "number">[] {
+  return here.ports.flatMap(({ purpose, traffic }) =>
+    ([4, 6] as const).flatMap((family) => {
+      const isOfFamily = (range: Cidr): boolean => familyOf(range) === family;
+      const [from, to] = [there.ranges.filter(isOfFamily), here.ranges.filter(isOfFamily)];
+      if (from.length === 0 || to.length === 0) return [];
+      // Stays English: it is written into the rules, and counts for their revision.
+      const reason =
+        traffic === "everything"
+          ? `No packet of ${there.name} may reach ${here.name}.`
+          : `${purpose.slice(0, 1).toUpperCase()}${purpose.slice(1)} of ${there.name} must not reach ${here.name}.`;
+      return [{ on: here.key, family, from, to, traffic, reason }];
+    }),
+  );
+}
+
+function policyId(roster: Roster, rule: SidesRule): string {
+  const names = slug(`${rule.a.name}_${rule.b.name}`, 12);
+  return `${names}_${fingerprint([roster.plane, rule.a.name, rule.b.name].join("\n")).slice(0, 4)}`;
+}

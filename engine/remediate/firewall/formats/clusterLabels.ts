@@ -1,0 +1,113 @@
+/**
+ * A label for each side of a ring pool (Loki, Tempo, Mimir): the only setting that separates mixed pools by itself.
+ * Tried on Loki and Tempo. Without `rejoin_interval`, members that do not verify yet believe those that do, and declare
+ * their own neighbours dead. Without the last part, writes fail: only memberlist forgets the other side by itself.
+ */
+import { t } from "../../../base/sentence.ts";
+import { isAlertmanager } from "../../../view/ring.ts";
+import { mayRun, type SideKey } from "../sides.ts";
+import { lineText } from "../plainText.ts";
+import type { RuleFile } from "../dialect.ts";
+import type { Policy, Side } from "../policy.ts";
+import { header } from "./header.ts";
+
+const TRIED =
+  "these steps were followed by hand once, on two merged pools of Loki 3.7.8 that received writes";
+
+const NOTES = [
+  "Members with a label ignore members with another label or without one.",
+  "Each round restarts all members of both sides, one at a time. Don't begin a round before the check of the previous one passes.",
+];
+
+export const ALERTMANAGER_NOTES = [
+  "Until all peers of a cluster have its label, you may get a notification twice.",
+  "`--cluster.label` needs Alertmanager 0.26 or later. With an older one, stop all peers of both clusters before you start any again. No notifications are sent during that time.",
+];
+
+/** Where each product shows its rings. Source: their HTTP API pages, and Loki's modules.go. */
+const RING_PAGES = [
+  "Loki   /ring, /distributor/ring, /compactor/ring, /scheduler/ring, /indexgateway/ring, /ruler/ring, /pattern/ring",
+  "Tempo  /ingester/ring or /live-store/ring, /distributor/ring, /metrics-generator/ring, /compactor/ring",
+  "Mimir  /ingester/ring, /distributor/ring, /store-gateway/ring, /compactor/ring, /ruler/ring, /query-scheduler/ring",
+];
+
+export function clusterLabels(policy: Policy): RuleFile {
+  const sides = [policy.a, policy.b];
+  const labels = labelsOf({ a: policy.a.name, b: policy.b.name });
+  const title = "a cluster label for each side";
+  const file = (tried: string, notes: readonly string[], steps: readonly string[]): RuleFile => {
+    const head = header(policy, { title, isMeasured: false, tried, runsOn: undefined, notes });
+    return {
+      name: "cluster-labels.txt",
+      languageId: "plaintext",
+      text: `${[...head, ...steps].join("\n")}\n`,
+    };
+  };
+  if (isAlertmanager(policy.a.members))
+    return file(
+      "these steps separated two clusters of Alertmanager 0.28 on one machine",
+      ALERTMANAGER_NOTES,
+      [
+        "",
+        "Restart one peer at a time, with --cluster.peer for its own side only, and",
+        ...sides.map(({ key }) => `    on side ${key.toUpperCase()}: --cluster.label=${labels[key]}`),
+        "  Check: /api/v2/status of every peer lists all peers of its side and no others.",
+        "",
+        "Last step: each side has the silences of the other. Expire them with amtool.",
+      ],
+    );
+  const check = [
+    "  Check: the page /memberlist of every member lists, as alive,",
+    ...sides.map((side) => `    on side ${side.key.toUpperCase()}: ${allOf(side)}`),
+  ];
+  const steps = [
+    "",
+    "Round 1: in the memberlist block of every member",
+    "    join_members: names of its own side only (rejoin_seed_nodes too, if it is there)",
+    "    rejoin_interval: 20s",
+    "    cluster_label_verification_disabled: true",
+    ...check,
+    "  The other side is still listed too. Then continue.",
+    "",
+    "Round 2: the same, and",
+    ...sides.map(({ key }) => `    on side ${key.toUpperCase()}: cluster_label: ${labels[key]}`),
+    ...check,
+    "  The other side is still listed too. Then continue.",
+    "",
+    "Round 3: the same, but without cluster_label_verification_disabled",
+    "  Alternate between the sides, and do the last step right after the last restart, or writes begin to fail.",
+    ...check,
+    "  and, two minutes after the last restart, no member of the other side. Then continue.",
+    "",
+    "Last step, forget: the rings still have the other side's instances and send writes to them.",
+    "  On each side, open every ring page of the product, on any member that has it:",
+    ...RING_PAGES.map((line) => `    ${line}`),
+    '  Press "Forget" for each instance with an address of the other side, or run, with the page and the instance\'s name:',
+    "    curl -d forget=NAME http://MEMBER:PORT/ring",
+    "  Check: a minute later, no ring page of either side lists an instance of the other, and writes succeed.",
+  ];
+  return file(TRIED, NOTES, steps);
+}
+
+function allOf({ name, members }: Side): string {
+  // By address: each restart gives a member another name.
+  const count = new Set(mayRun(members).map(({ ip, port }) => `${ip} ${port}`)).size;
+  return t`all ${count}{one member|# members} of ${lineText(name, 40)}`;
+}
+
+/** Words that need no quotes in YAML, and are never the same: one label for both sides would keep them one pool. */
+export function labelsOf({ a, b }: Readonly<Record<SideKey, string>>): Readonly<Record<SideKey, string>> {
+  const [one, other] = [a, b].map((name) =>
+    name
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, "-")
+      .replace(/-$/, ""),
+  );
+  const isSame = one === other;
+  const label = (word = "", key: SideKey): string => {
+    const isWord =
+      /^[a-z][a-z0-9-]*[a-z0-9]$/.test(word) && !/^(?:yes|no|on|off|true|false|null)$/.test(word);
+    return isWord ? (isSame ? `${word}-${key}` : word) : `side-${key}`;
+  };
+  return { a: label(one, "a"), b: label(other, "b") };
+}

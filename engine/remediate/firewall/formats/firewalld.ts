@@ -1,0 +1,87 @@
+/**
+ * firewalld: direct rules in the table `raw`, before connection tracking. Zones and rich rules of any priority come
+ * after firewalld's stateful accept, where a drop never ends existing flows.
+ */
+import { say } from "../../../base/sentence.ts";
+import type { Dialect } from "../dialect.ts";
+import { hostStations, type Policy, type Station } from "../policy.ts";
+import { hostFiles } from "./hostScript.ts";
+import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
+import { heredoc } from "./header.ts";
+
+export const firewalld: Dialect = {
+  id: "firewalld",
+  title: "firewalld",
+  group: "Host",
+  isScript: true,
+  isMeasured: true,
+  canDeny: true,
+  card: say`denies · IPv4 and IPv6 · rule by rule, not atomic · undo`,
+  render: (policy) =>
+    hostFiles(policy, {
+      title: "firewalld",
+      isMeasured: true,
+      stations: hostStations(policy),
+      needs: ["firewall-cmd", "iptables", "ip6tables", "ip"],
+      notes: [
+        "The rules are lost after `firewall-cmd --reload` and after a reboot. Then apply them again. They are direct rules of the running firewalld, in their own chain in table raw.",
+        "They are loaded one by one, which is slow for many ranges. Newer versions of firewalld call the direct interface deprecated.",
+      ],
+      names: [
+        `chain='${chainName(policy)}'`,
+        'direct() { firewall-cmd -q --direct "$@"; }',
+        "forget() {",
+        '  direct --query-chain "$1" raw "$chain" || return 0',
+        '  direct --remove-rule "$1" raw PREROUTING 0 -j "$chain" || :',
+        '  direct --remove-rules "$1" raw "$chain" || :',
+        '  direct --remove-chain "$1" raw "$chain"',
+        "}",
+      ],
+      rules: [
+        ...hostStations(policy).flatMap((station) =>
+          ([4, 6] as const).flatMap((family) =>
+            heredoc(`rules_${station.key}_${family}`, restoreBlock(policy, station, family)),
+          ),
+        ),
+        "# add FAMILY: every rule of a side, one by one. Only the comment has blanks in it.",
+        "add() {",
+        "  family=$1",
+        '  "rules_${side}_$family" | sed -n "s/^-A $chain //p" | while IFS= read -r rule; do',
+        '    eval "set -- $rule"',
+        '    direct --add-rule "ipv$family" raw "$chain" 0 "$@" || exit 1',
+        "  done",
+        "}",
+      ],
+      dryRun: [
+        "firewall-cmd --state >/dev/null 2>&1 || { echo 'firewalld is not running' >&2; return 1; }",
+        '"rules_${side}_4" | iptables-restore -w 5 --test --noflush || return 1',
+        '"rules_${side}_6" | ip6tables-restore -w 5 --test --noflush || return 1',
+      ],
+      load: [
+        "unload || return 1",
+        "for family in 4 6; do",
+        '  direct --add-chain "ipv$family" raw "$chain" || return 1',
+        '  add "$family" || return 1',
+        '  direct --add-rule "ipv$family" raw PREROUTING 0 -j "$chain" || return 1',
+        "done",
+      ],
+      unload: ["forget ipv4", "forget ipv6"],
+      list: [
+        "for program in iptables ip6tables; do",
+        '  "$program" -w 5 -t raw -L "$chain" -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
+        "done",
+      ],
+      dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
+      rulesOn: (station) => countMatches(policy, station),
+    }),
+};
+
+function restoreBlock(policy: Policy, station: Station, family: 4 | 6): string[] {
+  const chain = chainName(policy);
+  return [
+    "*raw",
+    `:${chain} - [0:0]`,
+    ...dropMatches(policy, station, family).map((match) => `-A ${chain} ${match}`),
+    "COMMIT",
+  ];
+}

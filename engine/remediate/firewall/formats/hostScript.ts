@@ -1,0 +1,148 @@
+/**
+ * The shell script that every host dialect is wrapped into: one file for all hosts of both sides, or for all routers
+ * between them. It finds its side by the host's own addresses and refuses elsewhere; `undo` needs nothing that `apply`
+ * left behind.
+ * POSIX sh, so that it runs where bash is not.
+ */
+import { formatCidr } from "../../../base/address.ts";
+import { familyOf } from "../cidrs.ts";
+import type { RuleFile } from "../dialect.ts";
+import { shellWord } from "../../../base/shell.ts";
+import { comments } from "../plainText.ts";
+import type { Policy, Statement, Station } from "../policy.ts";
+import { caseOf, fn, header, wordList } from "./header.ts";
+import { hostFrame } from "./hostFrame.ts";
+
+/** What a dialect adds to the frame: bodies of shell functions, each a list of lines. `$side` is a station's key. */
+export interface HostParts {
+  readonly title: string;
+  readonly isMeasured: boolean;
+  readonly stations: readonly Station[];
+  /** Programs that must be installed. */
+  readonly needs: readonly string[];
+  /** What to know about this dialect, for the header. */
+  readonly notes: readonly string[];
+  /** Functions and variables that `unload` needs. */
+  readonly names: readonly string[];
+  /** Functions and variables of the rules themselves. */
+  readonly rules: readonly string[];
+  /** Checks the rules of `$side` without loading them. */
+  readonly dryRun: readonly string[];
+  /** Loads them; a second time changes nothing. */
+  readonly load: readonly string[];
+  /** Removes all that `load` may have left, of this or an older version of the set; silent when there is nothing. */
+  readonly unload: readonly string[];
+  /** Prints each rule of this set that is in place, with its counters; nothing when there is none. */
+  readonly list: readonly string[];
+  /** Prints the packets that were dropped so far, as one number. */
+  readonly dropped: readonly string[];
+  /** How many lines `list` prints on a station when all is in place. */
+  readonly rulesOn: (station: Station) => number;
+}
+
+/** Maximum number of flows to delete one by one. If there are more, none is deleted: the drop does not depend on it. */
+const FLUSHES_MAX = 128;
+
+export function hostFiles(policy: Policy, parts: HostParts): RuleFile[] {
+  return [
+    { name: "rules.sh", languageId: "shellscript", text: rulesScript(policy, parts) },
+    { name: "undo.sh", languageId: "shellscript", text: undoScript(policy, parts) },
+  ];
+}
+
+function rulesScript(policy: Policy, parts: HostParts): string {
+  const isRouter = parts.stations.some(({ key }) => key === "R");
+  return lines([
+    "#!/bin/sh",
+    ...header(policy, { ...parts, runsOn: isRouter ? "routers" : "hosts" }),
+    "#",
+    `#   sh rules.sh check                        dry run: ${isRouter ? "" : "finds this host's side, "}loads nothing`,
+    `#   sh rules.sh apply [--confirm-within N]   loads the rules; removes them after N seconds (default ${policy.confirmWithinSeconds}, 0 is never) unless confirmed`,
+    "#   sh rules.sh confirm                      keeps the rules",
+    "#   sh rules.sh verify                       shows whether the rules are in place, and how much they dropped",
+    "#   sh rules.sh undo                         removes the rules",
+    ...(isRouter
+      ? []
+      : [
+          "#   … --side A|B                             side of this host, if it advertises an address that it doesn't have (NAT)",
+        ]),
+    "set -eu",
+    'PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"',
+    `set_id=${shellWord(policy.id)}`,
+    `revision=${shellWord(policy.revision)}`,
+    `pending="\${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.pending"`,
+    `kept="\${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.kept"`,
+    ...(isRouter
+      ? ["side=R"]
+      : [...wordList("addresses_A", policy.a.ips), ...wordList("addresses_B", policy.b.ips), "side=''"]),
+    `within=${policy.confirmWithinSeconds}`,
+    "",
+    ...parts.names,
+    ...parts.rules,
+    ...fn("dry_run", parts.dryRun),
+    ...fn("load", parts.load),
+    ...fn("unload", parts.unload),
+    ...fn("list_rules", parts.list),
+    ...fn("dropped", parts.dropped),
+    ...fn(
+      "expected",
+      caseOf(parts.stations.map((station) => [station.key, `echo ${parts.rulesOn(station)}`])),
+    ),
+    ...flushFlows(parts.stations),
+    ...hostFrame(policy, parts.needs, isRouter),
+  ]);
+}
+
+function undoScript(policy: Policy, parts: HostParts): string {
+  return lines([
+    "#!/bin/sh",
+    ...comments([
+      `Removes the Lanekeeper rule set ${policy.id} (${parts.title}) from this host. Safe to run anywhere, any number of times.`,
+    ]),
+    "set -eu",
+    'PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"',
+    `set_id=${shellWord(policy.id)}`,
+    ...parts.names,
+    ...fn("unload", parts.unload),
+    'rm -f "${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.pending" "${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.kept"',
+    "unload",
+    `echo ${shellWord(`lanekeeper: set ${policy.id} is removed from this host`)}`,
+  ]);
+}
+
+function lines(all: readonly string[]): string {
+  return `${all.join("\n")}\n`;
+}
+
+/**
+ * Deletes existing flows from the other side from the kernel's connection tracking. The drop does not need it (it comes
+ * before connection tracking, or in a chain of its own), but a later stateful accept would still know them.
+ */
+function flushFlows(stations: readonly Station[]): string[] {
+  const flows = stations.map(({ key, statements }) => ({ key, words: statements.flatMap(flowWords) }));
+  if (flows.some(({ words }) => words.length > FLUSHES_MAX)) {
+    return fn("flush_flows", [": # too many ranges; the drop does not depend on it"]);
+  }
+  return [
+    ...flows.flatMap(({ key, words }) => wordList(`flows_${key}`, words)),
+    ...fn("flush_flows", [
+      "command -v conntrack >/dev/null 2>&1 || return 0",
+      ...caseOf(flows.map(({ key }) => [key, `flows=$flows_${key}`])),
+      "for flow in $flows; do",
+      "  range=${flow%%,*}; rest=${flow#*,}; family=${rest%%,*}; rest=${rest#*,}",
+      '  set -- -D -f "ipv$family" -s "$range"',
+      '  [ "$rest" = everything ] || set -- "$@" -p "${rest%%,*}" --dport "${rest#*,}"',
+      '  conntrack "$@" >/dev/null 2>&1 || :',
+      "done",
+    ]),
+  ];
+}
+
+/** `10.2.0.10/31,4,tcp,8301`, or `10.2.0.10/31,4,everything`. */
+function flowWords({ from, traffic }: Statement): string[] {
+  const what =
+    traffic === "everything"
+      ? [traffic]
+      : traffic.ports.flatMap((port) => traffic.protocols.map((protocol) => `${protocol},${port}`));
+  return from.flatMap((range) => what.map((word) => `${formatCidr(range)},${familyOf(range)},${word}`));
+}

@@ -1,0 +1,112 @@
+/**
+ * iptables and ip6tables, both backends: one chain of our own in the table `raw`, which PREROUTING enters first. That is
+ * before connection tracking, NAT and every stateful accept, and covers what a machine receives and what it forwards.
+ * iptables-restore loads each address family in one transaction, but not both families in the same one.
+ */
+import { say } from "../../../base/sentence.ts";
+import type { Dialect, RuleFile } from "../dialect.ts";
+import { hostStations, routerStations, type Policy, type Station } from "../policy.ts";
+import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
+import { hostFiles } from "./hostScript.ts";
+import { heredoc } from "./header.ts";
+
+/** A router has one rule for each pair of source and target. More rules than this slow down every forwarded packet. */
+const ROUTER_RULES_MAX = 500;
+
+export const iptables: Dialect = {
+  id: "iptables",
+  title: say`iptables and ip6tables`,
+  group: "Host",
+  isScript: true,
+  isMeasured: true,
+  canDeny: true,
+  card: say`denies · IPv4 and IPv6 · atomic per family · undo · dry run`,
+  render: (policy) => files(policy, "iptables and ip6tables", hostStations(policy)),
+};
+
+export const iptablesRouter: Dialect = {
+  id: "iptables-router",
+  title: say`iptables on the routers between`,
+  group: "Router",
+  isScript: true,
+  isMeasured: true,
+  canDeny: true,
+  card: say`denies what crosses the router · IPv4 and IPv6 · atomic per family · undo · dry run`,
+  render: (policy) => files(policy, "iptables on the routers between", routerStations(policy)),
+};
+
+function files(policy: Policy, title: string, stations: readonly Station[]): RuleFile[] {
+  return hostFiles(policy, {
+    title,
+    isMeasured: true,
+    stations,
+    needs: ["ip"],
+    notes: [
+      "The rules are lost after a reboot, and when the table raw is restored as a whole.",
+      "To use the legacy backend, set IPTABLES=iptables-legacy IP6TABLES=ip6tables-legacy. `iptables -V` shows which one this host uses.",
+      "They are in their own chain in table raw, called first from PREROUTING, so they come before connection tracking and every stateful accept.",
+      ...manyRules(policy, stations),
+    ],
+    names: [
+      `chain='${chainName(policy)}'`,
+      "ipv4=${IPTABLES:-iptables}",
+      "ipv6=${IP6TABLES:-ip6tables}",
+      'has_family() { command -v "$1" >/dev/null 2>&1; }',
+      "leave() {",
+      '  has_family "$1" || return 0',
+      '  while "$1" -w 5 -t raw -D PREROUTING -j "$chain" 2>/dev/null; do :; done',
+      '  "$1" -w 5 -t raw -F "$chain" 2>/dev/null || return 0',
+      '  "$1" -w 5 -t raw -X "$chain"',
+      "}",
+    ],
+    rules: [
+      ...stations.flatMap((station) =>
+        ([4, 6] as const).flatMap((family) =>
+          heredoc(`rules_${station.key}_${family}`, restoreBlock(policy, station, family)),
+        ),
+      ),
+      "wants_family() { \"rules_${side}_$1\" | grep -q '^-A'; }",
+      'enter() { "$1" -w 5 -t raw -C PREROUTING -j "$chain" 2>/dev/null || "$1" -w 5 -t raw -I PREROUTING 1 -j "$chain"; }',
+    ],
+    dryRun: [
+      "wants_family 4 || wants_family 6 || return 1",
+      'if wants_family 4; then "rules_${side}_4" | "$ipv4-restore" -w 5 --test --noflush || return 1; fi',
+      'if wants_family 6; then "rules_${side}_6" | "$ipv6-restore" -w 5 --test --noflush || return 1; fi',
+    ],
+    load: [
+      "# An address family without rules in this revision loses its old ones.",
+      'if wants_family 4; then "rules_${side}_4" | "$ipv4-restore" -w 5 --noflush && enter "$ipv4" || return 1; else leave "$ipv4"; fi',
+      'if wants_family 6; then "rules_${side}_6" | "$ipv6-restore" -w 5 --noflush && enter "$ipv6" || return 1; else leave "$ipv6"; fi',
+    ],
+    unload: ['leave "$ipv4"', 'leave "$ipv6"'],
+    list: [
+      'for program in "$ipv4" "$ipv6"; do',
+      '  has_family "$program" || continue',
+      '  "$program" -w 5 -t raw -C PREROUTING -j "$chain" 2>/dev/null || continue',
+      '  "$program" -w 5 -t raw -L "$chain" -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
+      "done",
+    ],
+    dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
+    rulesOn: (station) => countMatches(policy, station),
+  });
+}
+
+function manyRules(policy: Policy, stations: readonly Station[]): string[] {
+  const [router] = stations;
+  const count = router?.key === "R" ? countMatches(policy, router) : 0;
+  return count <= ROUTER_RULES_MAX
+    ? []
+    : [
+        `${count} RULES slow down this router, because iptables checks them one by one for every packet. Use nftables on this router, or accept wider ranges.`,
+      ];
+}
+
+/** Naming the chain in a restore empties it; with `--noflush`, the rest of `raw` stays as it is. */
+function restoreBlock(policy: Policy, station: Station, family: 4 | 6): string[] {
+  return [
+    "*raw",
+    `:${chainName(policy)} - [0:0]`,
+    ...dropMatches(policy, station, family).map((match) => `-A ${chainName(policy)} ${match}`),
+    "COMMIT",
+  ];
+}

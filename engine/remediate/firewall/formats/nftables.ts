@@ -1,0 +1,116 @@
+/**
+ * nftables: one table of our own, one base chain before connection tracking, NAT and every other filter, for what a
+ * machine receives and for what it forwards: to a router's other side, or to a container whose port it publishes.
+ * Loading is one transaction. A drop anywhere is final, whatever other tables accept.
+ */
+import { formatCidr, type Cidr } from "../../../base/address.ts";
+import { say } from "../../../base/sentence.ts";
+import type { Dialect, RuleFile } from "../dialect.ts";
+import { tagText } from "../plainText.ts";
+import type { Traffic } from "../ports.ts";
+import { hostStations, routerStations, type Policy, type Statement, type Station } from "../policy.ts";
+import { hostFiles } from "./hostScript.ts";
+import { heredoc } from "./header.ts";
+
+export const nftables: Dialect = {
+  id: "nftables",
+  title: "nftables",
+  group: "Host",
+  isScript: true,
+  isMeasured: true,
+  canDeny: true,
+  card: say`denies · IPv4 and IPv6 · atomic · undo · dry run`,
+  render: (policy) => files(policy, "nftables", hostStations(policy)),
+};
+
+export const nftablesRouter: Dialect = {
+  id: "nftables-router",
+  title: say`nftables on the routers between`,
+  group: "Router",
+  isScript: true,
+  isMeasured: true,
+  canDeny: true,
+  card: say`denies what crosses the router · IPv4 and IPv6 · atomic · undo · dry run`,
+  render: (policy) => files(policy, "nftables on the routers between", routerStations(policy)),
+};
+
+function files(policy: Policy, title: string, stations: readonly Station[]): RuleFile[] {
+  return hostFiles(policy, {
+    title,
+    isMeasured: true,
+    stations,
+    needs: ["nft", "ip"],
+    notes: [
+      "The rules are lost after a reboot, after `flush ruleset`, and after a restart of nftables.service, which begins with it.",
+      "They are in their own table, hook prerouting, priority -300, so they come before NAT and every stateful accept.",
+    ],
+    names: [`table='lanekeeper_${policy.id}'`],
+    rules: stations.flatMap((station) => heredoc(`rules_${station.key}`, ruleset(policy, station))),
+    dryRun: ['"rules_$side" | nft -c -f -'],
+    load: ['"rules_$side" | nft -f -'],
+    unload: ['if nft -t list table inet "$table" >/dev/null 2>&1; then nft delete table inet "$table"; fi'],
+    list: [`nft -t list table inet "$table" 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"`],
+    dropped: [
+      `list_rules | awk '{ for (i = 1; i < NF; i++) if ($i == "packets") sum += $(i + 1) } END { print sum + 0 }'`,
+    ],
+    rulesOn: ({ statements }) => statements.length,
+  });
+}
+
+/** The first two lines make a reload replace the table within one transaction. */
+function ruleset(policy: Policy, { key, statements }: Station): string[] {
+  const table = `table inet lanekeeper_${policy.id}`;
+  const isRouter = key === "R";
+  return [
+    `${table} {}`,
+    `delete ${table}`,
+    `${table} {`,
+    ...statements.flatMap(({ number, family, from, to }) => [
+      ...addressSet(`foreign${number}`, family, from),
+      ...(isRouter ? addressSet(`own${number}`, family, to) : []),
+    ]),
+    "  chain unmix {",
+    "    type filter hook prerouting priority -300; policy accept;",
+    ...statements.map((statement) => `    ${rule(policy, statement, isRouter)}`),
+    "  }",
+    "}",
+  ];
+}
+
+function addressSet(name: string, family: 4 | 6, ranges: readonly Cidr[]): string[] {
+  const elements = ranges.map(formatCidr);
+  const rows: string[] = [];
+  for (let at = 0; at < elements.length; at += 6) rows.push(`      ${elements.slice(at, at + 6).join(", ")}`);
+  return [
+    `  set ${name} {`,
+    `    type ipv${family}_addr; flags interval;`,
+    "    elements = {",
+    rows.join(",\n"),
+    "    }",
+    "  }",
+  ];
+}
+
+function rule(policy: Policy, { number, family, traffic }: Statement, namesTarget: boolean): string {
+  const ip = family === 4 ? "ip" : "ip6";
+  const words = [
+    `${ip} saddr @foreign${number}`,
+    ...(namesTarget ? [`${ip} daddr @own${number}`] : []),
+    ...trafficMatch(traffic),
+    "counter drop",
+  ];
+  const tag = `lanekeeper ${tagText(policy.a.name, 24)}-${tagText(policy.b.name, 24)} ${number} rev=${policy.revision}`;
+  return `${words.join(" ")} comment "${tag}"`;
+}
+
+/** A single protocol is matched by its name; `th`, the transport header, matches both at once. */
+function trafficMatch(traffic: Traffic): string[] {
+  if (traffic === "everything") return [];
+  const { protocols, ports } = traffic;
+  const [only] = protocols;
+  return [
+    protocols.length > 1
+      ? `meta l4proto { ${protocols.join(", ")} } th dport { ${ports.join(", ")} }`
+      : `${only ?? "tcp"} dport { ${ports.join(", ")} }`,
+  ];
+}

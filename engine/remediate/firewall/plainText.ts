@@ -1,0 +1,54 @@
+/** Makes foreign text harmless: names and tags come from the network and may hold quotes, newlines or `$()`. */
+import { textOf, type Words } from "../../base/sentence.ts";
+import { visible } from "../../base/visible.ts";
+
+/** Columns of a comment line. */
+const WIDTH = 110;
+
+/** One printable line, fit for a comment line of a shell script or for a person; longer text is cut with "…". */
+export function lineText(text: Words, lengthMax = 80): string {
+  const line = visible(textOf(text));
+  // The cut may fall between the two surrogates of a character.
+  return line.length <= lengthMax ? line : `${line.slice(0, lengthMax - 1).replace(/[\ud800-\udbff]$/, "")}…`;
+}
+
+/** Comment lines of a readable width. The rest of a long line is indented by two more columns. */
+export function comments(lines: readonly Words[]): string[] {
+  return lines.flatMap((line) =>
+    line === "" ? ["#"] : wrapped(lineText(line, 1_000)).map((part) => `# ${part}`),
+  );
+}
+
+function wrapped(line: string): string[] {
+  const indent = /^ */.exec(line)?.[0] ?? "";
+  const rows: string[] = [];
+  let row = line;
+  while (row.length > WIDTH) {
+    const at = row.lastIndexOf(" ", WIDTH);
+    if (at <= indent.length + 2) break;
+    rows.push(row.slice(0, at));
+    row = `${indent}  ${row.slice(at + 1)}`;
+  }
+  return [...rows, row];
+}
+
+/** ASCII letters, digits and `._:|-`, at most `lengthMax`: fit to stand between double quotes of a ruleset. */
+export function tagText(text: string, lengthMax: number): string {
+  return text.replace(/[^A-Za-z0-9._:|-]/g, "_").slice(0, lengthMax);
+}
+
+/** Lower-case identifier of a name: letters, digits and `_`, never empty, never beginning with a digit. */
+export function slug(text: string, lengthMax: number): string {
+  const words = text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "_")
+    .replace(/^_+|_+$/g, "");
+  return (/^[a-z]/.test(words) ? words : `x${words}`).slice(0, lengthMax).replace(/_+$/, "");
+}
+
+/** FNV-1a, 32 bit, as eight hex digits. It tells rule sets apart, and is no protection against tampering. */
+export function fingerprint(text: string): string {
+  let hash = 0x811c9dc5;
+  for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
+  return hash.toString(16).padStart(8, "0");
+}

@@ -1,0 +1,131 @@
+/** The parts that a policy is made of. */
+import { cidrContains, type Cidr } from "../../base/address.ts";
+import type { Plane, PoolKind } from "../../view/view.ts";
+import type { Widening } from "./cidrs.ts";
+import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
+import type { RosterMember } from "./roster.ts";
+import type { SideKey } from "./sides.ts";
+
+export interface PolicyOptions {
+  readonly ports: PortChoice;
+  /** How far ranges may reach beyond known members; `EXACT` unless the user accepted more. */
+  readonly widening: Widening;
+  /** Addresses of the machine that asks. There is a warning if they are cut, and wider ranges leave them out. */
+  readonly observerIps: readonly string[];
+  /** Somebody read `raft list-peers -stale` on every server, and each side has a Raft of its own. */
+  readonly raftIsApart: boolean;
+  /** Seconds until an applied set undoes itself unless confirmed; 0 is never. */
+  readonly confirmWithinSeconds: number;
+  /** When and by what the rules were written, for people who find the file later; "" leaves it out. */
+  readonly written: string;
+}
+
+/** One rule: on the hosts of side `on`, or on the routers before them, drop this traffic from `from`. */
+export interface Statement {
+  /** Counted from 1. */
+  readonly number: number;
+  readonly on: SideKey;
+  readonly family: 4 | 6;
+  readonly from: readonly Cidr[];
+  /** Addresses of side `on`. Only routers need to match them: a host has one of them itself. */
+  readonly to: readonly Cidr[];
+  readonly traffic: Traffic;
+  /** One sentence for people. */
+  readonly reason: string;
+}
+
+export interface Side {
+  readonly key: SideKey;
+  /** Printable. */
+  readonly name: string;
+  readonly members: readonly RosterMember[];
+  /** Addresses of its hosts, each once. */
+  readonly ips: readonly string[];
+  /** Its addresses as source ranges, which the other side drops. */
+  readonly ranges: readonly Cidr[];
+  readonly ports: readonly PortGroup[];
+}
+
+export interface Policy {
+  /** Identifier of at most 17 characters, the same for the same plane and sides: a new set replaces the old one. */
+  readonly id: string;
+  /** Tells two versions of one set apart: eight hex digits over all statements. */
+  readonly revision: string;
+  readonly pool: string;
+  readonly kind: PoolKind;
+  readonly plane: Plane;
+  readonly a: Side;
+  readonly b: Side;
+  readonly statements: readonly Statement[];
+  readonly warnings: readonly string[];
+  readonly confirmWithinSeconds: number;
+  /** Printable; "" if not given. */
+  readonly written: string;
+}
+
+/** A packet as the receiving host sees it. */
+export interface Packet {
+  /** Side of the host that receives it. */
+  readonly at: SideKey;
+  readonly from: string;
+  readonly protocol: "tcp" | "udp";
+  readonly port: number;
+}
+
+/**
+ * Whether a policy drops a packet. Tests compare every dialect with it, and rehearsals use it as the firewall.
+ * The statement that drops the packet; undefined when it passes.
+ */
+export function droppedBy(
+  { statements }: Policy,
+  { at, from, protocol, port }: Packet,
+): Statement | undefined {
+  return statements.find(
+    (statement) =>
+      statement.on === at &&
+      (statement.traffic === "everything" ||
+        (statement.traffic.protocols.includes(protocol) && statement.traffic.ports.includes(port))) &&
+      statement.from.some((range) => cidrContains(range, from)),
+  );
+}
+
+// All that a side closes, in one: for dialects that list ports only once. Its statements all name the same addresses.
+
+export interface ClosedPorts {
+  /** Sorted. */
+  readonly tcp: readonly number[];
+  readonly udp: readonly number[];
+}
+
+export function closedPorts(statements: readonly Statement[]): ClosedPorts | "all" {
+  const closed = { tcp: new Set<number>(), udp: new Set<number>() };
+  for (const { traffic } of statements) {
+    if (traffic === "everything") return "all";
+    for (const protocol of traffic.protocols) for (const port of traffic.ports) closed[protocol].add(port);
+  }
+  const sorted = (ports: ReadonlySet<number>): number[] => [...ports].sort((x, y) => x - y);
+  return { tcp: sorted(closed.tcp), udp: sorted(closed.udp) };
+}
+
+// The machines where a script can run, and the statements that apply on each.
+
+/**
+ *     A, B  a host of that side: it is the target itself, so rules name sources only
+ *     R     a router between the sides: it sees both directions, so rules name sources and targets
+ */
+export interface Station {
+  /** What the script calls `$side`. */
+  readonly key: "A" | "B" | "R";
+  readonly statements: readonly Statement[];
+}
+
+export function hostStations({ statements }: Policy): readonly Station[] {
+  return (["a", "b"] as const).map((side) => ({
+    key: side === "a" ? "A" : "B",
+    statements: statements.filter(({ on }) => on === side),
+  }));
+}
+
+export function routerStations({ statements }: Policy): readonly Station[] {
+  return [{ key: "R", statements }];
+}

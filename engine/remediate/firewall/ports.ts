@@ -1,0 +1,105 @@
+/** The ports that a side listens on, as its members name them. If nobody names one, the product's default is used. */
+import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import type { Plane, PoolKind } from "../../view/view.ts";
+import type { RosterMember } from "./roster.ts";
+
+/** Ports to close besides the gossip port of the pool that was read. All are off by default. */
+export interface PortChoice {
+  /** In a LAN pool: the servers' WAN gossip port too. */
+  readonly wan: boolean;
+  /** The servers' RPC port (Raft and requests) too. */
+  readonly serverRpc: boolean;
+  /** Whole addresses: every port and protocol, SSH too. Then the other two have no effect. */
+  readonly everything: boolean;
+}
+
+export const GOSSIP_ONLY: PortChoice = { wan: false, serverRpc: false, everything: false };
+
+/** Which traffic from an address is dropped. */
+export type Traffic = PortTraffic | "everything";
+
+export interface PortTraffic {
+  readonly protocols: readonly ("tcp" | "udp")[];
+  readonly ports: readonly number[];
+}
+
+/** Ports of one purpose on one side. */
+export interface PortGroup {
+  /** Such as "LAN gossip". */
+  readonly purpose: string;
+  readonly traffic: Traffic;
+  /** Nobody named the port: the product's default was taken. */
+  readonly isDefault: boolean;
+}
+
+const GOSSIP = ["tcp", "udp"] as const;
+const RPC_DEFAULTS: Readonly<Partial<Record<PoolKind, number>>> = {
+  consul: CONSUL_PORTS.rpc,
+  nomad: NOMAD_PORTS.rpc,
+};
+
+export function portGroups(
+  members: readonly RosterMember[],
+  kind: PoolKind,
+  plane: Plane,
+  choice: PortChoice,
+): PortGroup[] {
+  if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
+  const servers = members.filter(({ isServer }) => isServer);
+  const groups = [
+    group(
+      `${gossipWord(kind, plane)} gossip`,
+      GOSSIP,
+      members.map(({ port }) => port),
+    ),
+  ];
+  if (choice.wan && plane === "lan" && kind === "consul" && servers.length > 0) {
+    groups.push(
+      group(
+        "WAN gossip",
+        GOSSIP,
+        servers.map(({ wanPort }) => wanPort),
+        CONSUL_PORTS.wan,
+      ),
+    );
+  }
+  const rpcDefault = RPC_DEFAULTS[kind];
+  if (choice.serverRpc && rpcDefault !== undefined && servers.length > 0) {
+    groups.push(
+      group(
+        "server RPC",
+        ["tcp"],
+        servers.map(({ rpcPort }) => rpcPort),
+        rpcDefault,
+      ),
+    );
+  }
+  return groups.filter(({ traffic }) => portsOf(traffic).length > 0);
+}
+
+/** The ports that the traffic names; none for `everything`. */
+export function portsOf(traffic: Traffic): readonly number[] {
+  return traffic === "everything" ? [] : traffic.ports;
+}
+
+/** `tcp+udp to port 8301, 8302`, or `everything`. */
+export function trafficText(traffic: Traffic): string {
+  return traffic === "everything"
+    ? traffic
+    : `${traffic.protocols.join("+")} to port ${traffic.ports.join(", ")}`;
+}
+
+function gossipWord(kind: PoolKind, plane: Plane): string {
+  return kind === "consul" ? plane.toUpperCase() : kind === "nomad" ? "server" : kind;
+}
+
+function group(
+  purpose: string,
+  protocols: PortTraffic["protocols"],
+  found: readonly number[],
+  byDefault?: number,
+): PortGroup {
+  const known = [...new Set(found.filter((port) => port > 0))].sort((a, b) => a - b);
+  const isDefault = known.length === 0 && byDefault !== undefined;
+  return { purpose, traffic: { protocols, ports: isDefault ? [byDefault] : known }, isDefault };
+}

@@ -1,0 +1,276 @@
+/** When a cut must not be generated, and what to do instead. The first reason that applies is returned. */
+import { cidrContains, parseIp } from "../../base/address.ts";
+import { say, series, type Words } from "../../base/sentence.ts";
+import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { ipOf } from "../../diagnose/detectors/raftState.ts";
+import { FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import type { Roster, RosterMember } from "./roster.ts";
+import { lineText } from "./plainText.ts";
+import type { SideKey, SideRule, SidesRule, Split } from "./sides.ts";
+import type { PolicyOptions } from "./policy.ts";
+
+export interface PolicyRefusal {
+  readonly kind:
+    | "mingled"
+    | "contested"
+    | "unassigned"
+    | "sharedAddress"
+    | "unreadRows"
+    | "noAddress"
+    | "noCommonFamily"
+    | "emptySide"
+    | "raftMerged"
+    | "raftHoldsBoth";
+  readonly message: Words;
+  readonly advice: Words;
+  /** The members concerned; for `unassigned`, `contested` and `sharedAddress`, those that need a side by hand. */
+  readonly members: readonly RosterMember[];
+}
+
+export function refusalOf(
+  roster: Roster,
+  split: Split,
+  rule: SidesRule,
+  options: Pick<PolicyOptions, "ports" | "raftIsApart">,
+): PolicyRefusal | undefined {
+  return (
+    mingled(roster) ??
+    unreadRows(roster) ??
+    undecided("contested", split.contested) ??
+    undecided("unassigned", split.unassigned) ??
+    sharedAddress(split) ??
+    maskedAddress(split) ??
+    emptySide(split, rule) ??
+    noCommonFamily(split) ??
+    raftHoldsBoth(roster, split, rule, options) ??
+    raftMerged(roster, split, options)
+  );
+}
+
+/** `web-7, 10.1.0.4 (joined by dc1) and 3 more`. */
+export function namesText(members: readonly RosterMember[], shown = 5): Words {
+  const names = members.map(
+    ({ name, clue = "" }) => `${lineText(name, 40)}${clue === "" ? "" : ` (${clue})`}`,
+  );
+  return series(names, shown);
+}
+
+/** Kind M: a server is in one pool twice, as `name` and as `name.dc`. A cut would remove healthy Raft peers. */
+export function mingled({ members, kind }: Roster): PolicyRefusal | undefined {
+  if (kind !== "consul") return undefined;
+  const places = new Set(members.map(({ ip, name }) => `${ip} ${name}`));
+  const twice = members.filter(({ name, ip, datacenter }) => {
+    const node = nodeOfWanName(name, datacenter);
+    return ip !== "" && node !== undefined && places.has(`${ip} ${node}`);
+  });
+  if (twice.length === 0) return undefined;
+  return {
+    kind: "mingled",
+    message: say`The LAN and WAN pools of one datacenter are merged: ${namesText(twice)} are servers that this pool also lists under their plain names.`,
+    advice: say`Don't use firewall rules or force-leave here: both remove healthy servers from Raft. Stop all agents of the datacenter. Delete serf/local.snapshot and serf/remote.snapshot on each. Start the servers, then the clients. Join them by their LAN port only.`,
+    members: twice,
+  };
+}
+
+function undecided(
+  kind: "contested" | "unassigned",
+  members: readonly RosterMember[],
+): PolicyRefusal | undefined {
+  if (members.length === 0) return undefined;
+  return {
+    kind,
+    message:
+      kind === "contested"
+        ? say`Both sides include ${namesText(members)}.`
+        : say`No side was chosen for ${namesText(members)}.`,
+    advice: say`Assign each one to side A, side B, or neither. A single missing member keeps the pools connected.`,
+    members,
+  };
+}
+
+/** Each row that was not understood may be a member that a cut or a force-leave would forget. */
+export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | undefined {
+  const [first] = unread;
+  if (first === undefined) return undefined;
+  const [from, text] = [lineText(first.from), lineText(first.text, 80)];
+  return {
+    kind: "unreadRows",
+    message:
+      unread.length === 1
+        ? say`${from}, line ${first.line} may be a member, but Lanekeeper can't read it: ${text}`
+        : say`${from}, line ${first.line} may be a member, but Lanekeeper can't read it (and ${unread.length - 1} more): ${text}`,
+    advice: say`Restore that line as the command printed it, or delete it if it isn't a member. Then run this again. A single missing member keeps the pools connected.`,
+    members: [],
+  };
+}
+
+/** Members of pasted lists whose address was made unreadable. Who left does not run. */
+function maskedAddress({ a, b }: Split): PolicyRefusal | undefined {
+  const masked = [...a, ...b].filter(
+    ({ place, ip, state }) => ip === "" && place !== undefined && state !== "left",
+  );
+  if (masked.length === 0) return undefined;
+  const names = masked.map(({ name, place = "" }) => `${lineText(name, 40)} (${lineText(place)})`);
+
+  return {
+    kind: "noAddress",
+    message: say`The list shows no address for ${series(names, 5)}. Rules need the address of each member.`,
+    advice: say`Write the address into that line. Leave a member out of both sides only if its agent is stopped for good: a single missing member keeps the pools connected.`,
+    members: masked,
+  };
+}
+
+function sharedAddress({ a, b }: Split): PolicyRefusal | undefined {
+  const owners = new Map(a.filter(({ ip }) => ip !== "").map((member) => [member.ip, member]));
+  const shared = b.filter(({ ip }) => owners.has(ip));
+  const [first] = shared;
+  const other = first === undefined ? undefined : owners.get(first.ip);
+  if (first === undefined || other === undefined) return undefined;
+  return {
+    kind: "sharedAddress",
+    message: say`${lineText(other.name, 40)} (side A, ${other.state}) and ${lineText(first.name, 40)} (side B, ${first.state}) have the same address, ${first.ip}. A rule by address can't separate them.`,
+    advice: say`If one of them is long gone, leave it out of both sides. If both are behind one NAT address, apply the rules before the translation.`,
+    members: shared,
+  };
+}
+
+function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined {
+  const empty = a.length === 0 ? rule.a : b.length === 0 ? rule.b : undefined;
+  if (empty !== undefined) {
+    return {
+      kind: "emptySide",
+      message: say`Side "${lineText(empty.name, 40)}" has no members.`,
+      advice: say`Check the datacenter's name or the ranges. Rules need members on both sides.`,
+      members: [],
+    };
+  }
+  const silent = [a, b].find((members) => members.every(({ ip }) => ip === ""));
+  if (silent === undefined) return undefined;
+  return {
+    kind: "noAddress",
+    message: say`No member of one side has a known address.`,
+    advice: say`Read the pool itself (HOST:PORT) or a list that shows addresses.`,
+    members: silent,
+  };
+}
+
+/** How to get such members into the rules; it works for every form of member list. */
+export const NAME_OTHER_ADDRESSES = say`Save the member list to a file, copy each member's line with its address of the other family, and make the rules from that file.`;
+
+/** One side has IPv4 only, the other IPv6 only: packets between them come from addresses that the pool does not show. */
+function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
+  const families = (members: readonly RosterMember[]): Set<boolean> =>
+    new Set(members.filter(({ ip }) => ip !== "").map(({ ip }) => ip.includes(":")));
+  const inB = families(b);
+  if ([...families(a)].some((family) => inB.has(family))) return undefined;
+  return {
+    kind: "noCommonFamily",
+    message: say`No rule by these addresses would match: one side advertises only IPv4 addresses, the other only IPv6.`,
+    advice: NAME_OTHER_ADDRESSES,
+    members: [],
+  };
+}
+
+/**
+ * Whether both sides have servers with the same datacenter name, or of the same region of Nomad. Only then can they share
+ * a Raft.
+ */
+export function mayShareRaft({ kind, plane }: Roster, { a, b }: Pick<Split, "a" | "b">): boolean {
+  if (kind !== "nomad" && (kind !== "consul" || plane !== "lan")) return false;
+  const datacenters = new Set(a.filter(({ isServer }) => isServer).map(({ datacenter }) => datacenter));
+  return b.some(({ isServer, datacenter }) => isServer && datacenters.has(datacenter));
+}
+
+/** Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose. */
+export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boolean {
+  const isOfServers = roster.kind === "nomad" || (roster.kind === "consul" && roster.plane === "wan");
+  return isOfServers && !mayShareRaft(roster, split);
+}
+
+/** What it means that `mayShareRaft`. */
+export function mergedRaftText({ kind }: Roster): Words {
+  return kind === "nomad"
+    ? say`Both sides have servers of one region, so Raft may be merged.`
+    : say`Both sides have servers of one datacenter name, so Raft may be merged.`;
+}
+
+/** A Raft configuration with servers of both sides: proof that Raft is one, whatever anybody says. */
+export interface SharedRaft {
+  readonly from: string;
+  /** Names, or addresses of servers that are in no member list. */
+  readonly servers: Readonly<Record<SideKey, readonly string[]>>;
+}
+
+type NamedSides = Readonly<Record<SideKey, Pick<SideRule, "name" | "ranges">>>;
+
+export function sharedRaft({ raft = [] }: Roster, split: Split, sides: NamedSides): SharedRaft | undefined {
+  for (const { from, peers } of raft) {
+    const on = (side: SideKey): string[] =>
+      peers
+        .filter((peer) => sideOf(peer, split, sides) === side)
+        .map(({ node, address }) => (isNamed(node) ? node : address));
+    const servers = { a: on("a"), b: on("b") };
+    if (servers.a.length > 0 && servers.b.length > 0) return { from, servers };
+  }
+  return undefined;
+}
+
+/** By name, if only one side knows it: Raft may keep an old address. Else by address, known or in a side's ranges. */
+function sideOf({ node, address }: RaftPeer, split: Split, sides: NamedSides): SideKey | undefined {
+  const ip = parseIp(ipOf(address));
+  const sidesWith = (has: (side: SideKey) => boolean): SideKey[] => (["a", "b"] as const).filter(has);
+  const answers = [
+    sidesWith((side) => isNamed(node) && split[side].some(({ name }) => name === node)),
+    ip.ok ? sidesWith((side) => split[side].some((member) => member.ip === ip.value)) : [],
+    ip.ok ? sidesWith((side) => sides[side].ranges.some((range) => cidrContains(range, ip.value))) : [],
+  ];
+  return answers.find(({ length }) => length === 1)?.[0];
+}
+
+function isNamed(node: string): boolean {
+  return node !== "" && node !== "(unknown)";
+}
+
+/** Names the servers and the list that shows it. */
+export function sharedRaftText({ from, servers }: SharedRaft, { a, b }: NamedSides): Words {
+  const named = (names: readonly string[]): Words =>
+    series(
+      names.map((name) => lineText(name, 40)),
+      5,
+    );
+  return say`One Raft cluster has servers of both sides: ${named(servers.a)} of ${lineText(a.name, 40)}, and ${named(servers.b)} of ${lineText(b.name, 40)} (${lineText(from)}).`;
+}
+
+function raftHoldsBoth(
+  roster: Roster,
+  split: Split,
+  rule: SidesRule,
+  { ports, raftIsApart }: Pick<PolicyOptions, "ports" | "raftIsApart">,
+): PolicyRefusal | undefined {
+  if (!raftIsApart && !ports.serverRpc && !ports.everything) return undefined;
+  const shared = sharedRaft(roster, split, rule);
+  if (shared === undefined) return undefined;
+  return {
+    kind: "raftHoldsBoth",
+    message: say`${sharedRaftText(shared, rule)} Rules that close the RPC port take the quorum from both sides, so no rules are written.`,
+    advice: say`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which takes the servers out of Raft in a safe order.`,
+    members: [],
+  };
+}
+
+/** Kind R: with foreign voters in Raft, a cut of the RPC port takes the quorum from both sides. */
+function raftMerged(
+  roster: Roster,
+  split: Split,
+  { ports, raftIsApart }: Pick<PolicyOptions, "ports" | "raftIsApart">,
+): PolicyRefusal | undefined {
+  const cutsRpc = ports.serverRpc || ports.everything;
+  if (!cutsRpc || raftIsApart || !mayShareRaft(roster, split)) return undefined;
+  return {
+    kind: "raftMerged",
+    message: say`${mergedRaftText(roster)} Closing the RPC port could take the quorum from both sides.`,
+    advice: say`Close the gossip ports only. On the leader's side, force-leave the servers of the other side, one at a time, until \`${listPeers(roster.kind)}\` on every server shows only servers of its own side. Then close the RPC port.`,
+    members: [],
+  };
+}

@@ -1,0 +1,197 @@
+/** What a cut needs to know about a pool, whether read from a live view, from pasted lists or from agent configs. */
+import { t } from "../../base/sentence.ts";
+import {
+  NO_EVIDENCE,
+  type Evidence,
+  type RaftConfiguration,
+  type SeenMember,
+  type TextLine,
+} from "../../diagnose/evidence/evidence.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
+import { isPartialView } from "../../view/remediation.ts";
+import type { MemberState, Plane, PoolKind, PoolView } from "../../view/view.ts";
+
+/** One member. Names are foreign text; `ip` is canonical, "" when unknown. */
+export interface RosterMember {
+  /** Row of the view, or position in the list. */
+  readonly id: number;
+  readonly name: string;
+  readonly ip: string;
+  /** Gossip port of the pool that was read. */
+  readonly port: number;
+  /** For Nomad, the region: that is what its pools consist of. For a ring, the product. */
+  readonly datacenter: string;
+  /** A hint at the side of a member without a datacenter, such as `joined by dc1`; "" if there is none. */
+  readonly clue?: string;
+  readonly isServer: boolean;
+  readonly state: MemberState;
+  /** Ports for WAN gossip (Consul servers) and for RPC (all servers); 0 if the member does not name them. */
+  readonly wanPort: number;
+  readonly rpcPort: number;
+  /** Release of the agent, "" if not known. */
+  readonly build: string;
+  /** Consul Enterprise's admin partition; absent for the default one. */
+  readonly partition?: string;
+  /** Consul's or Nomad's node id, if the member names one. */
+  readonly nodeId?: string;
+  /** Product and roles of a member of a ring, if they are known. */
+  readonly system?: string;
+  readonly roles?: string;
+  /** Which pool it joined first, where a watched pool's clock tells. */
+  readonly origin?: NonNullable<SeenMember["origin"]>;
+  /** Its row in pasted text, if that shows no address: `a.txt, line 5`. */
+  readonly place?: string;
+}
+
+export interface Roster {
+  /** Shown name of the pool. */
+  readonly name: string;
+  readonly kind: PoolKind;
+  readonly plane: Plane;
+  readonly members: readonly RosterMember[];
+  /** Rows of pasted lists that were not understood. Each may be a member that is missing here. */
+  readonly unread: readonly TextLine[];
+  /** The list was filtered: there may be members that it does not show. */
+  readonly isPartial?: boolean;
+  /** Raft configurations that were read with the members. */
+  readonly raft?: readonly ToldRaft[];
+  /** Known addresses of others, which no range may cover. */
+  readonly bystanders?: readonly string[];
+  /** What to know about the source of this roster, one sentence each. */
+  readonly notes?: readonly string[];
+}
+
+/** Raft's peers, and where they were read. */
+export type ToldRaft = Pick<RaftConfiguration, "from" | "peers">;
+
+/** The states that one agent's list shows for the members of a roster. */
+export interface ToldList {
+  /** Name of the agent, "" when not known. */
+  readonly teller: string;
+  /** undefined if the list does not name the member. */
+  readonly stateOf: (id: number) => MemberState | undefined;
+}
+
+/** The members of a live view, without those that were reaped. */
+export function rosterOfView(view: PoolView): Roster {
+  const [pool] = poolsOf({ ...NO_EVIDENCE, lists: [new ViewReader().list(view)] }, []).pools;
+  const kind: PoolKind =
+    pool?.ring !== undefined
+      ? "ring"
+      : pool === undefined || pool.product === "serf"
+        ? view.info.kind
+        : pool.product;
+  const isPartial = isPartialView(view);
+  const plane = pool?.plane ?? view.info.plane;
+  // Gossip lists members in any order, but people look for a name in rules and tables.
+  const members = (pool?.members ?? [])
+    .map((member) => memberOf(member, member.id ?? 0))
+    .map((member) => (plane === "wan" && kind !== "serf" ? placedByName(member) : member))
+    .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
+  const raft = (view.raft ?? []).map(({ vantage, peers }) => ({ from: t`Raft (${vantage})`, peers }));
+  return { name: view.info.name, kind, plane, members, unread: [], isPartial, raft };
+}
+
+/**
+ * Gossip soon has only the names of the dead. Between datacenters and regions a name tells where its server was:
+ * `srv-1.dc2`. Neither datacenters nor regions have dots in their names.
+ */
+function placedByName(member: RosterMember): RosterMember {
+  const { name, ip, datacenter } = member;
+  const at = name.lastIndexOf(".");
+  return ip !== "" || datacenter !== "" || at < 1
+    ? member
+    : { ...member, datacenter: name.slice(at + 1), isServer: true };
+}
+
+/** After a cut, gossip soon has only the names of the other side's members. `others`, lists of that side, have the rest. */
+export function placed(roster: Roster, others: readonly Roster[]): Roster {
+  const known = new Map(
+    others.flatMap(({ members }) => members.flatMap((one) => (one.ip === "" ? [] : [[one.name, one]]))),
+  );
+  const members = roster.members.map((member) =>
+    member.ip === "" ? { ...(known.get(member.name) ?? member), id: member.id, state: member.state } : member,
+  );
+  return { ...roster, members };
+}
+
+/**
+ * Joins all lists of one plane into one roster; undefined if there is none. Without `chosen`, the WAN lists are used only
+ * if there is no LAN list. A member is alive if any list shows it alive; else the first list that names it decides.
+ */
+export function rosterOfEvidence(
+  evidence: Evidence,
+  name: string,
+  chosen?: Plane,
+): { readonly roster: Roster; readonly lists: readonly ToldList[] } | undefined {
+  // A catalog has nodes that are no members, and no gossip ports. Neither has the page of one ring.
+  const pools = poolsOf(evidence, []).pools.filter(
+    ({ isCatalog, ring }) => isCatalog !== true && ring !== "instances",
+  );
+  const plane = chosen ?? (pools.some((pool) => pool.plane === "lan") ? "lan" : "wan");
+  const ofPlane = pools.filter((pool) => pool.plane === plane);
+  const told = ofPlane.filter((pool) => pool.members.length > 0);
+  const unread = ofPlane.flatMap(({ coverage }) => coverage.unread);
+  if (told.length + unread.length === 0) return undefined;
+  const members = new Map<string, RosterMember>();
+  const addressed = addressedOf(told);
+  const lists = told.map((pool) => toldList(pool, members, addressed));
+  const kind: PoolKind =
+    told.find(({ product }) => product !== "serf")?.product ??
+    (told.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
+  const notes = told.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
+  const roster = { name, kind, plane, members: [...members.values()], unread, notes, raft: evidence.raft };
+  return { roster, lists };
+}
+
+function picked(from: string): string {
+  return t`${from}: this list doesn't show all members, because it was filtered or only some of its lines were copied. Use the whole list: a single missing member keeps the pools connected.`;
+}
+
+/** The only place of each name, for lists in which its address was made unreadable. */
+function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, SeenMember | undefined> {
+  const found = new Map<string, SeenMember | undefined>();
+  for (const member of pools.flatMap(({ members }) => members)) {
+    const known = found.get(member.name);
+    const isOther = found.has(member.name) && (known?.ip !== member.ip || known.port !== member.port);
+    if (member.ip !== "") found.set(member.name, isOther ? undefined : member);
+  }
+  return found;
+}
+
+/** Adds the members of a list to `members`. The same name at the same address is the same member. */
+function toldList(
+  pool: Pool,
+  members: Map<string, RosterMember>,
+  addressed: ReadonlyMap<string, SeenMember | undefined>,
+): ToldList {
+  const states = new Map<number, MemberState>();
+  for (const told of pool.members) {
+    const seen = told.ip === "" ? { ...(addressed.get(told.name) ?? told), state: told.state } : told;
+    const key = [seen.name, seen.ip, seen.port].join("\n");
+    const known = members.get(key);
+    const id = known?.id ?? members.size;
+    states.set(id, seen.state);
+    if (known === undefined) members.set(key, memberOf(seen, id));
+    else if (seen.state === "alive") members.set(key, { ...known, state: "alive" });
+  }
+  return { teller: pool.teller, stateOf: (id) => states.get(id) };
+}
+
+function memberOf(seen: SeenMember, id: number): RosterMember {
+  const { name, ip, port, state, agent, row, origin, system, roles } = seen;
+  const { product, role, region, datacenter, wanJoinPort: wanPort, rpcPort, build } = agent;
+  const isServer = role === "server";
+  const pool = product === "nomad" ? region : (system ?? datacenter);
+  const known = { id, name, ip, port, state, datacenter: pool, isServer, wanPort, rpcPort, build };
+  return {
+    ...known,
+    ...(agent.partition === "" ? {} : { partition: agent.partition }),
+    ...(agent.nodeId === "" ? {} : { nodeId: agent.nodeId }),
+    ...(system === undefined ? {} : { system }),
+    ...(roles === undefined ? {} : { roles }),
+    ...(origin === undefined ? {} : { origin }),
+    ...(row === undefined ? {} : { place: t`${row.from}, line ${row.line}` }),
+  };
+}

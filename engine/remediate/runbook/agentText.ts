@@ -1,0 +1,72 @@
+/** Text that the commands for an agent's own machine share. How the agent is run there is not known from here. */
+import { joined, listed, say, t, textOf } from "../../base/sentence.ts";
+import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { lineText } from "../firewall/plainText.ts";
+import type { PoolKind } from "../../view/view.ts";
+import type { CaseMember } from "./case.ts";
+
+/** Shell variable that the operator has to set: the `data_dir` of the agent's configuration. */
+export const DATA_DIR = "DATA_DIR";
+
+export const RUN_NOTE = say`How the agents are started is not known from here: the lines are those of systemd with a unit named after the product.`;
+export const DATA_DIR_NOTE = say`${DATA_DIR} is the data_dir of the agent's configuration on that host; it is not known from here.`;
+
+export function unitOf(kind: PoolKind): string {
+  return kind === "memberlist" ? "serf" : kind;
+}
+
+export function stopLine(kind: PoolKind): string {
+  return `systemctl stop ${unitOf(kind)}`;
+}
+
+export function startLine(kind: PoolKind): string {
+  return `systemctl start ${unitOf(kind)}`;
+}
+
+/** A comment that says on whose machine the next lines are run. */
+export function onEach(members: readonly CaseMember[], when = ""): string[] {
+  const where = members.length === 0 ? t`on no host` : t`on ${hostNames(members)}`;
+  return [`# ${lineText(joined([when, where], ": "), Infinity)}`];
+}
+
+/** The names of all these hosts, however many: a single one that is left out can undo the whole step. */
+export function hostNames(members: readonly CaseMember[]): string {
+  const names = members.map(({ name }) => lineText(name, 40));
+  return textOf(listed(names, Infinity));
+}
+
+// What an operator types on a server to save and compare its state, and where it keeps Raft's files. Plain Serf has none.
+// Source: consul command/snapshot; nomad command/operator_snapshot_*.go, nomad/server.go setupRaft. test/netns runs it all.
+
+export interface ServerTools {
+  /** Followed by `save`, `inspect` or `restore`. */
+  readonly snapshot: string;
+  /**
+   * What to do before a snapshot is tried again. After new servers came, Raft takes none until something was written: in
+   * Consul that happens by itself, an idle Nomad needs a write, such as this one that changes nothing.
+   */
+  readonly beforeRetry: string;
+  /** Prints a sum of the state that this very server has. It is the same on all servers of one Raft. */
+  readonly stateSum: string;
+  /** The folder with `node-id`, `raft` and `serf`, as a word of shell without its closing quote. */
+  readonly folder: string;
+  readonly rpcPort: number;
+}
+
+export function serverTools(kind: PoolKind): ServerTools {
+  return kind === "nomad"
+    ? {
+        snapshot: "nomad operator snapshot",
+        beforeRetry: "nomad system reconcile summaries; sleep 5",
+        stateSum: "nomad operator api '/v1/jobs?stale&namespace=*' </dev/null | cksum",
+        folder: `"\${${DATA_DIR}:?}/server`,
+        rpcPort: NOMAD_PORTS.rpc,
+      }
+    : {
+        snapshot: "consul snapshot",
+        beforeRetry: "sleep 5",
+        stateSum: "consul kv export -stale '' | cksum",
+        folder: `"\${${DATA_DIR}:?}`,
+        rpcPort: CONSUL_PORTS.rpc,
+      };
+}

@@ -1,0 +1,196 @@
+/** One mix that is being taken apart: its kind, the side of each member, and the dialect of the rules. Plain JSON. */
+import type { Address } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t, type Words } from "../../base/sentence.ts";
+import type { DialectId } from "../firewall/dialect.ts";
+import type { Roster, RosterMember } from "../firewall/roster.ts";
+import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
+import {
+  isFederation,
+  mayShareRaft,
+  mingled,
+  namesText,
+  sharedRaft,
+  sharedRaftText,
+  unreadRows,
+} from "../firewall/refusal.ts";
+import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
+import { KIND_NAMES, type Certainty, type MixKind } from "../../diagnose/verdict/finding.ts";
+import { ambiguousNames } from "./forceLeave.ts";
+import type { Plane, PoolKind } from "../../view/view.ts";
+
+/** One agent. `id` is its position in `RunbookCase.members`. */
+export interface CaseMember extends RosterMember {
+  readonly side: SideKey | "apart";
+  /** Its addresses on further lines of the list: those of the other family, or where it was before it moved. */
+  readonly alsoAt?: readonly Address[];
+}
+
+export interface RunbookCase {
+  readonly id: string;
+  readonly kind: MixKind;
+  readonly certainty: Certainty;
+  readonly pool: string;
+  readonly poolKind: PoolKind;
+  readonly plane: Plane;
+  /** Printable. For kind M all members are on side `a`. */
+  readonly names: Readonly<Record<SideKey, string>>;
+  readonly members: readonly CaseMember[];
+  readonly dialect: DialectId;
+  /** The findings that the kind follows from, one sentence each. */
+  readonly findings: readonly string[];
+  /** ms since 1970. */
+  readonly openedAtMs: number;
+}
+
+/** The part of a finding that a case needs; findings of a view and of pasted text both have it. */
+export interface CaseFinding {
+  readonly kind: string;
+  readonly certainty: Certainty;
+  readonly sentence: Words;
+}
+
+export interface CaseOptions {
+  readonly dialect: DialectId;
+  readonly findings: readonly CaseFinding[];
+  /** The kind that a person chose; without it, the findings decide. */
+  readonly kind?: MixKind;
+  readonly nowMs: number;
+}
+
+/** Kinds that forbid a cut come before those that allow it. */
+const KINDS: readonly MixKind[] = ["M", "R", "W", "B", "H", "P"];
+
+/** The error is a sentence with the reason and advice. A mingled roster is always kind M, whatever was chosen. */
+export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
+  const split = splitMembers(roster.members, rule);
+  const isMingled = mingled(roster) !== undefined;
+  const refused = refusedKind(roster, rule, options.kind);
+  if (refused !== undefined) return fail(refused);
+  const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "M";
+  const told = isMingled
+    ? { kind: "M" as const, certainty: "certain" as const }
+    : isShared
+      ? { kind: "R" as const, certainty: "certain" as const }
+      : kindOf(roster, split, options);
+  const unread = unreadRows(roster);
+  if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
+  if (told.kind !== "M") {
+    const undecided = [...split.unassigned, ...split.contested];
+    if (undecided.length > 0)
+      return fail(
+        t`These have no side: ${namesText(undecided)}. A single missing member keeps the pools connected.`,
+      );
+    const empty = (["a", "b"] as const).find((side) => split[side].length === 0);
+    if (empty !== undefined) return fail(t`No members are on the side "${lineText(rule[empty].name, 40)}".`);
+  }
+  return ok({
+    id: `${slug(`${rule.a.name}_${rule.b.name}`, 16)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
+    ...told,
+    pool: lineText(roster.name),
+    poolKind: roster.kind,
+    plane: roster.plane,
+    names: { a: lineText(rule.a.name, 40), b: lineText(rule.b.name, 40) },
+    members: caseMembers(roster, split, told.kind),
+    dialect: options.dialect,
+    findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
+    openedAtMs: options.nowMs,
+  });
+}
+
+/** Why no runbook of that kind is opened: it would cut through a Raft that was seen to hold servers of both sides. */
+export function refusedKind(roster: Roster, rule: SidesRule, kind: MixKind = "R"): string | undefined {
+  const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
+  if (shared === undefined || kind === "R" || kind === "M" || mingled(roster) !== undefined) return undefined;
+  return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${KIND_NAMES[kind]}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
+}
+
+/** The roster of a case, for the modules that generate commands. */
+export function caseRoster({ pool, poolKind, plane, members }: RunbookCase): Roster {
+  return { name: pool, kind: poolKind, plane, members, unread: [] };
+}
+
+/** Where an agent may be met: rules name all of these, and a list may show any of them. */
+export function addressesOf({ ip, port, alsoAt = [] }: CaseMember): readonly Address[] {
+  return [{ ip, port }, ...alsoAt];
+}
+
+export function caseSplit({ members }: Pick<RunbookCase, "members">): Split {
+  const on = (side: CaseMember["side"]): CaseMember[] => members.filter((member) => member.side === side);
+  return { a: on("a"), b: on("b"), apart: on("apart"), unassigned: [], contested: [] };
+}
+
+/** The two sides, the one with more agents first: after a cut, it is the first to show the other one as failed. */
+export function largerFirst({ members }: Pick<RunbookCase, "members">): readonly [SizedSide, SizedSide] {
+  const sized = (key: SideKey): SizedSide => ({
+    key,
+    count: agentCount(members.filter(({ side }) => side === key)),
+  });
+  const [a, b] = [sized("a"), sized("b")];
+  return b.count > a.count ? [b, a] : [a, b];
+}
+
+export interface SizedSide {
+  readonly key: SideKey;
+  readonly count: number;
+}
+
+/** Kind M: ids of WAN names whose server is in the case under its LAN name too. They are no agents of their own. */
+export function secondNames(runbookCase: RunbookCase): ReadonlySet<number> {
+  return new Set(mingled(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
+}
+
+/** Whether Raft must be read before anything is cut. */
+export function hasSharedRaft(runbookCase: RunbookCase): boolean {
+  return mayShareRaft(caseRoster(runbookCase), caseSplit(runbookCase));
+}
+
+/** Ids of members that cannot be told apart by name. */
+export function unaddressable(runbookCase: RunbookCase): ReadonlySet<number> {
+  const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
+  return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
+}
+
+export function otherSide(side: SideKey): SideKey {
+  return side === "a" ? "b" : "a";
+}
+
+function kindOf(
+  roster: Roster,
+  split: Split,
+  { findings, kind }: CaseOptions,
+): { readonly kind: MixKind; readonly certainty: Certainty } {
+  // Rings merge in one way only.
+  if (roster.kind === "ring") return { kind: "P", certainty: "certain" };
+  if (kind !== undefined) {
+    const found = findings.find((finding) => finding.kind === kind);
+    return { kind, certainty: found?.certainty ?? "possible" };
+  }
+  for (const certainty of ["certain", "likely", "possible"] as const) {
+    const found = KINDS.find((each) =>
+      findings.some((finding) => finding.kind === each && finding.certainty === certainty),
+    );
+    if (found !== undefined) return { kind: found, certainty };
+  }
+  return { kind: isFederation(roster, split) ? "W" : "P", certainty: "possible" };
+}
+
+/** A pool knows each name once, so all lines of a name on one side are one agent. Where it is alive is its address. */
+function caseMembers(roster: Roster, split: Split, kind: MixKind): CaseMember[] {
+  const sides = new Map<number, CaseMember["side"]>();
+  for (const side of ["a", "b", "apart"] as const) for (const { id } of split[side]) sides.set(id, side);
+  const agents = new Map<string, CaseMember>();
+  for (const member of roster.members) {
+    const side = kind === "M" ? "a" : (sides.get(member.id) ?? "apart");
+    const key = `${side} ${member.name}`;
+    const known = agents.get(key);
+    const line = { ...member, id: known?.id ?? agents.size, side };
+    agents.set(key, known === undefined ? line : oneAgent(known, line));
+  }
+  return [...agents.values()];
+}
+
+function oneAgent(known: CaseMember, line: CaseMember): CaseMember {
+  const [main, other] = known.state !== "alive" && line.state === "alive" ? [line, known] : [known, line];
+  return { ...main, alsoAt: [...(known.alsoAt ?? []), { ip: other.ip, port: other.port }] };
+}

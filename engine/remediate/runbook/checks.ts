@@ -1,0 +1,214 @@
+/** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
+import { listed, say, type Words } from "../../base/sentence.ts";
+
+import { lineText } from "../firewall/plainText.ts";
+import { mayRun, type SideKey } from "../firewall/sides.ts";
+import type { MemberState } from "../../view/view.ts";
+import { otherSide, secondNames, type CaseMember } from "./case.ts";
+import { downMembers, type Journal } from "./journal.ts";
+import type { ListReading, Observation } from "./observation.ts";
+import type { Check, Context, SideCount } from "./step.ts";
+
+/** Agents whose lists must be read: all that may run, of both sides, each once, except those that are stopped for good. */
+export function agentsToRead(journal: Journal): CaseMember[] {
+  const { members } = journal.case;
+  const down = downMembers(journal);
+  const second = secondNames(journal.case);
+  const running = new Set(
+    (["a", "b"] as const).flatMap((key) => mayRun(members.filter(({ side }) => side === key))),
+  );
+  return members.filter((member) => running.has(member) && !down.has(member.id) && !second.has(member.id));
+}
+
+/** Members that had left when the runbook was opened, and that a list shows as heard again: they have to be read too. */
+export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
+  return members.filter(
+    ({ id, state }) => state === "left" && lists.some((list) => isHeard(list.stateOf(id))),
+  );
+}
+
+/** The newest list of each agent, if it was read after `sinceMs`. */
+export function readingsSince({ journal, seen }: Context, sinceMs: number): Map<number, ListReading> {
+  const newest = new Map<number, ListReading>();
+  for (const reading of seen.lists) {
+    if (reading.atMs <= sinceMs || journal.case.members[reading.agent] === undefined) continue;
+    const known = newest.get(reading.agent);
+    if (known === undefined || known.atMs < reading.atMs) newest.set(reading.agent, reading);
+  }
+  return newest;
+}
+
+/** The state of one member in the list of one agent. */
+export interface Sighting {
+  readonly agent: CaseMember;
+  readonly member: CaseMember;
+  readonly state: MemberState | undefined;
+}
+
+/** Members of the other side whose state is `wanted`, in lists that were read after `sinceMs`. */
+export function foreign(
+  context: Context,
+  sinceMs: number,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Sighting[] {
+  return sightings(context, sinceMs, on, (agent) => otherSide(agent)).filter(({ state }) => wanted(state));
+}
+
+/** The same for members of the agent's own side. */
+export function own(
+  context: Context,
+  sinceMs: number,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Sighting[] {
+  return sightings(context, sinceMs, on, (agent) => agent).filter(({ state }) => wanted(state));
+}
+
+function sightings(
+  context: Context,
+  sinceMs: number,
+  on: SideKey | undefined,
+  of: (agent: SideKey) => SideKey,
+): Sighting[] {
+  const { members } = context.journal.case;
+  const down = downMembers(context.journal);
+  return [...readingsSince(context, sinceMs).values()].flatMap((reading) => {
+    const agent = members[reading.agent];
+    if (agent === undefined || agent.side === "apart" || (on !== undefined && agent.side !== on)) return [];
+    if (down.has(agent.id)) return [];
+    const side = of(agent.side);
+    // An own member that was stopped on purpose is not missing. A foreign one must still disappear from the lists.
+    return members
+      .filter((member) => member.side === side && !(side === agent.side && down.has(member.id)))
+      .map((member) => ({ agent, member, state: shownState(context.journal, reading, member.id) }));
+  });
+}
+
+/** Whom ACLs may hide counts as gone only after every agent had shown everybody of the other side as failed or left. */
+function shownState(
+  { verified, leftAtMs }: Journal,
+  { stateOf, isPartial }: ListReading,
+  id: number,
+): MemberState | undefined {
+  const state = stateOf(id);
+  const wasFailed = verified.waitFailed !== undefined || leftAtMs !== undefined;
+  return state === "unknown" && isPartial === true && wasFailed ? undefined : state;
+}
+
+/** Agents whose lists may lack members, and the right that shows all. */
+function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Words[] {
+  const readings = readingsSince(context, sinceMs);
+  const hiding = found.filter(
+    ({ agent, state }) => state === "unknown" && readings.get(agent.id)?.isPartial === true,
+  );
+  return hiding.length === 0
+    ? []
+    : [
+        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool. Read the members with a token that has node_prefix "" { policy = "read" }, or paste \`consul info\` of the same agent with each list.`,
+      ];
+}
+
+export function isHeard(state: MemberState | undefined): boolean {
+  return state === "alive" || state === "suspect" || state === "leaving";
+}
+
+/** Out for good: nothing tries to reach it again. */
+export function isOut(state: MemberState | undefined): boolean {
+  return state === undefined || state === "left" || state === "reaped";
+}
+
+const PROGRESS = {
+  failed: (good: number, all: number) =>
+    say`${good} of ${all} agents show every member of the other side as failed`,
+  left: (good: number, all: number) =>
+    say`${good} of ${all} agents show every member of the other side as left`,
+  out: (good: number, all: number) =>
+    say`${good} of ${all} agents show every member of the other side as left or gone`,
+};
+
+/**
+ * Checks that the list of every agent was read after `sinceMs`, and shows every foreign member in a `wanted` state. With
+ * `on`, only the agents of that side count.
+ */
+export function everyAgentShows(
+  context: Context,
+  sinceMs: number,
+  what: keyof typeof PROGRESS,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Check {
+  const agents = agentsToRead(context.journal).filter(({ side }) => on === undefined || side === on);
+  const read = readingsSince(context, sinceMs);
+  const unread = agents.filter(({ id }) => !read.has(id));
+  const offending = foreign(context, sinceMs, (state) => !wanted(state), on);
+  const culprits = new Set(offending.map(({ agent }) => agent.id));
+  const good = agents.filter(({ id }) => read.has(id) && !culprits.has(id)).length;
+  const bySide = (["a", "b"] as const).flatMap((side): SideCount[] => {
+    const here = agents.filter((agent) => agent.side === side);
+    const shown = here.filter(({ id }) => read.has(id) && !culprits.has(id));
+    return here.length === 0 ? [] : [{ side, good: shown.length, of: here.length }];
+  });
+  const isDone = agents.length > 0 && unread.length === 0 && offending.length === 0;
+  return {
+    isDone,
+    progress: PROGRESS[what](good, agents.length),
+    missing: isDone
+      ? []
+      : [
+          ...unreadText(unread),
+          ...unreadSideText(agents, unread),
+          ...hiddenText(context, sinceMs, offending),
+          ...sightingText(offending),
+        ],
+    bySide,
+  };
+}
+
+/** An observer that starts when the rules are already in place can read only one side. */
+function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMember[]): Words[] {
+  const sides = [...new Set(agents.map(({ side }) => side))];
+  const isUnread = (key: CaseMember["side"]): boolean =>
+    agents.every((agent) => agent.side !== key || unread.includes(agent));
+  return sides.length > 1 && sides.some(isUnread) && !sides.every(isUnread)
+    ? [say`No member of one side was read. While the rules are in place, observe one member of each side.`]
+    : [];
+}
+
+/** Agents that did not answer, or that their own side does not hear. If they start again, they may rejoin the other. */
+export function missingAgents(context: Context): CaseMember[] {
+  const answering = new Set(context.seen.lists.map(({ agent }) => agent));
+  const unheard = new Set(own(context, 0, (state) => !isHeard(state)).map(({ member }) => member.id));
+  return agentsToRead(context.journal).filter(({ id }) => unheard.has(id) || !answering.has(id));
+}
+
+export function unreadText(unread: readonly CaseMember[]): Words[] {
+  if (unread.length === 0) return [];
+  return [
+    say`Not read since this step began: ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
+  ];
+}
+
+/** `b1 is alive on a1 and a2`, the first few. */
+export function sightingText(found: readonly Sighting[]): Words[] {
+  const byMember = new Map<string, Sighting[]>();
+  for (const sighting of found) {
+    const key = `${sighting.member.id} ${sighting.state ?? "absent"}`;
+    byMember.set(key, [...(byMember.get(key) ?? []), sighting]);
+  }
+  return [...byMember.values()]
+    .slice(0, 10)
+    .map((same) =>
+      same[0]?.state === undefined
+        ? say`${name(same[0]?.member)} is absent on ${memberNames(same.map(({ agent }) => agent))}.`
+        : say`${name(same[0].member)} is ${same[0].state} on ${memberNames(same.map(({ agent }) => agent))}.`,
+    );
+}
+
+export function memberNames(members: readonly CaseMember[]): Words {
+  return listed(members.map((member) => name(member)));
+}
+
+function name(member: CaseMember | undefined): string {
+  return lineText(member?.name ?? "", 40);
+}

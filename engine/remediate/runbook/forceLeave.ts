@@ -1,0 +1,306 @@
+/**
+ * Decides which members to force out of which pool after a cut, and which not. The plan uses lists that were read
+ * before; the script that is written from it checks each name again on the agent.
+ * Source: test/netns on real agents: serfCut (the order and waits), serfTraps and serfReturns (what goes wrong).
+ */
+import { say, series, t, type Words } from "../../base/sentence.ts";
+import { nodeOfWanName, wanName } from "../../protocol/products/names.ts";
+import type { Roster, RosterMember } from "../firewall/roster.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { mingled } from "../firewall/refusal.ts";
+import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
+import type { MemberState, Plane, PoolKind } from "../../view/view.ts";
+import { settleMs } from "./windows.ts";
+
+/** A name that may be forced out. */
+export interface LeaveTarget {
+  readonly name: string;
+  /** Also forget the name. Allowed only if every agent shows it as left. */
+  readonly prune: boolean;
+}
+
+export interface RefusedTarget {
+  readonly name: string;
+  readonly reason: Words;
+  readonly advice: Words;
+}
+
+/** What to run on one agent of one side. */
+export interface LeaveSet {
+  readonly on: SideKey;
+  /** Printable name of that side. */
+  readonly sideName: string;
+  /** How many agents that side has itself, and how many the other one. */
+  readonly ownCount: number;
+  readonly otherCount: number;
+  readonly targets: readonly LeaveTarget[];
+  readonly refused: readonly RefusedTarget[];
+}
+
+export interface LeavePlan {
+  readonly kind: PoolKind;
+  readonly plane: Plane;
+  /** The admin partition whose pool this is; "" for the default one. */
+  readonly partition: string;
+  /** The larger side comes first: it is the first to show all others as failed. */
+  readonly sets: readonly [LeaveSet, LeaveSet];
+  /** Wait between the last member that became failed and the first command, seconds. */
+  readonly settleSeconds: number;
+  readonly batchSize: number;
+  readonly pauseSeconds: number;
+  readonly notes: readonly string[];
+}
+
+/** The list of one agent, and the agent's side. If that is undefined, the living members in the list decide. */
+export interface AgentList {
+  readonly side: SideKey | undefined;
+  /** undefined if the list does not name the member. */
+  readonly stateOf: (id: number) => MemberState | undefined;
+}
+
+/** A list of an agent whose side is known. */
+type SidedList = AgentList & { readonly side: SideKey };
+
+export interface LeaveOptions {
+  /** Lists that were read. If there are none, the roster's own states are used as one list. */
+  readonly lists: readonly AgentList[];
+  /** Whether `lists` are those of all agents of both sides. */
+  readonly listsAreComplete: boolean;
+  readonly prune: boolean;
+  readonly batchSize: number;
+  readonly pauseSeconds: number;
+}
+
+/** Small batches, because large bursts can keep a pool from converging. */
+export const LEAVE_DEFAULTS: LeaveOptions = {
+  lists: [],
+  listsAreComplete: false,
+  prune: false,
+  batchSize: 5,
+  pauseSeconds: 10,
+};
+
+/** Every release from 1.11.0 on knows `force-leave -wan`. Source: consul CHANGELOG.md, GH-11722. */
+const WAN_SINCE = [1, 11, 0] as const;
+
+export function planForceLeave(
+  roster: Roster,
+  split: Split,
+  names: Readonly<Record<SideKey, string>>,
+  options: LeaveOptions,
+): LeavePlan {
+  const lists = sidedLists(options.lists.length > 0 ? options.lists : [ownStates(split)], split);
+  const [partition = "", ...others] = partitionsOf(roster);
+  const whole =
+    mingledRefusal(roster) ??
+    wanRefusal(roster) ??
+    forgettingRefusal(roster) ??
+    (others.length === 0 ? undefined : SEVERAL_PARTITIONS);
+  const ambiguous = ambiguousNames(roster, split);
+  const set = (on: SideKey, leaving: readonly RosterMember[]): LeaveSet => {
+    const uncut = uncutRefusal(on, split, lists);
+    // By name, because a member may have two lines, one of each address family.
+    const [targets, refused] = [new Map<string, LeaveTarget>(), new Map<string, RefusedTarget>()];
+    for (const member of leaving) {
+      const { name } = member;
+      const refusal = whole ?? nameRefusal(member, ambiguous) ?? answerRefusal(member, on, lists) ?? uncut;
+      const prune = mayPrune(member, options) && targets.get(name)?.prune !== false;
+      if (refusal === undefined) targets.set(name, { name, prune });
+      else refused.set(name, { name, ...refusal });
+    }
+    return {
+      on,
+      sideName: lineText(names[on], 40),
+      ownCount: agentCount(split[on]),
+      otherCount: agentCount(leaving),
+      targets: [...targets.values()].filter(({ name }) => !refused.has(name)),
+      refused: [...refused.values()],
+    };
+  };
+  const [a, b] = [set("a", split.b), set("b", split.a)];
+  const unread = (["a", "b"] as const).filter((side) => !lists.some((list) => list.side === side));
+  return {
+    kind: roster.kind,
+    plane: roster.plane,
+    partition,
+    sets: b.ownCount > a.ownCount ? [b, a] : [a, b],
+    settleSeconds: settleMs(roster.plane) / 1_000,
+    batchSize: Math.max(1, options.batchSize),
+    pauseSeconds: Math.max(0, options.pauseSeconds),
+    notes: [
+      ...(partition === "" ? [] : [partitionNote(partition)]),
+      ...unread.map((side) => unreadNote(lineText(names[side], 40))),
+      ...notesOf(roster, options),
+    ],
+  };
+}
+
+/** The admin partitions of a roster's clients. Servers are in the pool of each, and have no partition of their own. */
+export function partitionsOf({ members, plane }: Pick<Roster, "members" | "plane">): string[] {
+  return plane === "wan" ? [] : [...new Set(members.flatMap(({ partition }) => partition ?? []))];
+}
+
+const SEVERAL_PARTITIONS = {
+  reason: say`the lists are of several admin partitions`,
+  advice: say`Each partition is a separate pool. Read the list of one of them: \`consul members -partition NAME\`.`,
+};
+
+function partitionNote(partition: string): string {
+  return t`This is the pool of the admin partition ${lineText(partition, 64)}: the commands name it, because a server looks in the default one. This follows from Consul's source code and was not tested with Consul Enterprise.`;
+}
+
+type Refusal = Pick<RefusedTarget, "reason" | "advice">;
+
+function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Refusal | undefined {
+  if (ambiguous.has(name)) {
+    return {
+      reason: t`this name means more than one member`,
+      advice: t`Rename one of the agents and let it rejoin its own pool. A force-leave can't distinguish them.`,
+    };
+  }
+  // The script reads names from the tools' tables, where blanks and bars separate the columns.
+  if (name !== "" && !/[\s|\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(name)) return undefined;
+  return {
+    reason: t`its name can't be read reliably from a member table`,
+    advice: t`Let it be reaped, or restart that agent under a name without blanks, bars, and control characters.`,
+  };
+}
+
+/** Refuses a member that an agent of side `on` still hears. */
+function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedList[]): Refusal | undefined {
+  const seen = lists.filter(({ side }) => side === on).map((list) => list.stateOf(id));
+  const answering = seen.find(mayBeHeard);
+  if (answering === undefined) return undefined;
+  return {
+    reason: answering === "unknown" ? t`its state is not known` : t`it is still ${answering}`,
+    advice: t`First apply firewall rules on both sides and wait until every agent shows it as failed. A member that still answers comes back at once.`,
+  };
+}
+
+/** If no agent of side `on` was read but the other side still hears it, the cut does not hold: refuses all targets. */
+function uncutRefusal(on: SideKey, split: Split, lists: readonly SidedList[]): Refusal | undefined {
+  if (lists.some(({ side }) => side === on)) return undefined;
+  const heard = split[on].find(({ id }) => lists.some((list) => mayBeHeard(list.stateOf(id))));
+  if (heard === undefined) return undefined;
+  return {
+    reason: t`the other side does not show ${lineText(heard.name, 40)} as failed, so the two are not isolated`,
+    advice: t`First apply firewall rules on both sides and wait until every agent shows every member of the other side as failed.`,
+  };
+}
+
+/** Whether the member may still be heard. The state `unknown` does not prove that it is gone. */
+function mayBeHeard(state: MemberState | undefined): boolean {
+  return state !== undefined && state !== "failed" && state !== "left" && state !== "reaped";
+}
+
+function ownStates({ a, b }: Split): AgentList {
+  const states = new Map([...a, ...b].map(({ id, state }) => [id, state]));
+  return { side: undefined, stateOf: (id) => states.get(id) };
+}
+
+/** A list of unknown origin belongs to the only side with members alive in it. If there is no such side, to both. */
+function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
+  return lists.flatMap(({ side, stateOf }): SidedList[] => {
+    if (side !== undefined) return [{ side, stateOf }];
+    const sides = (["a", "b"] as const).filter((key) => split[key].some(({ id }) => stateOf(id) === "alive"));
+    const [only] = sides;
+    if (only !== undefined && sides.length === 1) return [{ side: only, stateOf }];
+    return [
+      { side: "a", stateOf },
+      { side: "b", stateOf },
+    ];
+  });
+}
+
+/**
+ * Names that occur on more than one side, and a WAN name with its LAN name if both are in the list. Several lines of a
+ * name on one side are one member, since a pool knows each name once: rules need all its addresses.
+ */
+export function ambiguousNames(
+  { members }: Pick<Roster, "members">,
+  { a, b }: Pick<Split, SideKey>,
+): ReadonlySet<string> {
+  const [inA, inB] = [a, b].map((side) => new Set(side.map(({ id }) => id)));
+  const sides = new Map<string, string>();
+  const ambiguous = new Set<string>();
+  for (const { id, name } of members) {
+    const side = inA?.has(id) === true ? "a" : inB?.has(id) === true ? "b" : "apart";
+    if ((sides.get(name) ?? side) !== side) ambiguous.add(name);
+    sides.set(name, side);
+  }
+  for (const { name, datacenter } of members) {
+    const bare = nodeOfWanName(name, datacenter);
+    if (bare !== undefined && sides.has(bare)) ambiguous.add(name).add(bare);
+  }
+  return ambiguous;
+}
+
+function mingledRefusal(roster: Roster): Refusal | undefined {
+  const refusal = mingled(roster);
+  return refusal === undefined
+    ? undefined
+    : { reason: t`the LAN and WAN pools of one datacenter have merged`, advice: refusal.advice };
+}
+
+/** Plain memberlist has no force-leave. Source: memberlist config.go, GossipToTheDeadTime. */
+function forgettingRefusal({ kind }: Roster): Refusal | undefined {
+  if (kind === "ring") return { reason: t`a ring's pool has no force-leave`, advice: RING_WAY };
+  if (kind !== "memberlist") return undefined;
+  return {
+    reason: t`memberlist has no force-leave`,
+    advice: t`Nothing to do: when gossip is blocked, failed members are removed within a minute or two.`,
+  };
+}
+
+/** In a WAN pool, nobody is forced out if one server is too old for `force-leave -wan`. */
+function wanRefusal({ kind, plane, members }: Roster): Refusal | undefined {
+  // Who has no address is dead and forgotten, and runs no command.
+  const old =
+    plane === "wan" && kind === "consul"
+      ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
+      : undefined;
+  if (old === undefined) return undefined;
+  return {
+    reason: t`${lineText(old.name, 40)} (${old.build === "" ? t`version unknown` : old.build}) does not know force-leave -wan`,
+    advice: t`Keep the firewall rules in place. Restart the servers one by one, and delete serf/remote.snapshot while each is stopped. Wait for a leader and all healthy peers in between.`,
+  };
+}
+
+/** Whether the server can force members out of the WAN pool alone; a LAN force-leave of its own datacenter touches both. */
+export function knowsWanFlag({ build }: Pick<RosterMember, "build">): boolean {
+  const parts = build.split(/[.+-]/).slice(0, 3).map(Number);
+  if (parts.length < 3 || parts.some(Number.isNaN)) return false;
+  const at = WAN_SINCE.findIndex((since, index) => parts[index] !== since);
+  return at === -1 || (parts[at] ?? 0) > (WAN_SINCE[at] ?? 0);
+}
+
+function mayPrune({ id }: RosterMember, { prune, lists, listsAreComplete }: LeaveOptions): boolean {
+  return prune && listsAreComplete && lists.length > 0 && lists.every((list) => list.stateOf(id) === "left");
+}
+
+function unreadNote(side: string): string {
+  return t`No agent of ${side} was read when this was generated, so only the script itself checks the names for that side.`;
+}
+
+function notesOf({ kind, plane, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
+  const notes: string[] = [];
+  if (prune && !listsAreComplete) {
+    notes.push(
+      t`Nothing is pruned. That is safe only if every agent shows the name as left, and not every agent was read.`,
+    );
+  }
+  if (kind === "consul" && plane === "wan")
+    notes.push(
+      t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
+    );
+  const servers = members.filter(({ isServer, datacenter }) => isServer && datacenter !== "");
+  if (kind === "consul" && plane === "lan" && servers.length > 0) {
+    const wanNames = servers.map(({ name, datacenter }) => lineText(wanName(name, datacenter), 60));
+    notes.push(
+      t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
+      t`If \`consul operator raft list-peers -stale\` shows servers of both sides on any server, Raft is merged. Then force-leave the other side's servers one at a time, on the leader's side only, and read the peers after each.`,
+    );
+  }
+  return notes;
+}

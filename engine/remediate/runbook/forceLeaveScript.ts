@@ -1,0 +1,167 @@
+/**
+ * Writes a force-leave set as a shell script for one agent. The script waits until that agent shows all names as failed,
+ * and `settleSeconds` longer. How long that takes follows from the sizes of both sides (`windows.ts`). It works in batches, checks again before each name, and checks the result.
+ * Tokens come from the environment, never from here.
+ */
+import { textOf } from "../../base/sentence.ts";
+import { shellWord } from "../../base/shell.ts";
+import { comments, lineText } from "../firewall/plainText.ts";
+import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
+import { styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
+import { failureLimitMs, failureWindow, stillMs, waitText } from "./windows.ts";
+import type { Plane } from "../../view/view.ts";
+
+export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string {
+  return `${[
+    "#!/bin/sh",
+    ...comments(header(plan, set)),
+    "set -u",
+    ...(set.targets.length === 0 ? nothingToDo(set) : commands(plan, set, style)),
+  ].join("\n")}\n`;
+}
+
+function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
+  const count = set.targets.length === 1 ? "one name" : `${set.targets.length} names`;
+  return [
+    `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}: ${count} of the other side.`,
+    `Run on ONE agent of ${set.sideName} that shows another member of its own side as alive, while the firewall rules are in place.`,
+    "Read ALL agents of both sides first: each must show every member of the other side as failed and its own side as alive.",
+    `The script waits until this agent shows every name as failed or left, and ${plan.settleSeconds} s longer. Earlier commands are partly lost on failed members.`,
+    `After gossip is blocked, that takes up to ${failureText(plan.plane, set)}.`,
+    "Read all agents again afterwards, and run this again on each that still shows a name as failed.",
+    "Keep the firewall rules for 20 s more: a connection attempt that is still in progress overrides a force-leave.",
+    ...plan.notes,
+    ...(set.refused.length === 0 ? [] : ["", "Left out:"]),
+    ...set.refused.map(
+      ({ name, reason, advice }) => `  ${lineText(name, 60)}: ${textOf(reason)}. ${textOf(advice)}`,
+    ),
+  ];
+}
+
+/** `7 min 26 s`, and why so long and where to begin. */
+function failureText(plane: Plane, { ownCount, otherCount }: LeaveSet): string {
+  const text = waitText(failureWindow(ownCount, otherCount, plane).toMs);
+  const [own, others] = [ownCount, otherCount].map((count) => (count === 1 ? "1 agent" : `${count} agents`));
+  return ownCount < otherCount
+    ? `${text}: this side has ${own} to find ${others}, one by one. Begin on the other side, which is done sooner`
+    : text;
+}
+
+function nothingToDo({ refused }: LeaveSet): string[] {
+  const why =
+    refused.length === 0
+      ? "the other side has no member here"
+      : "every name was left out, for the reasons in this file";
+  return [`echo ${shellWord(`lanekeeper: nothing to force-leave: ${why}`)} >&2`, "exit 1"];
+}
+
+function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string[] {
+  return [
+    `settle=\${LANEKEEPER_SETTLE:-${plan.settleSeconds}}`,
+    `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
+    `say() { printf 'lanekeeper: %s\\n' "$*" >&2; }`,
+    `refuse() { say "$*"; exit 1; }`,
+    ...styleFunctions(style, plan.plane === "wan", plan.partition),
+    ...READING,
+    ...forAll("all_out", set.targets, "failed | left | ''"),
+    ...forAll("none_failed", set.targets, "left | ''"),
+    ...forAll("all_shown", set.targets, "?*"),
+    // Before anything is forced out: who is hidden may still be alive here.
+    `culprit=${shellWord(set.targets[0]?.name ?? "")}; look`,
+    `all_shown || whole || refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it. No member was force-left. This needs $needs"`,
+    ...waiting(set, plan.plane),
+    ...LEAVING,
+    ...inBatches(set.targets, plan.batchSize).flatMap((batch, index) => [
+      ...(index === 0 ? [] : ['sleep "$pause"']),
+      ...batch.map(({ name, prune }) => `leave ${shellWord(name)}${prune ? " prune" : ""}`),
+    ]),
+    ...CHECKING,
+  ];
+}
+
+/** `list` prints one "STATE NAME" per line. `look` keeps its output, so that many names need only one query. */
+const READING = [
+  'look() { listing=$(list); [ -n "$listing" ] || refuse "this agent does not answer, or shows no members; this needs $needs"; }',
+  "state_of() {",
+  '  printf \'%s\\n\' "$listing" | LANEKEEPER_NAME=$1 awk \'{ state = $1; sub(/^[^ ]+ /, ""); if ($0 == ENVIRON["LANEKEEPER_NAME"]) print state }\'',
+  "}",
+  `count() { printf '%s\\n' "$listing" | grep -c "^$1 "; }`,
+];
+
+/** The check fails on every state that is not one of `states`, and on a name that is listed twice. It begins with the last culprit. */
+function forAll(name: string, targets: readonly LeaveTarget[], states: string): string[] {
+  return [
+    `${name}() {`,
+    '  for each in "$culprit" \\',
+    ...targets.map(
+      (target, index) => `    ${shellWord(target.name)}${index === targets.length - 1 ? "" : " \\"}`,
+    ),
+    "  do",
+    `    case "$(state_of "$each")" in ${states}) ;; *) culprit=$each; return 1 ;; esac`,
+    "  done",
+    "}",
+  ];
+}
+
+/**
+ * The cut has a hole if somebody is still alive here after the time that this side needs, or when no further member fails.
+ * If an agent lists only itself, or an own member as leaving, its force-leave exits with 0 but is not broadcast.
+ */
+function waiting({ ownCount, otherCount }: LeaveSet, plane: Plane): string[] {
+  const { toMs } = failureWindow(ownCount, otherCount, plane);
+  const [limitMs, quietMs] = [
+    failureLimitMs(ownCount, otherCount, plane),
+    stillMs(ownCount + otherCount, plane),
+  ];
+  const hole = "still answers here; gossip between the sides is not blocked everywhere";
+  return [
+    "calm=0; waited=0; still=0; gone=''; culprit=''",
+    "while :; do",
+    '  look; before=$gone; gone="$(count failed) failed, $(count left) left"',
+    '  if all_out; then [ "$calm" -lt "$settle" ] || break; calm=$((calm + 1)); still=0',
+    "  else",
+    '    calm=0; still=$((still + 1)); [ "$gone" = "$before" ] || still=0',
+    `    [ $((waited % 60)) -ne 0 ] || say "$gone, $culprit is not yet: after gossip is blocked, that takes up to ${waitText(toMs)} here"`,
+    `    [ "$still" -lt ${Math.ceil(quietMs / 1_000)} ] || refuse "gave up, because no further member failed for ${waitText(quietMs)}: $culprit ${hole}"`,
+    `    [ "$waited" -lt $((${Math.ceil(limitMs / 1_000)} + settle)) ] || refuse "gave up after ${waitText(limitMs)}: $culprit ${hole}"`,
+    "  fi",
+    "  waited=$((waited + 1)); sleep 1",
+    "done",
+    `[ "$(count alive)" -ge ${Math.min(2, ownCount)} ] || refuse 'this agent shows no other member of its own side as alive; choose another agent'`,
+    `[ "$(count leaving)" -eq 0 ] || refuse 'a member is leaving here, so nothing would be broadcast; on its node, join another member of its own side again, or choose another agent'`,
+  ];
+}
+
+const LEAVING = [
+  "failures=0",
+  "leave() {",
+  "  look",
+  '  case "$(state_of "$1")" in',
+  "    failed) ;;",
+  `    left) [ "\${2:-}" = prune ] || { say "left already: $1"; return 0; } ;;`,
+  `    '') say "not in this agent's list: $1"; return 0 ;;`,
+  '    *) say "REFUSED, it answers again: $1"; failures=$((failures + 1)); return 0 ;;',
+  "  esac",
+  '  if force_leave "$@"; then say "force-left: $1"; else say "did not work: $1; this needs $needs"; failures=$((failures + 1)); fi',
+  "}",
+];
+
+const CHECKING = [
+  '[ "$failures" -eq 0 ] || refuse "not all members left; fix the problems above, and run this again"',
+  "tries=0; look",
+  'while ! none_failed && [ "$tries" -lt 60 ]; do tries=$((tries + 1)); sleep 1; look; done',
+  'none_failed || refuse "not left here after 60 s: $culprit; run this again on this agent"',
+  "say 'all of them are left on this agent; now read all the others'",
+];
+
+/** A name that is pruned gets a batch of its own. */
+function inBatches(targets: readonly LeaveTarget[], size: number): LeaveTarget[][] {
+  const batches: LeaveTarget[][] = [];
+  for (const target of targets) {
+    const last = batches.at(-1);
+    if (last === undefined || target.prune || last[0]?.prune === true || last.length >= size)
+      batches.push([target]);
+    else last.push(target);
+  }
+  return batches;
+}

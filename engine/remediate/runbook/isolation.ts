@@ -1,0 +1,173 @@
+/**
+ * Verifies a cut from the members' own vantage points: a helper is asked to ping a member of the other side. Not all
+ * pairs are asked, but every member is at least once a helper and once a target.
+ *
+ * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper and target
+ * are healthy. So in the same round, the helper must reach a member of its own side, and a member of the target's side
+ * must reach the target. `blocked` means three nacks and both of these acks; without an ack across, all else is
+ * `unknown`, with the reason. Source: memberlist net.go, handleIndirectPing (UDP only: it never tries TCP).
+ */
+import type { Address } from "../../base/address.ts";
+import { t } from "../../base/sentence.ts";
+import { lineText } from "../firewall/plainText.ts";
+import type { RosterMember } from "../firewall/roster.ts";
+import type { SideKey, Split } from "../firewall/sides.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+
+/** Pings across that must fail before a pair counts as blocked. */
+const TRIES = 3;
+
+/** One pair, and a friend of each end to show that both ends are healthy. */
+export interface Round {
+  readonly side: SideKey;
+  readonly helper: RosterMember;
+  readonly target: RosterMember;
+  /** Another member of the helper's side; undefined when the helper is alone there. */
+  readonly helperFriend: RosterMember | undefined;
+  /** Another member of the target's side. */
+  readonly targetFriend: RosterMember | undefined;
+}
+
+export interface IsolationPlan {
+  readonly rounds: readonly Round[];
+  /** Number of questions, so that a person can agree to them before. */
+  readonly probeCount: number;
+}
+
+export type PairVerdict =
+  | { readonly kind: "blocked" }
+  /** Both ways are open. */
+  | { readonly kind: "open" }
+  | { readonly kind: "unknown"; readonly reason: string };
+
+export interface RoundResult {
+  readonly round: Round;
+  readonly verdict: PairVerdict;
+}
+
+/** The part of a result that is kept: the pair and its verdict. */
+export interface PairResult {
+  readonly round: Pick<Round, "helper" | "target">;
+  readonly verdict: PairVerdict;
+}
+
+/** Plans the rounds. Members without an address, and those that left, cannot take part. */
+export function planIsolation(split: Split): IsolationPlan {
+  const there = (key: SideKey): RosterMember[] =>
+    split[key].filter(({ ip, state }) => ip !== "" && state !== "left");
+  const [a, b] = [there("a"), there("b")];
+  // The other direction uses other pairs: with two pairs per member, an open pair shows which end is not cut.
+  const rounds = [...oneWay("a", a, b, 0), ...oneWay("b", b, a, 1)];
+  return { rounds, probeCount: rounds.reduce((sum, round) => sum + probesOf(round).length, 0) };
+}
+
+/**
+ * The questions of a round, in order; none if a friend is missing, and then the verdict is unknown. Between the tries,
+ * both ends must show that they are healthy: on a busy machine, three tries in a row failed although nothing was cut.
+ */
+export function probesOf({ helper, target, helperFriend, targetFriend }: Round): MemberProbe[] {
+  if (helperFriend === undefined || targetFriend === undefined) return [];
+  const crossing = pingFrom(helper, target);
+  return [crossing, pingFrom(helper, helperFriend), crossing, pingFrom(targetFriend, target), crossing];
+}
+
+/** Judges a pair by the answers of its round, which are in the order of `probesOf`. */
+export function judgeRound(round: Round, answers: readonly ProbeAnswer[]): PairVerdict {
+  const { helper, target, helperFriend, targetFriend } = round;
+  if (helperFriend === undefined)
+    return unknown(t`${named(helper)} is alone on its side: nothing shows that it can reach any member`);
+  if (targetFriend === undefined)
+    return unknown(t`${named(target)} is alone on its side: no other member shows that it is healthy`);
+  const [first, own, second, back, third] = answers;
+  const crossing = [first, second, third].filter((answer) => answer !== undefined);
+  if (crossing.some((answer) => answer.kind === "reached")) return { kind: "open" };
+  const obstacle =
+    missing(own, t`${named(helper)} did not show that it reaches ${named(helperFriend)} of its own side`) ??
+    missing(back, t`${named(targetFriend)} did not show that ${named(target)} is healthy`);
+  if (obstacle !== undefined) return unknown(obstacle);
+  const silent = crossing.find((answer) => answer.kind !== "notReached");
+  if (crossing.length < TRIES || silent !== undefined) {
+    return unknown(
+      silent === undefined ? t`it was not asked to the end` : t`${named(helper)}: ${silenceText(silent)}`,
+    );
+  }
+  return { kind: "blocked" };
+}
+
+/** Pairs helpers with targets in a circle, one round for each member of the larger side. */
+function oneWay(
+  side: SideKey,
+  helpers: readonly RosterMember[],
+  targets: readonly RosterMember[],
+  shift: number,
+): Round[] {
+  const count = helpers.length === 0 || targets.length === 0 ? 0 : Math.max(helpers.length, targets.length);
+  return Array.from({ length: count }, (_, index) => {
+    const helper = helpers[index % helpers.length];
+    const at = (index + shift) % targets.length;
+    const target = targets[at];
+    const friend = (all: readonly RosterMember[], of: number): RosterMember | undefined =>
+      all.length < 2 ? undefined : all[(of + 1) % all.length];
+    return helper === undefined || target === undefined
+      ? []
+      : [{ side, helper, target, helperFriend: friend(helpers, index), targetFriend: friend(targets, at) }];
+  }).flat();
+}
+
+function pingFrom(helper: RosterMember, member: RosterMember): MemberProbe {
+  const at = ({ ip, port }: RosterMember): Address => ({ ip, port });
+  const lastAt = { helper: at(helper), member: at(member) };
+  return { kind: "pingFrom", helper: helper.name, member: member.name, lastAt };
+}
+
+function missing(answer: ProbeAnswer | undefined, what: string): string | undefined {
+  if (answer?.kind === "reached") return undefined;
+  return answer === undefined ? what : `${what} (${silenceText(answer)})`;
+}
+
+function silenceText(answer: ProbeAnswer): string {
+  switch (answer.kind) {
+    case "reached":
+      return t`reached it`;
+    case "notReached":
+      return t`could not reach it`;
+    case "silent":
+      return t`gave no answer`;
+    case "notAsked":
+      return t`was not asked: ${answer.reason}`;
+  }
+}
+
+function unknown(reason: string): PairVerdict {
+  return { kind: "unknown", reason };
+}
+
+function named({ name }: RosterMember): string {
+  return lineText(name, 40);
+}
+
+export interface IsolationAsker {
+  ask(probe: MemberProbe): Promise<ProbeAnswer>;
+  isCancelled(): boolean;
+  /** Called after each round. */
+  told(done: number, result: RoundResult): void;
+}
+
+/**
+ * Runs the rounds of a verification one after the other. The caller must have the user's consent.
+ * All results, or those so far when it was cancelled.
+ */
+export async function runIsolation({ rounds }: IsolationPlan, asker: IsolationAsker): Promise<RoundResult[]> {
+  const results: RoundResult[] = [];
+  for (const round of rounds) {
+    const answers: ProbeAnswer[] = [];
+    for (const probe of probesOf(round)) {
+      if (asker.isCancelled()) return results;
+      answers.push(await asker.ask(probe));
+    }
+    const result = { round, verdict: judgeRound(round, answers) };
+    results.push(result);
+    asker.told(results.length, result);
+  }
+  return results;
+}

@@ -1,0 +1,234 @@
+/** Sums up a verification: one sentence, the holes by name, and what stays unproven. */
+import { formatAddress } from "../../base/address.ts";
+import { markdownSentence, markdownText } from "../../base/markdown.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+import { dialectOf } from "../firewall/formats/index.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { namesText } from "../firewall/refusal.ts";
+import type { RosterMember } from "../firewall/roster.ts";
+import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
+import { capital } from "../../diagnose/verdict/words.ts";
+import type { Plane } from "../../view/view.ts";
+import type { IsolationRow, SidedList } from "./observation.ts";
+import { brokenCuts, forgottenMembers, type BrokenCut, type ListsSay, type SideSays } from "./brokenCuts.ts";
+import { otherSide, type RunbookCase } from "./case.ts";
+import { agentsToRead, isHeard } from "./checks.ts";
+import type { PairResult } from "./isolation.ts";
+import type { Journal } from "./journal.ts";
+import { failureWindow } from "./windows.ts";
+
+export interface IsolationReport {
+  readonly blocked: number;
+  readonly open: number;
+  readonly unknown: number;
+  /** All pairs are blocked for UDP, in one direction at least, and no list shows that a foreign member is heard. */
+  readonly holds: boolean;
+  /** One sentence. */
+  readonly summary: string;
+  /** What is wrong with the cut, as far as the pattern tells; one sentence each. */
+  readonly holes: readonly string[];
+  /** What a ping can't prove, and which check can. */
+  readonly unproven: readonly string[];
+  /** The nine cuts that look right but do not hold, each judged by these results. */
+  readonly cuts: readonly BrokenCut[];
+}
+
+/** `lists` is what the agents' lists show, if they were read late enough. */
+export function reportIsolation(results: readonly PairResult[], lists?: ListsSay): IsolationReport {
+  const cuts = brokenCuts(results, lists);
+  const count = (kind: PairResult["verdict"]["kind"]): number =>
+    results.filter(({ verdict }) => verdict.kind === kind).length;
+  const [blocked, open, unknown] = [count("blocked"), count("open"), count("unknown")];
+  const isHeard = lists?.a === "heard" || lists?.b === "heard";
+  const holds = results.length > 0 && blocked === results.length && !isHeard;
+  return {
+    blocked,
+    open,
+    unknown,
+    holds,
+    summary: t`${blocked} of ${results.length} pairs are blocked, ${open} open, ${unknown} unknown.`,
+    holes: open === 0 && isHeard ? [stillHeardText(cuts)] : holesOf(results, cuts),
+    unproven: unprovenOf(results),
+    cuts,
+  };
+}
+
+/** The result as Markdown, every pair in a table. */
+export function isolationMarkdown(results: readonly PairResult[], lists?: ListsSay): string {
+  const { summary, holds, holes, unproven, cuts } = reportIsolation(results, lists);
+  return `${[
+    `# ${holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`}`,
+    "",
+    summary,
+    "",
+    ...section(t`What is wrong`, holes),
+    ...section(t`What a ping can't show`, unproven),
+    `## ${t`Firewall rules that look right but don't isolate`}`,
+    "",
+    t`| rules | here | why |`,
+    "| --- | --- | --- |",
+    ...cuts.map(
+      ({ name, standing, why }) => `| ${markdownText(name)} | ${standing} | ${markdownSentence(why)} |`,
+    ),
+    "",
+    `## ${t`Pairs`}`,
+    "",
+    t`| helper | target | verdict | why |`,
+    "| --- | --- | --- | --- |",
+    ...results.map(({ round: { helper, target }, verdict }) => {
+      const why = verdict.kind === "unknown" ? verdict.reason : "";
+      return `| ${[lineText(helper.name, 60), lineText(target.name, 60), verdict.kind, why].map(markdownText).join(" | ")} |`;
+    }),
+  ].join("\n")}\n`;
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0
+    ? []
+    : [`## ${title}`, "", ...lines.map((line) => `- ${markdownSentence(line)}`), ""];
+}
+
+function stillHeardText(cuts: readonly BrokenCut[]): string {
+  return t`No ping passes, but members of the other side aren't marked as failed. This is one of: ${possibleNames(cuts)}.`;
+}
+
+function possibleNames(cuts: readonly BrokenCut[]): string {
+  return cuts
+    .filter(({ standing }) => standing === "possible")
+    .map(({ name }) => name)
+    .join(", ");
+}
+
+function holesOf(results: readonly PairResult[], cuts: readonly BrokenCut[]): string[] {
+  const open = results.filter(({ verdict }) => verdict.kind === "open");
+  if (open.length === 0) return [];
+  if (open.length === results.filter(({ verdict }) => verdict.kind !== "unknown").length) {
+    return [
+      t`Nothing is blocked: every pair that answered reaches each other. The rules are not applied, or this is one of: ${possibleNames(cuts)}.`,
+    ];
+  }
+  const family = cuts.find(({ id, standing }) => id === "ipv4Only" && standing === "shown");
+  const forgotten = forgottenMembers(results);
+  if (family !== undefined) return [`${capital(family.name)}: ${family.why}`];
+  if (forgotten.length > 0)
+    return forgotten.map(
+      (member) =>
+        t`${named(member)} is not blocked. It applies no rules, and the other side's rules don't have its address. It may have joined later.`,
+    );
+  return open.map(
+    ({ round: { helper, target } }) => t`Open both ways: ${named(helper)} and ${named(target)}.`,
+  );
+}
+
+/** A ping is UDP and needs both directions, so a cut on one side only, or of UDP only, looks complete. */
+function unprovenOf(results: readonly PairResult[]): string[] {
+  const [first] = results.filter(({ verdict }) => verdict.kind === "blocked");
+  if (first === undefined) return [];
+  const { helper, target } = first.round;
+  const place =
+    target.ip === ""
+      ? ""
+      : formatAddress(target)
+          .replace(/:(\d+)$/, " $1")
+          .replace(/[[\]]/g, "");
+  return [
+    t`That both sides drop, not one alone: run \`sh rules.sh verify\` on every host.`,
+    t`That TCP is closed too: on ${named(helper)} run \`nc -z -w 3 ${place}\`; it must fail. So for each pair, or trust the counters of the rules.`,
+    t`Anything while a rollback timer runs: confirm first, then verify again.`,
+  ];
+}
+
+function named({ name }: RosterMember): string {
+  return lineText(name, 40);
+}
+
+// Converts the results of a verification to rows with the case's ids, as a journal keeps them, and back for reports.
+
+/** Rows of a finished verification. One forgotten member keeps the pools connected, so all must be helper and target. */
+export function rowsOf(journal: Journal, results: readonly PairResult[]): Result<IsolationRow[], string> {
+  const rows = rowsSoFar(journal, results);
+  if (rows.length < results.length)
+    return fail(t`a pair that was asked doesn't belong to this runbook; verify with the same sides`);
+  const helped = new Set(rows.map(({ helper }) => helper));
+  const asked = new Set(rows.map(({ target }) => target));
+  const missing = agentsToRead(journal).filter(({ id }) => !helped.has(id) || !asked.has(id));
+  return missing.length === 0 ? ok(rows) : fail(t`not all members were asked: ${namesText(missing)}`);
+}
+
+/** Rows of a verification that may still be running. Pairs that are not of this runbook are left out. */
+export function rowsSoFar(journal: Journal, results: readonly PairResult[]): IsolationRow[] {
+  const ids = new Map(journal.case.members.map(({ name, ip, id }) => [`${name}\n${ip}`, id]));
+  const idOf = ({ name, ip }: RosterMember): number | undefined => ids.get(`${name}\n${ip}`);
+  return results.flatMap(({ round, verdict }): IsolationRow[] => {
+    const [helper, target] = [idOf(round.helper), idOf(round.target)];
+    if (helper === undefined || target === undefined || !isAcross(journal, helper, target)) return [];
+    return [
+      { helper, target, verdict: verdict.kind, reason: verdict.kind === "unknown" ? verdict.reason : "" },
+    ];
+  });
+}
+
+/** Converts rows back for a report. Rows with a member that the case does not know are left out. */
+export function pairsOf({ members }: RunbookCase, rows: readonly IsolationRow[]): PairResult[] {
+  return rows.flatMap(({ helper: from, target: to, verdict, reason }): PairResult[] => {
+    const [helper, target] = [members[from], members[to]];
+    if (helper === undefined || target === undefined) return [];
+    return [
+      {
+        round: { helper, target },
+        verdict: verdict === "unknown" ? { kind: verdict, reason } : { kind: verdict },
+      },
+    ];
+  });
+}
+
+/** Whether the rules of this case undo themselves unless they are confirmed. */
+export function hasRollbackTimer({ dialect }: RunbookCase): boolean {
+  const found = dialectOf(dialect);
+  return found?.isScript === true;
+}
+
+function isAcross({ case: { members } }: Journal, helper: number, target: number): boolean {
+  const [a, b] = [members[helper]?.side, members[target]?.side];
+  return a !== "apart" && b !== "apart" && a !== b;
+}
+
+// Judges a cut by the agents' member lists, because pings cannot tell some broken cuts from a good one.
+
+/** When agents of a side no longer hear the other one, if the cut was in place at `cutAtMs`; ms since 1970. */
+export function tellsFromMs(
+  split: Pick<Split, SideKey>,
+  side: SideKey,
+  plane: Plane,
+  cutAtMs: number,
+): number {
+  const [own, others] = [agentCount(split[side]), agentCount(split[otherSide(side)])];
+  return cutAtMs + failureWindow(own, others, plane).toMs;
+}
+
+/**
+ * A side is `failed` if all its agents were read after the cut and none of them hears a foreign member. It is `heard` if
+ * one of them still does after the time that this takes.
+ */
+export function listsSay(
+  lists: readonly SidedList[],
+  split: Pick<Split, SideKey>,
+  plane: Plane,
+  cutAtMs: number,
+): ListsSay {
+  const side = (key: SideKey): SideSays => {
+    const tellsFrom = tellsFromMs(split, key, plane, cutAtMs);
+    const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
+    const foreign = split[otherSide(key)];
+    const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > cutAtMs);
+    const hears = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => isHeard(stateOf(id)));
+    if (read.some((list) => list.atMs >= tellsFrom && hears(list))) return "heard";
+    const told = new Set(read.map(({ agent }) => agent));
+    const isWhole = [...own].every((id) => told.has(id));
+    // Who is hidden may be heard.
+    const hides = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => stateOf(id) === "unknown");
+    return own.size > 0 && isWhole && !read.some((list) => hears(list) || hides(list)) ? "failed" : undefined;
+  };
+  return { a: side("a"), b: side("b") };
+}

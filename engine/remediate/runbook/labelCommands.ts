@@ -1,0 +1,100 @@
+/** The settings of each round of restarts, and the script that makes a side's rings forget the other side. */
+import { t } from "../../base/sentence.ts";
+import { ALERTMANAGER_NOTES, labelsOf } from "../firewall/formats/clusterLabels.ts";
+import { shellWord } from "../../base/shell.ts";
+import { lineText } from "../firewall/plainText.ts";
+import type { SideKey } from "../firewall/sides.ts";
+import { isAlertmanager, RING_PAGES } from "../../view/ring.ts";
+import { otherSide, type RunbookCase } from "./case.ts";
+import type { ActionCommands, RestartRound } from "./step.ts";
+
+/** Default HTTP ports. */
+const HTTP_PORTS: Readonly<Record<string, number>> = { loki: 3100, tempo: 3200, mimir: 8080 };
+
+export function restartCommands({ names, members }: RunbookCase, round: RestartRound): ActionCommands {
+  const labels = labelsOf(names);
+  const isPeers = isAlertmanager(members);
+  // Stays English: these are settings.
+  const settings = (key: SideKey): string[] =>
+    isPeers
+      ? [`--cluster.label=${labels[key]}`]
+      : [
+          "memberlist:",
+          "  rejoin_interval: 20s",
+          ...(round === "acceptLabels" ? [] : [`  cluster_label: ${labels[key]}`]),
+          `  cluster_label_verification_disabled: ${round !== "verifyLabels"}`,
+        ];
+  return {
+    title: t`Restart with these settings`,
+    where: t`Add them to the settings that each member has.`,
+    files: [],
+    lines: (["a", "b"] as const).flatMap((key) => [
+      `# ${t`every member of ${names[key]}`}`,
+      ...settings(key),
+    ]),
+    notes: [
+      isPeers
+        ? t`\`--cluster.peer\` must lead only to members of the same side.`
+        : t`\`join_members\` and \`rejoin_seed_nodes\` must lead only to members of the same side.`,
+      t`By hand: restart a member, and wait until it is ready before the next one.`,
+      t`In Kubernetes: deploy the change, and wait for \`kubectl rollout status\` of each StatefulSet and Deployment. If only a ConfigMap changed, run \`kubectl rollout restart\` first.`,
+      ...(round === "verifyLabels"
+        ? [t`In VS Code, observe one member of each side again afterwards, with its label.`]
+        : []),
+      ...(isPeers ? ALERTMANAGER_NOTES : []),
+    ],
+  };
+}
+
+export function forgetCommands(
+  { names, members }: RunbookCase,
+  on: SideKey,
+  instances: readonly string[],
+): ActionCommands {
+  const name = `forget-on-${on}.sh`;
+  const system = members.find((member) => member.side === on && member.system !== undefined)?.system ?? "";
+  const text = `#!/bin/sh
+# Makes the rings of side ${on.toUpperCase()} forget the instances of the other side. You can run it again.
+[ $# -gt 0 ] || { echo "usage: sh $0 http://MEMBER:PORT..." >&2; exit 2; }
+status=0
+for member in "$@"; do
+  found=no
+  for page in ${RING_PAGES.join(" ")}; do
+    ring=$(curl -fs -m 10 -H 'Accept: application/json' "\${member%/}$page") || continue
+    case $ring in *'"shards"'*) found=yes ;; *) continue ;; esac
+    while IFS= read -r id; do
+      case $ring in *"\\"id\\":\\"$id\\""*) ;; *) continue ;; esac
+      if curl -fsS -m 10 -o /dev/null --data-urlencode "forget=$id" "\${member%/}$page"; then
+        printf '%s: forgot %s\\n' "$page" "$id"
+      else
+        status=1
+      fi
+    done <<'END OF INSTANCES'
+${instances.filter(isPlain).join("\n")}
+END OF INSTANCES
+  done
+  [ $found = yes ] || { echo "A member shows no ring page. Check its address and HTTP port." >&2; status=1; }
+done
+exit $status
+`;
+  return {
+    title: t`Make ${names[on]} forget ${names[otherSide(on)]}`,
+    where: t`After the last restart, with the HTTP address of one member of each role of ${names[on]}, a distributor first.`,
+    files: [{ name, languageId: "shellscript", text }],
+    lines: [`sh ${name} http://MEMBER:${HTTP_PORTS[system] ?? "PORT"}`],
+    notes: [
+      t`Don't give it a member of ${names[otherSide(on)]}: that side would forget its own instances.`,
+      ...instances
+        .filter((id) => !isPlain(id))
+        .map(
+          (id) =>
+            t`Forget ${shellWord(lineText(id, 60))} on the ring's page. The script leaves out such names.`,
+        ),
+    ],
+  };
+}
+
+/** Ids come from the network. */
+function isPlain(id: string): boolean {
+  return /^[\w.:@/-]+$/.test(id);
+}

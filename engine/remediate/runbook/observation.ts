@@ -1,0 +1,324 @@
+/** An observation: what was read of both sides at one time, with the ids of a case. Steps are checked against it. */
+import { t, type Words } from "../../base/sentence.ts";
+import { isPresent, type Evidence, type MemberList } from "../../diagnose/evidence/evidence.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import type { ToldList } from "../firewall/roster.ts";
+import type { SideKey, Split } from "../firewall/sides.ts";
+import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
+import { saidOf } from "../../view/remediation.ts";
+import type { MemberState, PoolView, RaftPeer, Vantage } from "../../view/view.ts";
+import { addressesOf, secondNames, type CaseMember, type RunbookCase } from "./case.ts";
+import type { AgentList } from "./forceLeave.ts";
+import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
+
+/** One agent's list. */
+export interface ListReading {
+  /** Member of the case whose list it is. */
+  readonly agent: number;
+  /** ms since 1970. */
+  readonly atMs: number;
+  /** undefined if the list does not name the member. */
+  readonly stateOf: (id: number) => MemberState | undefined;
+  /** ACLs may hide members: whom the list does not name is `unknown`. */
+  readonly isPartial?: boolean;
+}
+
+/** Raft's configuration as one server gave it. */
+export interface RaftReading {
+  /** Member of the case that answered; undefined if not known. */
+  readonly server: number | undefined;
+  readonly atMs: number;
+  readonly peers: readonly RaftMember[];
+}
+
+export interface RaftMember {
+  /** undefined if the peer is no member of the case. */
+  readonly id: number | undefined;
+  readonly raftId: string;
+  readonly voter: boolean;
+  readonly leader: boolean;
+}
+
+/** One pair of a verification, as the journal keeps it. */
+export interface IsolationRow {
+  readonly helper: number;
+  readonly target: number;
+  readonly verdict: "blocked" | "open" | "unknown";
+  /** "" unless unknown. */
+  readonly reason: string;
+}
+
+export interface Observation {
+  readonly atMs: number;
+  readonly lists: readonly ListReading[];
+  readonly raft: readonly RaftReading[];
+  /** Instead of `lists`, in the runbook of a ring. */
+  readonly rings?: readonly RingList[];
+  /** Names of members that take part but are not in the case, and rows that may be such members. Foreign text: quote it. */
+  readonly newcomers: readonly string[];
+  /** Sentences about dead names that came back, and who kept them. */
+  readonly returns: readonly Words[];
+}
+
+/** An observation without readings. It proves nothing. */
+export const NOTHING_SEEN: Observation = { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] };
+
+/** By so much, ms, a reading may be ahead of the system's clock: the two are read one after the other, and rounded. */
+const AHEAD_MS_MAX = 1_000;
+
+/**
+ * Several readings as one; each list keeps the time at which it was read. One from the future was read before the clock
+ * was set back: nobody knows whether before or after a step, so it proves nothing.
+ */
+export function combined(parts: readonly Observation[], nowMs: number): Observation {
+  const isPast = ({ atMs }: { readonly atMs: number }): boolean => atMs <= nowMs + AHEAD_MS_MAX;
+  return {
+    atMs: nowMs,
+    lists: parts.flatMap(({ lists }) => lists.filter(isPast)),
+    raft: parts.flatMap(({ raft }) => raft.filter(isPast)),
+    rings: parts.flatMap(({ rings = [] }) => rings.filter(isPast)),
+    newcomers: [...new Set(parts.flatMap(({ newcomers }) => newcomers))],
+    returns: parts.flatMap(({ returns }) => returns),
+  };
+}
+
+/**
+ * The observation of a watched pool, with the lists of all members that answered. A pool's clock never goes back: by
+ * `aheadMs` it is ahead of the system's. Only what `vantages` say counts.
+ */
+export function observeView(
+  view: PoolView,
+  runbookCase: RunbookCase,
+  aheadMs = 0,
+  vantages: readonly Vantage[] = view.vantages,
+): Observation {
+  if (runbookCase.poolKind === "ring")
+    return {
+      ...NOTHING_SEEN,
+      atMs: view.atMs - aheadMs,
+      rings: ringListsOfView(view, runbookCase, aheadMs, vantages),
+    };
+  const isNamed = (id = 0): boolean => vantages.some(({ states }) => (states[id] ?? 0) !== 0);
+  const reader = new ViewReader();
+  const rows = reader.list(view).members;
+  const caseIds = idsOf(runbookCase);
+  const toCase = new Map<number, number>();
+  const toRow = new Map<number, number>();
+  for (const { id, name, ip } of rows) {
+    const found = caseIds(name, ip);
+    if (id === undefined || found === undefined) continue;
+    toCase.set(id, found);
+    toRow.set(found, id);
+  }
+  const lists = vantages.flatMap((vantage): ListReading[] => {
+    const { member, answeredAtMs, problem, partial } = vantage;
+    const agent = member === undefined ? undefined : toCase.get(member);
+    if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
+    const read = (id: number): MemberState | undefined => saidOf(view, vantage, toRow.get(id) ?? -1);
+    const atMs = answeredAtMs - aheadMs;
+    return [{ agent, atMs, stateOf: read, ...(partial === undefined ? {} : { isPartial: true }) }];
+  });
+  const byAddress = new Map(vantages.map(({ address, member }) => [address, member]));
+  return {
+    atMs: view.atMs - aheadMs,
+    lists,
+    raft: (view.raft ?? []).map(({ vantage, readAtMs, peers }) => ({
+      server: toCase.get(byAddress.get(vantage) ?? -1),
+      atMs: readAtMs - aheadMs,
+      peers: raftMembers(runbookCase, peers),
+    })),
+    newcomers: rows
+      .filter((row) => isPresent(row) && isNamed(row.id) && caseIds(row.name, row.ip) === undefined)
+      .map(({ name }) => name),
+    returns: view.findings.filter(({ kind }) => kind === "deadNameReturns").map(({ sentence }) => sentence),
+  };
+}
+
+/** Pasted output. `teller` is the agent that printed it, if the text itself does not say so; "" if not known. */
+export interface ToldEvidence {
+  readonly evidence: Evidence;
+  readonly teller: string;
+}
+
+/** The observation of pasted output, all of it read at `nowMs`. Lists of an unknown agent do not count. */
+export function observeEvidence(
+  parts: readonly ToldEvidence[],
+  runbookCase: RunbookCase,
+  nowMs: number,
+): Observation {
+  if (runbookCase.poolKind !== "ring") return observeAgents(parts, runbookCase, nowMs);
+  const rings = parts.flatMap(({ evidence }) => ringListsOfText(evidence, runbookCase, nowMs));
+  return { ...NOTHING_SEEN, atMs: nowMs, rings };
+}
+
+function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase, nowMs: number): Observation {
+  const caseIds = idsOf(runbookCase);
+  const agentOf = (teller: string): number | undefined => {
+    const found = runbookCase.members.filter(({ name }) => name === teller);
+    return found.length === 1 ? found[0]?.id : undefined;
+  };
+  const second = secondNames(runbookCase);
+  /** In a mingle, a table with the servers' names of both planes does not tell which of them it is of. */
+  const isMingled = ({ members }: Pick<MemberList, "members">): boolean => {
+    const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
+    return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
+  };
+  const told = parts.flatMap(({ evidence, teller }) => {
+    const { pools: all } = poolsOf(evidence, []);
+    const ofPlane = all.filter(({ plane }) => plane === runbookCase.plane);
+    const pools = (ofPlane.length > 0 ? ofPlane : all.filter(isMingled)).map((pool) => ({
+      ...pool,
+      agent: agentOf(pool.teller === "" ? teller : pool.teller),
+      isCounted: all.length === 1 && hasAllCounted(pool, evidence),
+    }));
+    // Two lists of one agent are a table that was torn apart: each half would show the members of the other as gone.
+    const isWhole = (agent: number | undefined): boolean =>
+      pools.filter((pool) => pool.agent === agent).length === 1;
+    return pools.map((pool) => ({ ...pool, agent: isWhole(pool.agent) ? pool.agent : undefined }));
+  });
+  const lists = told.flatMap(({ agent, isPartial, ...list }) =>
+    agent === undefined || isPartial ? [] : readingOf(agent, list, runbookCase, caseIds, nowMs),
+  );
+  const newcomers = [
+    ...told
+      .flatMap(({ present }) => present)
+      .filter(({ name, ip }) => caseIds(name, ip) === undefined)
+      .map(({ name }) => name),
+    ...told.flatMap(({ coverage }) => coverage.unread.map(({ from, line }) => t`${from}, line ${line}`)),
+  ];
+  return {
+    atMs: nowMs,
+    lists,
+    raft: parts.flatMap(({ evidence, teller }) =>
+      evidence.raft
+        .filter(({ coverage }) => coverage.unread.length === 0)
+        .map(({ peers }) => ({
+          server: agentOf(teller),
+          atMs: nowMs,
+          peers: raftMembers(runbookCase, peers),
+        })),
+    ),
+    newcomers: [...new Set(newcomers)],
+    returns: parts.flatMap(({ evidence }) =>
+      evidence.returns.map(({ name, by }) => t`${name} came back by ${by}`),
+    ),
+  };
+}
+
+/** Whether `consul info` in the same text counts as many members as the list has: then ACLs hide none. */
+function hasAllCounted({ plane, members }: Pool, { counts }: Evidence): boolean {
+  const own = counts.filter((count) => count.plane === plane && count.isDeployed !== true);
+  return own.length > 0 && own.every((count) => count.members === members.length);
+}
+
+/**
+ * The list of one agent. If a row was not understood, or somebody stands there under a name that the case does not know,
+ * nothing follows from who is missing: such a list counts only if it shows that somebody is heard across the cut.
+ */
+function readingOf(
+  agent: number,
+  {
+    members,
+    coverage,
+    product,
+    isCounted,
+  }: Pick<Pool, "members" | "coverage" | "product"> & { readonly isCounted: boolean },
+  runbookCase: RunbookCase,
+  caseIds: CaseIds,
+  atMs: number,
+): ListReading[] {
+  const states = new Map<number, MemberState>();
+  /** Addresses of those that the case does not know, "" where the list does not say. */
+  const strangers = new Set<string>();
+  for (const member of members) {
+    const id = caseIds(member.name, member.ip);
+    // Of several lines of one agent, the one that hears it counts.
+    if (id !== undefined && (!states.has(id) || isPresent(member))) states.set(id, member.state);
+    if (id === undefined && isPresent(member)) strangers.add(member.ip);
+  }
+  const isHidden = (member: CaseMember): boolean =>
+    !states.has(member.id) && (strangers.has("") || addressesOf(member).some(({ ip }) => strangers.has(ip)));
+  if (coverage.unread.length === 0 && !runbookCase.members.some(isHidden)) {
+    if (isCounted || !mayHide({ members, product }))
+      return [{ agent, atMs, stateOf: (id) => states.get(id) }];
+    // Who may read a server's name may read its second one too.
+    const second = secondNames(runbookCase);
+    const read = (id: number): MemberState | undefined =>
+      states.get(id) ?? (second.has(id) ? undefined : "unknown");
+    return [{ agent, atMs, stateOf: read, isPartial: true }];
+  }
+  const side = runbookCase.members[agent]?.side;
+  const isHeardAcross = runbookCase.members.some(
+    (member) =>
+      member.side !== side &&
+      member.side !== "apart" &&
+      isPresent({ state: states.get(member.id) ?? "unknown" }),
+  );
+  return isHeardAcross ? [{ agent, atMs, stateOf: (id) => states.get(id) ?? "unknown" }] : [];
+}
+
+type CaseIds = (name: string, ip: string) => number | undefined;
+
+/** Finds a member by name and address. The name alone is enough if the list has no address and the name is unique. */
+export function idsOf({ members }: RunbookCase): CaseIds {
+  const exact = new Map(
+    members.flatMap((member) => addressesOf(member).map(({ ip }) => [`${member.name}\n${ip}`, member.id])),
+  );
+  const names = new Map<string, number | undefined>();
+  for (const { name, id } of members) names.set(name, names.has(name) ? undefined : id);
+  return (name, ip) => exact.get(`${name}\n${ip}`) ?? (ip === "" ? names.get(name) : undefined);
+}
+
+function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
+  // By its address, since Raft calls a server that has not come back yet "(unknown)".
+  const second = secondNames(runbookCase);
+  const members = runbookCase.members.filter(({ id }) => !second.has(id));
+  return peers.map((peer) => {
+    const host = peer.address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+    const at = members.filter(
+      (member) => member.isServer && addressesOf(member).some(({ ip }) => ip !== "" && ip === host),
+    );
+    const found = at.length === 1 ? at[0] : at.find(({ name }) => name === peer.node);
+    return { id: found?.id, raftId: peer.id, voter: peer.voter, leader: peer.leader };
+  });
+}
+
+// Member lists from a live view or from pasted output, each with the side of the agent that gave it.
+
+/** One agent's list, with the ids of the split. */
+export interface SidedList {
+  readonly agent: number;
+  /** ms since 1970. */
+  readonly atMs: number;
+  readonly stateOf: (id: number) => MemberState | undefined;
+}
+
+/** The lists in a view, of those members that answered. Ids are rows of the view. */
+export function readLists(view: PoolView): SidedList[] {
+  return view.vantages.flatMap((vantage) => {
+    const { member, answeredAtMs, problem } = vantage;
+    if (member === undefined || answeredAtMs === 0 || problem !== undefined) return [];
+    return [{ agent: member, atMs: answeredAtMs, stateOf: (id: number) => saidOf(view, vantage, id) }];
+  });
+}
+
+/** The same, but only of members whose side is known. */
+export function agentLists(view: PoolView, split: Split): AgentList[] {
+  const sides = sidesBy(split, ({ id }) => id);
+  return readLists(view).flatMap(({ agent, stateOf: state }) => {
+    const side = sides.get(agent);
+    return side === undefined ? [] : [{ side, stateOf: state }];
+  });
+}
+
+/** The same for pasted lists. If a list does not say whose it is, its side is undefined. */
+export function toldLists(lists: readonly ToldList[], split: Split): AgentList[] {
+  const sides = sidesBy(split, ({ name }) => name);
+  return lists.map((list) => ({ side: sides.get(list.teller), stateOf: (id) => list.stateOf(id) }));
+}
+
+function sidesBy<Key>(split: Split, key: (member: Split["a"][number]) => Key): Map<Key, SideKey> {
+  const sides = new Map<Key, SideKey>();
+  for (const side of ["a", "b"] as const) for (const member of split[side]) sides.set(key(member), side);
+  return sides;
+}

@@ -1,0 +1,104 @@
+/**
+ * Member lists of rings and Alertmanagers, for their runbooks. Each restart gives a member another name, and a pod another
+ * address too, so members are counted by side and not looked up one by one.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { isPresent, type Evidence, type SeenMember } from "../../diagnose/evidence/evidence.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { hostOf } from "../../view/ring.ts";
+import {
+  stateOf,
+  type OwnedPartition,
+  type PoolView,
+  type StrayInstance,
+  type Vantage,
+} from "../../view/view.ts";
+import type { CaseMember, RunbookCase } from "./case.ts";
+
+type Named = Pick<SeenMember, "name" | "ip" | "port">;
+
+export interface RingList {
+  /** Where it was read, for people. */
+  readonly from: string;
+  /** ms since 1970. */
+  readonly atMs: number;
+  /** Those that run. Without a side if nothing shows it. */
+  readonly members: readonly (Named & { readonly side: CaseMember["side"] | undefined })[];
+  /** Undefined unless the rings were read with it. */
+  readonly strays: readonly StrayInstance[] | undefined;
+  readonly partitions?: readonly OwnedPartition[];
+}
+
+/** What may stay the same over a restart, the most reliable first; "" if a member doesn't have it. */
+const TRAITS: readonly ((member: Named) => string)[] = [
+  ({ name }) => name,
+  ({ name }) => hostOf(name),
+  // The pods of a Deployment.
+  ({ name }) => /^(.+)-[a-z0-9]{6,10}-[a-z0-9]{5}$/.exec(hostOf(name))?.[1] ?? "",
+  (member) => (member.ip === "" ? "" : formatAddress(member)),
+  ({ ip }) => ip,
+  // A StatefulSet that was scaled up.
+  ({ name }) => /^(.+)-\d+$/.exec(hostOf(name))?.[1] ?? "",
+];
+
+/** Finds a member's side by the first trait that only one side had. */
+export function sideFinder({ members }: RunbookCase): (member: Named) => CaseMember["side"] | undefined {
+  const tables = TRAITS.map((traitOf) => {
+    const sides = new Map<string, CaseMember["side"] | undefined>([["", undefined]]);
+    for (const member of members) {
+      const trait = traitOf(member);
+      sides.set(trait, sides.has(trait) && sides.get(trait) !== member.side ? undefined : member.side);
+    }
+    return { traitOf, sides };
+  });
+  return (member) =>
+    tables.map(({ traitOf, sides }) => sides.get(traitOf(member))).find((side) => side !== undefined);
+}
+
+/** After a crash, a member is listed under its old name too for a while. */
+export function addressCount(members: readonly Named[]): number {
+  return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
+}
+
+/** The lists of the vantages that answer. */
+export function ringListsOfView(
+  view: PoolView,
+  runbookCase: RunbookCase,
+  aheadMs: number,
+  vantages: readonly Vantage[],
+): RingList[] {
+  const reader = new ViewReader();
+  const rows = sided(
+    Array.from({ length: view.count }, (_, id) => reader.member(view, id)),
+    runbookCase,
+  );
+  return vantages
+    .filter(({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined)
+    .map(({ address, answeredAtMs, states, strays, partitions = [] }) => ({
+      from: address,
+      atMs: answeredAtMs - aheadMs,
+      members: rows.filter((_, id) => isPresent({ state: stateOf(states[id]) })),
+      strays,
+      partitions,
+    }));
+}
+
+/** Only whole lists count: any row that is missing may be of the other side. */
+export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, atMs: number): RingList[] {
+  return lists
+    .filter(
+      ({ ring, isPartial, coverage }) =>
+        ring !== "instances" && !isPartial && coverage.unread.length + coverage.cut.length === 0,
+    )
+    .map(({ from, members }) => ({
+      from,
+      atMs,
+      members: sided(members.filter(isPresent), runbookCase),
+      strays: undefined,
+    }));
+}
+
+function sided(members: readonly Named[], runbookCase: RunbookCase): RingList["members"] {
+  const sideOf = sideFinder(runbookCase);
+  return members.map(({ name, ip, port }) => ({ name, ip, port, side: sideOf({ name, ip, port }) }));
+}

@@ -1,0 +1,215 @@
+/**
+ * The runbook as a pure machine: it takes observations and people's statements, and returns a journal and the commands
+ * that may be run now. It has no clock and runs nothing. A step is done when an observation shows it, and is open again
+ * when an observation disproves it.
+ *
+ * Invariant: an offer that depends on readings needs newer ones than the last offer of the same commands.
+ * Invariant: after a restart, readings from before do not lead to offers.
+ */
+import { assert } from "../../base/assert.ts";
+import { say, t, textOf } from "../../base/sentence.ts";
+import { missingAgents, memberNames, returnedMembers } from "./checks.ts";
+import { logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
+import type { IsolationRow, Observation } from "./observation.ts";
+import { runbookOf } from "./steps/index.ts";
+import { allFailed } from "./steps/waitFailed.ts";
+import { actionKey, type Action, type Check, type Context, type Step } from "./step.ts";
+
+export interface BoardStep {
+  readonly step: Step;
+  readonly state: "done" | "current" | "ahead";
+  readonly verifiedAtMs: number | undefined;
+}
+
+/** Where a runbook stands. */
+export interface Board {
+  readonly steps: readonly BoardStep[];
+  /** undefined once all are done. */
+  readonly current: Step | undefined;
+  /** The check of the current step. */
+  readonly check: Check;
+  /** All that may be run now. */
+  readonly actions: readonly Action[];
+  /** "" when all is well. */
+  readonly alarm: string;
+}
+
+const FINISHED: Check = { isDone: true, progress: say`all steps are done`, missing: [] };
+
+/** Takes an observation: closes the steps that it shows to be done, or reopens those that it disproves. */
+export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
+  const { steps, relapse } = runbookOf(journal.case);
+  let next = timed(withReturned(journal, seen, nowMs), seen, nowMs);
+  const fallen = relapse({ journal: next, seen, nowMs });
+  if (fallen !== undefined) {
+    const alarm = textOf(fallen.reason);
+    if (fallen.backTo !== undefined) return reopened(next, fallen.backTo, alarm, nowMs);
+    return next.alarm === alarm ? next : logged({ ...next, alarm }, nowMs, alarm);
+  }
+  if (next.alarm !== "") next = logged({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
+  // One observation may close several steps: each one that is done makes the next one current.
+  for (let turn = 0; turn < steps.length; turn += 1) {
+    const step = currentStep(next);
+    const context = { journal: next, seen, nowMs };
+    const check = step?.check(context);
+    if (step === undefined || check?.isDone !== true) break;
+    const done = { ...next, ...step.record?.(context), verified: { ...next.verified, [step.id]: nowMs } };
+    next = logged({ ...done, stepSinceMs: nowMs }, nowMs, say`${step.title}: done, ${check.progress}.`);
+  }
+  return next;
+}
+
+/** Records a person's statement. `done` and `kept` count only for the step that is open now. */
+export function stated(journal: Journal, said: Omit<Said, "atMs">, nowMs: number): Journal {
+  const known: Said = { ...said, atMs: nowMs };
+  const who = said.member === undefined ? "" : ` (${journal.case.members[said.member]?.name ?? "?"})`;
+  return logged(
+    { ...journal, said: [...journal.said, known].slice(-500) },
+    nowMs,
+    t`Recorded for ${said.step}: ${said.what}${who}.`,
+  );
+}
+
+/** Records a verification. Unless `isConfirmed`, a rollback timer may run, and then blocked pairs prove nothing. */
+export function isolated(
+  journal: Journal,
+  rows: readonly IsolationRow[],
+  isConfirmed: boolean,
+  nowMs: number,
+): Journal {
+  const blocked = rows.filter(({ verdict }) => verdict === "blocked").length;
+  return logged(
+    { ...journal, isolation: { atMs: nowMs, rows: rows.slice(0, 20_000), isConfirmed } },
+    nowMs,
+    isConfirmed
+      ? t`Verified: ${blocked} of ${rows.length} pairs are blocked.`
+      : t`Verified: ${blocked} of ${rows.length} pairs are blocked; doesn't count, because a rollback timer may have run.`,
+  );
+}
+
+/** Notes that the commands of an action were shown, so they may be run from now on. The board must allow the action. */
+export function offer(journal: Journal, seen: Observation, action: Action, nowMs: number): Journal {
+  const key = actionKey(action);
+  assert(
+    boardOf(journal, seen, nowMs).actions.some((each) => actionKey(each) === key),
+    "only what the board allows is offered",
+  );
+  const names = action.kind === "forceLeave" ? `: ${namesOf(journal, action.members)}` : "";
+  const noted = logged(withOffer(journal, key, nowMs), nowMs, t`Commands were shown: ${key}${names}.`);
+  return action.kind === "lift" ? { ...noted, liftedAtMs: nowMs } : noted;
+}
+
+/** For use after a restart: earlier readings are lost, so what has to last for a while is timed anew. */
+export function resume(journal: Journal, nowMs: number): Journal {
+  return logged(
+    { ...journal, failedSinceMs: undefined, presentSinceMs: undefined, resumedAtMs: nowMs },
+    nowMs,
+    t`Resumed.`,
+  );
+}
+
+export function boardOf(journal: Journal, seen: Observation, nowMs: number): Board {
+  const { steps, relapse } = runbookOf(journal.case);
+  const current = currentStep(journal);
+  const context: Context = { journal, seen, nowMs };
+  const fallen = relapse(context);
+  const alarm = textOf(fallen?.reason ?? journal.alarm);
+  return {
+    steps: steps.map((step) => ({
+      step,
+      state: step === current ? "current" : journal.verified[step.id] === undefined ? "ahead" : "done",
+      verifiedAtMs: journal.verified[step.id],
+    })),
+    current,
+    check: current?.check(context) ?? FINISHED,
+    actions:
+      alarm === "" ? (current?.actions?.(context) ?? []) : [...(fallen?.mend ?? []), ...mending(journal)],
+    alarm,
+  };
+}
+
+export function currentStep({ case: runbookCase, verified }: Journal): Step | undefined {
+  return runbookOf(runbookCase).steps.find(({ id }) => verified[id] === undefined);
+}
+
+/** During an alarm: the action that takes the rules back, if they may be in place. */
+function mending({ verified, liftedAtMs, offered }: Journal): Action[] {
+  const mayBeCut = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
+  // Kind R: an undo would open the RPC port of a site that was recovered. Only a person may decide that.
+  return mayBeCut && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
+}
+
+function withReturned(journal: Journal, seen: Observation, nowMs: number): Journal {
+  const returned = returnedMembers(journal, seen);
+  if (returned.length === 0) return journal;
+  const members = journal.case.members.map((member) =>
+    returned.includes(member) ? { ...member, state: "alive" as const } : member,
+  );
+  const text = t`Had left, and are back, so their lists are needed too: ${memberNames(returned)}.`;
+  return logged({ ...journal, case: { ...journal.case, members } }, nowMs, text);
+}
+
+/** Updates since when all agents are present, and since when all of them show every foreign member failed. */
+function timed(journal: Journal, seen: Observation, nowMs: number): Journal {
+  // An observation without lists does not show that anybody is missing.
+  if (seen.lists.length === 0) return journal;
+  const isWhole = missingAgents({ journal, seen, nowMs }).length === 0;
+  const presentSinceMs = isWhole ? (journal.presentSinceMs ?? nowMs) : undefined;
+  if (currentStep(journal)?.id !== "waitFailed") return { ...journal, presentSinceMs };
+  const isShown = allFailed({ journal, seen, nowMs }).isDone;
+  return {
+    ...journal,
+    presentSinceMs,
+    failedSinceMs: isShown ? (journal.failedSinceMs ?? nowMs) : undefined,
+  };
+}
+
+/** Opens a step and all later ones again, and forgets their results. */
+function reopened(journal: Journal, backTo: StepId, reason: string, nowMs: number): Journal {
+  const ids = runbookOf(journal.case).steps.map(({ id }) => id);
+  const from = ids.indexOf(backTo);
+  const kept = ids.slice(0, from).flatMap((id) => {
+    const atMs = journal.verified[id];
+    return atMs === undefined ? [] : [[id, atMs] as const];
+  });
+  const forgotten = {
+    failedSinceMs: undefined,
+    leftAtMs: undefined,
+    liftedAtMs: undefined,
+    isolation: undefined,
+  };
+  const open: Journal = {
+    ...journal,
+    ...forgotten,
+    verified: Object.fromEntries(kept),
+    stepSinceMs: nowMs,
+    alarm: "",
+  };
+  return logged(open, nowMs, t`Open again from ${backTo} on. ${reason}`, { reopenedFor: reason });
+}
+
+function namesOf({ case: { members } }: Journal, ids: readonly number[]): string {
+  return ids.map((id) => members[id]?.name ?? "?").join(", ");
+}
+
+// What a person can do about the open step now, found out by trying it on the runbook machine.
+
+/** Statements that would help now: after them, the step is done or lacks less. */
+export function wordsThatCount(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
+  const { current, check } = boardOf(journal, seen, nowMs);
+  if (current === undefined) return [];
+  return (["done", "kept"] as const).filter((what) => {
+    const after = boardOf(stated(journal, { step: current.id, what }, nowMs), seen, nowMs).check;
+    return (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
+  });
+}
+
+/** Whether the open step is a cut, which a verification can check. */
+export function isCutStep({ current }: Board): boolean {
+  return current?.id === "isolate" || current?.id === "cutRpc";
+}
+
+/** Whether the runbook waits for a person, not for the pool. */
+export function needsPerson(journal: Journal, board: Board, seen: Observation, nowMs: number): boolean {
+  return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
+}

@@ -1,0 +1,140 @@
+/**
+ * Which of the watched pools a runbook may learn from. After a cut, each half is read through an address of its own. But
+ * other pools, test clusters above all, may have members of the same names and addresses, and would prove what is not so.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { listed, t } from "../../base/sentence.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { lineText } from "../firewall/plainText.ts";
+
+import { isRingView } from "../../view/ring.ts";
+import type { PoolView, Vantage } from "../../view/view.ts";
+import type { RunbookCase } from "./case.ts";
+import { combined, idsOf, observeView, type Observation } from "./observation.ts";
+import { sideFinder } from "./ringLists.ts";
+
+export interface WatchedPool {
+  readonly view: PoolView;
+  /** As for `observeView`. */
+  readonly aheadMs: number;
+}
+
+/** The pool that a runbook was opened for. */
+export interface OwnPool {
+  readonly id: string;
+  /** `testClusterOf` when the runbook was opened. */
+  readonly testCluster?: string;
+}
+
+export interface PoolsRead {
+  /** Undefined if the runbook's pool is not watched. */
+  readonly seen: Observation | undefined;
+  /** Which pools were read, and which not although they look alike; "" if nobody answers. */
+  readonly through: string;
+}
+
+/** Joins what the runbook's pool shows through all addresses at which it is watched. */
+export function observePools(
+  pools: readonly WatchedPool[],
+  own: OwnPool,
+  runbookCase: RunbookCase,
+  nowMs: number,
+): PoolsRead {
+  const ownView = pools.find(({ view }) => view.info.id === own.id)?.view;
+  const parts: Observation[] = [];
+  const [read, alike]: [string[], string[]] = [[], []];
+  for (const { view, aheadMs } of pools) {
+    if (view.info.plane !== runbookCase.plane) continue;
+    const vantages = isSameWorld(view, own, ownView) ? knownVantages(view, own, runbookCase) : [];
+    const seen = observeView(view, runbookCase, aheadMs, vantages);
+    const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;
+    if (isRead || (view === ownView && vantages.length > 0)) parts.push(seen);
+    if (isRead) read.push(nameOf(view));
+    else if (vantages.length === 0 && observeView(view, runbookCase).lists.length > 0)
+      alike.push(nameOf(view));
+  }
+  const through = [
+    ...(read.length === 0 ? [] : [t`Read through ${listed(read)}.`]),
+    ...(alike.length === 0
+      ? []
+      : [
+          t`Not read through ${listed(alike)}: names and addresses are alike, but nothing shows that it is the same pool.`,
+        ]),
+  ];
+  return { seen: parts.length === 0 ? undefined : combined(parts, nowMs), through: through.join(" ") };
+}
+
+/**
+ * The test cluster of a pool and when it was first seen, since a later cluster may have the same name; undefined for a
+ * pool of real agents.
+ */
+export function testClusterOf({ info, columns }: PoolView): string | undefined {
+  const isTest = info.attach === "cluster" || info.attach === "simulation";
+  return isTest ? `${clusterName(info.id)} ${columns.firstSeenMs[0] ?? 0}` : undefined;
+}
+
+/** The pools of a cluster are called `NAME/lan/DATACENTER` and `NAME/wan`. */
+function clusterName(poolId: string): string {
+  return poolId.replace(/\/(lan\/[^/]*|wan)$/, "");
+}
+
+/** Test clusters have addresses of their own, which say nothing in another cluster or on a real network. */
+function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined): boolean {
+  if (view === ownView) return own.testCluster === undefined || own.testCluster === testClusterOf(view);
+  if (testClusterOf(view) === undefined) return own.testCluster === undefined;
+  return (
+    ownView !== undefined &&
+    testClusterOf(ownView) !== undefined &&
+    isSameWorld(ownView, own, ownView) &&
+    clusterName(view.info.id) === clusterName(own.id)
+  );
+}
+
+/**
+ * Vantages that are known to be agents of the case: by the node id, or because they were asked at the very address that
+ * the case has for them. Through a tunnel, an address says nothing. The runbook's own pool needs no such proof, unless all
+ * its agents have other node ids.
+ */
+function knownVantages(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Vantage[] {
+  const reader = new ViewReader();
+  if (runbookCase.poolKind === "ring" && view.info.id !== own.id) {
+    const sideOf = sideFinder(runbookCase);
+    return view.vantages.filter(
+      ({ member }) =>
+        isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,
+    );
+  }
+  const idOf = idsOf(runbookCase);
+  const agents = reader.list(view).members.flatMap(({ id, name, ip, port, agent: { nodeId } }) => {
+    const known = runbookCase.members[idOf(name, ip) ?? -1];
+    if (id === undefined || known === undefined) return [];
+    const isSameId = nodeId === "" || known.nodeId === undefined ? undefined : nodeId === known.nodeId;
+    return [{ id, isSameId, ip, address: formatAddress({ ip, port }) }];
+  });
+  const compared = agents.filter(({ isSameId }) => isSameId !== undefined);
+  if (compared.length > 0 && compared.every(({ isSameId }) => isSameId === false)) return [];
+  if (view.info.id === own.id || testClusterOf(view) !== undefined) return view.vantages;
+  const byRow = new Map(agents.map((agent) => [agent.id, agent]));
+  return view.vantages.filter(({ member = -1, address }) => {
+    const agent = byRow.get(member);
+    if (agent === undefined) return false;
+    // An API has a port of its own.
+    const isAskedThere =
+      view.info.attach === "api" ? hostOf(address) === agent.ip : address === agent.address;
+    return agent.isSameId === true || isAskedThere;
+  });
+}
+
+/** The host of `10.1.0.4:7373`, `[fd00::4]:7373` or `https://10.1.0.4:8501`. */
+function hostOf(address: string): string {
+  return address
+    .replace(/^\w+:\/\//, "")
+    .replace(/:\d+\/?$/, "")
+    .replace(/^\[|\]$/g, "");
+}
+
+/** `dc1 LAN (10.1.0.4:8301)`: the first vantage is the one that was named. */
+function nameOf({ info, vantages }: PoolView): string {
+  const [first] = vantages;
+  return `${lineText(info.name, 60)}${first === undefined ? "" : ` (${lineText(first.address, 100)})`}`;
+}

@@ -1,0 +1,239 @@
+/** Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and said. */
+import { utcText } from "../../base/time.ts";
+import { markdownSentence, markdownText } from "../../base/markdown.ts";
+import { joined, say, t, textOf, type Sentence, type Words } from "../../base/sentence.ts";
+import { headline, PIPE, wrapped } from "../../base/terminal.ts";
+import { visible } from "../../base/visible.ts";
+import { lineText } from "../firewall/plainText.ts";
+import type { Certainty, MixKind } from "../../diagnose/verdict/finding.ts";
+import { capital } from "../../diagnose/verdict/words.ts";
+import type { Journal } from "./journal.ts";
+import type { Board, BoardStep } from "./runbook.ts";
+import type { ActionCommands, Step } from "./step.ts";
+import { waitText } from "./windows.ts";
+
+/** What each kind of mix is called. */
+export const KIND_TITLES: Readonly<Record<MixKind, Sentence>> = {
+  P: say`merged pools, Raft separate`,
+  R: say`merged pools and Raft`,
+  W: say`unwanted federation`,
+  M: say`LAN and WAN pools of one datacenter merged`,
+  H: say`one-sided merge`,
+  B: say`bridging agent`,
+};
+
+const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
+  certain: say`certain`,
+  likely: say`likely: make sure of the kind before you apply firewall rules`,
+  possible: say`not certain: make sure of the kind before you apply firewall rules`,
+};
+
+/** `commands` are those of the board's actions; `nowMs` is for the waits that remain; `through` says what was read. */
+export function runbookMarkdown(
+  journal: Journal,
+  board: Board,
+  commands: readonly ActionCommands[],
+  nowMs: number,
+  through = "",
+): string {
+  return `${[
+    ...header(journal),
+    ...nowSection(journal, board, commands, nowMs, through),
+    `## ${t`Steps`}`,
+    "",
+    ...board.steps.flatMap((step, index) => stepLines(journal, board, step, index + 1)),
+    ...evidenceSection(journal),
+    `## ${t`Record`}`,
+    "",
+    ...journal.log.map(({ atMs, text }) => `- ${utcText(atMs)} ${markdownSentence(lineText(text, 2_000))}`),
+  ].join("\n")}\n`;
+}
+
+/** What a new runbook is about, above its first step. */
+export function openingText({ case: { kind, names, pool, members } }: Journal, terminal = PIPE): string {
+  const side = (key: "a" | "b"): string =>
+    t`${names[key]} (${members.filter((member) => member.side === key).length}{one member|# members})`;
+  const opening =
+    kind === "M"
+      ? t`Runbook to separate the LAN and WAN pools of ${pool}. Nothing was run.`
+      : t`Runbook to separate ${side("a")} and ${side("b")}. Nothing was run.`;
+  return `${headline(opening, terminal)}\n\n`;
+}
+
+/** The current step and what it needs, as text for a terminal. */
+export function stepText(
+  journal: Journal,
+  board: Board,
+  commands: readonly ActionCommands[],
+  nowMs: number,
+  terminal = PIPE,
+): string {
+  const { current, check, alarm, steps } = board;
+  if (current === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
+  const at = steps.findIndex(({ step }) => step === current) + 1;
+  const row = (name: string, text: Words): string =>
+    wrapped(`  ${name.padEnd(11)}`, visible(textOf(text)), terminal);
+  return `${[
+    headline(t`Step ${at} of ${steps.length}: ${current.title}`, terminal),
+    ...(alarm === "" ? [] : [headline(t`ALARM: ${lineText(alarm, 1_000)}`, terminal)]),
+    row(t`do`, current.who),
+    row(t`done when`, current.doneWhen),
+    row(t`now`, progressText(board, nowMs)),
+    ...check.missing.map((each) => row(t`missing`, lineText(each, 1_000))),
+    ...takesLines(journal, board).map((text) => row(t`takes`, text)),
+    row(t`why`, current.why),
+    row(t`if not`, current.otherwise),
+    row(t`to undo`, current.goBack),
+    ...commands.flatMap(plainCommands).flatMap((text) => text.split("\n").map(visible)),
+  ].join("\n")}\n`;
+}
+
+function plainCommands({ title, where, files, lines, notes }: ActionCommands): string[] {
+  return [
+    "",
+    t`To run: ${title}`,
+    `  ${where}`,
+    ...files.map(({ name }) => `  ${t`file ${name}`}`),
+    ...lines.map((line) => `    ${line}`),
+    ...notes.map((note) => `  ${t`note: ${note}`}`),
+  ];
+}
+
+function header({ case: runbookCase }: Journal): string[] {
+  const { kind, certainty, pool, names, members, findings, openedAtMs } = runbookCase;
+  const count = (side: string): number => members.filter((member) => member.side === side).length;
+  const sides =
+    kind === "M"
+      ? t`${members.length} names of one datacenter`
+      : t`**${markdownText(names.a)}** (side A, ${count("a")}) and **${markdownText(names.b)}** (side B, ${count("b")})`;
+  const leftOut = count("apart") === 0 ? "" : t`${count("apart")} left out`;
+  return [
+    `# ${t`Unmix runbook ${runbookCase.id}`}`,
+    "",
+    t`**${capital(textOf(KIND_TITLES[kind]))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joined([sides, leftOut], "; ")}.`,
+    "",
+    t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
+    "",
+    ...findings.map((finding) => `- ${markdownSentence(finding)}`),
+    ...(findings.length === 0 ? [] : [""]),
+  ];
+}
+
+function nowSection(
+  journal: Journal,
+  board: Board,
+  commands: readonly ActionCommands[],
+  nowMs: number,
+  through: string,
+): string[] {
+  const { current, check, alarm } = board;
+  if (current === undefined) return [`## ${t`Now`}`, "", t`All steps are done.`, ""];
+  return [
+    `## ${t`Now: ${current.title}`}`,
+    "",
+    ...(alarm === "" ? [] : [`> ${t`**Stop.** ${markdownSentence(lineText(alarm, 1_000))}`}`, ""]),
+    t`Seen: ${markdownSentence(progressText(board, nowMs))}.`,
+    ...(through === "" ? [] : [markdownSentence(through)]),
+    ...takesLines(journal, board).map((text) => t`It takes ${text}.`),
+    "",
+    ...check.missing.map((each) => `- ${t`missing: ${markdownSentence(lineText(each, 1_000))}`}`),
+    ...(check.missing.length === 0 ? [] : [""]),
+    ...(commands.length === 0 ? [nothingShown(board), ""] : commands.flatMap(commandLines)),
+  ];
+}
+
+/** Commands are shown only when they are asked for, so that the record has it. */
+function nothingShown({ actions }: Board): string {
+  return actions.length === 0
+    ? t`Nothing to run now.`
+    : t`There are commands for this step. They are shown when you ask for the next step.`;
+}
+
+function commandLines({ title, where, files, lines, notes }: ActionCommands): string[] {
+  return [
+    `### ${markdownSentence(title)}`,
+    "",
+    markdownSentence(where),
+    "",
+    ...(files.length === 0 ? [] : [t`Files: ${files.map(({ name }) => `\`${name}\``).join(", ")}.`, ""]),
+    // No line of shell begins with a tilde, so none can close this fence.
+    ...(lines.length === 0 ? [] : ["~~~sh", ...lines, "~~~", ""]),
+    ...notes.map((note) => `- ${markdownSentence(note)}`),
+    ...(notes.length === 0 ? [] : [""]),
+  ];
+}
+
+function stepLines(
+  journal: Journal,
+  board: Board,
+  { step, state, verifiedAtMs }: BoardStep,
+  at: number,
+): string[] {
+  const mark = state === "done" ? "x" : " ";
+  const title = `**${at}. ${textOf(step.title)}**`;
+  const now = state === "current" ? t`${title}, now` : title;
+  const takes = windowText(journal, step);
+  const rows = [
+    t`Why: ${step.why}`,
+    t`Do: ${step.who}`,
+    t`Done when: ${step.doneWhen}`,
+    ...(takes === "" ? [] : [t`Takes: ${takes}`]),
+    ...(state === "current" ? [t`Seen: ${markdownSentence(board.check.progress)}`] : []),
+    t`If not: ${step.otherwise}`,
+    t`To go back: ${step.goBack}`,
+  ];
+  return [
+    `- [${mark}] ${verifiedAtMs === undefined ? now : t`${title}, done ${utcText(verifiedAtMs)}`}`,
+    ...rows.map((row) => `  - ${row}`),
+    "",
+  ];
+}
+
+function evidenceSection({
+  case: { members, kind },
+  isolation,
+  survivor,
+  raftIds,
+  case: { names },
+}: Journal): string[] {
+  const blocked = isolation?.rows.filter(({ verdict }) => verdict === "blocked").length ?? 0;
+  return [
+    `## ${t`Evidence`}`,
+    "",
+    ...(isolation === undefined
+      ? []
+      : [
+          t`Isolation, ${utcText(isolation.atMs)}: ${blocked} of ${isolation.rows.length} pairs are blocked.`,
+          "",
+        ]),
+    ...(survivor === undefined ? [] : [t`Raft is kept on **${markdownText(names[survivor])}**.`, ""]),
+    kind === "R"
+      ? t`| member | side | address | gossip port | Raft id | state when opened |`
+      : t`| member | side | address | gossip port | state when opened |`,
+    `| --- | --- | --- | --- | ${kind === "R" ? "--- | " : ""}--- |`,
+    ...members.map(
+      ({ id, name, side, ip, port, state }) =>
+        `| ${markdownText(lineText(name, 60))} | ${side === "apart" ? t`left out` : side.toUpperCase()} | ${ip === "" ? t`unknown` : ip} | ${port} | ${kind === "R" ? `${markdownText(lineText(raftIds[String(id)] ?? t`not read`))} | ` : ""}${state} |`,
+    ),
+    "",
+  ];
+}
+
+function takesLines(journal: Journal, { current }: Board): string[] {
+  const takes = current === undefined ? "" : windowText(journal, current);
+  return takes === "" ? [] : [takes];
+}
+
+/** `12 s to 1 min 3 s`; "" where it can't be computed. */
+export function windowText(journal: Journal, { window }: Step): string {
+  const span = window?.(journal);
+  if (span === undefined) return "";
+  const { fromMs, toMs } = span;
+  return fromMs === toMs ? waitText(toMs) : t`${waitText(fromMs)} to ${waitText(toMs)}`;
+}
+
+function progressText({ check: { progress, untilMs } }: Board, nowMs: number): string {
+  return untilMs === undefined || untilMs <= nowMs
+    ? textOf(progress)
+    : t`${progress}; not before ${utcText(untilMs)} (${waitText(untilMs - nowMs)} more)`;
+}

@@ -1,0 +1,192 @@
+/** A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine. */
+import { t, textOf } from "../../base/sentence.ts";
+import { lineText } from "../firewall/plainText.ts";
+import {
+  PAIRS_MAX,
+  type ActionView,
+  type CommandsView,
+  type IsolationView,
+  type NowView,
+  type PairView,
+  type RunbookView,
+  type StepView,
+} from "../../view/remediation.ts";
+import { caseSplit, type RunbookCase } from "./case.ts";
+import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
+import { planIsolation, type IsolationPlan } from "./isolation.ts";
+import { listsSay, pairsOf, reportIsolation } from "./isolationReport.ts";
+import { downMembers, type Journal, type Said } from "./journal.ts";
+import type { IsolationRow, Observation } from "./observation.ts";
+import type { Board, BoardStep } from "./runbook.ts";
+import { KIND_TITLES, windowText } from "./runbookText.ts";
+import { actionKey } from "./step.ts";
+
+/** Maximum number of lines of the record that the page gets. */
+const RECORD_MAX = 50;
+
+/** All that the view of a runbook is made from. */
+export interface RunbookFacts {
+  readonly journal: Journal;
+  readonly board: Board;
+  readonly seen: Observation;
+  readonly isAttached: boolean;
+  /** The pools that were read, in a sentence. */
+  readonly through: string;
+  /** Commands that were shown for the open step. */
+  readonly commands: readonly ShownCommands[];
+  /** Statements of a person that would help now. */
+  readonly words: readonly Exclude<Said["what"], "down">[];
+  /** Whether a verification may be asked for now. */
+  readonly canVerify: boolean;
+  /** Rows of the verification that is running; undefined if there is none. */
+  readonly running: readonly IsolationRow[] | undefined;
+}
+
+export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
+  const { journal, board, isAttached, through } = facts;
+  const { id, kind, certainty, names, pool } = journal.case;
+  return {
+    id,
+    title: kind === "M" ? pool : `${names.a} | ${names.b}`,
+    kind,
+    kindTitle: textOf(KIND_TITLES[kind]),
+    certainty,
+    isAttached,
+    through,
+    alarm: board.alarm,
+    steps: board.steps.map((step) => stepView(journal, step)),
+    now: nowView(facts, nowMs),
+    isolation: board.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
+    record: [...journal.log.slice(-RECORD_MAX)]
+      .reverse()
+      .map(({ atMs, text }) => ({ atMs, text: lineText(text, 2_000) })),
+  };
+}
+
+function stepView(journal: Journal, { step, state, verifiedAtMs }: BoardStep): StepView {
+  return {
+    id: step.id,
+    state,
+    verifiedAtMs: verifiedAtMs ?? 0,
+    title: textOf(step.title),
+    why: textOf(step.why),
+    who: textOf(step.who),
+    doneWhen: textOf(step.doneWhen),
+    otherwise: textOf(step.otherwise),
+    goBack: textOf(step.goBack),
+    takes: windowText(journal, step),
+  };
+}
+
+function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
+  const { journal, board, commands, words, canVerify } = facts;
+  const { current, check } = board;
+  if (current === undefined) return undefined;
+  const window = current.window?.(journal);
+  return {
+    step: current.id,
+    sinceMs: journal.stepSinceMs,
+    progress: lineText(check.progress, 400),
+    sides: (check.bySide ?? []).map(({ side, good, of }) => ({ name: journal.case.names[side], good, of })),
+    missing: check.missing.filter((each) => each !== check.confirm).map((each) => lineText(each, 1_000)),
+    confirm: lineText(check.confirm ?? "", 1_000),
+    untilMs: check.untilMs ?? 0,
+    shortestMs: window?.fromMs ?? 0,
+    longestMs: window?.toMs ?? 0,
+    actions: actionViews(facts, nowMs),
+    commands: commands.map(commandsView),
+    words,
+    canVerify,
+  };
+}
+
+function actionViews({ journal, board, seen, commands }: RunbookFacts, nowMs: number): ActionView[] {
+  return board.actions.map((action): ActionView => {
+    const made = commandsOf({ journal, seen, nowMs }, action);
+    const known = { key: actionKey(action), isShown: commands.some(({ id }) => id === commandsId(action)) };
+    return made.ok
+      ? { ...known, title: made.value.title, where: made.value.where, error: "" }
+      : { ...known, title: t`No commands can be written`, where: "", error: made.error };
+  });
+}
+
+function commandsView({ id, title, where, files, lines, notes }: ShownCommands): CommandsView {
+  return {
+    id,
+    title,
+    where,
+    files: files.map(({ name }) => name),
+    lines,
+    notes: notes.map((note) => textOf(note)),
+  };
+}
+
+/** Plans a verification without the members that are stopped, since they cannot answer. */
+export function casePlan(journal: Journal): IsolationPlan {
+  const split = caseSplit(journal.case);
+  const down = downMembers(journal);
+  const up = (side: "a" | "b") => split[side].filter(({ id }) => !down.has(id));
+  return planIsolation({ ...split, a: up("a"), b: up("b") });
+}
+
+function isolationView({ journal, seen, running }: RunbookFacts): IsolationView {
+  const plan = casePlan(journal);
+  const kept = journal.isolation;
+  const rows = running ?? kept?.rows ?? [];
+  const lists =
+    kept === undefined
+      ? undefined
+      : listsSay(seen.lists, caseSplit(journal.case), journal.case.plane, kept.atMs);
+  const report = reportIsolation(pairsOf(journal.case, rows), running === undefined ? lists : undefined);
+  const pairs = shownPairs(plan, rows, running !== undefined);
+  const isVoid = running === undefined && kept !== undefined && !kept.isConfirmed;
+  return {
+    sides: journal.case.names,
+    members: namedMembers(journal.case, pairs.shown),
+    pairs: pairs.shown,
+    pairCount: pairs.count,
+    probeCount: plan.probeCount,
+    roundCount: plan.rounds.length,
+    atMs: running === undefined ? (kept?.atMs ?? 0) : 0,
+    answered: running?.length ?? -1,
+    voidReason: isVoid
+      ? t`This result doesn't count: the rules were not confirmed on every host before, so a rollback timer may have run. Confirm them, then verify again.`
+      : "",
+    summary: rows.length === 0 ? "" : report.summary,
+    holes: report.holes,
+    unproven: report.unproven,
+    cuts: rows.length === 0 ? [] : report.cuts,
+  };
+}
+
+/** Pairs with an answer; also those still to be asked, if the verification is running or never ran. */
+function shownPairs(
+  { rounds }: IsolationPlan,
+  rows: readonly IsolationRow[],
+  isRunning: boolean,
+): { readonly shown: PairView[]; readonly count: number } {
+  const answered = new Set(rows.map(({ helper, target }) => `${helper} ${target}`));
+  const open = rows.length === 0 || isRunning ? rounds : [];
+  const pairs: PairView[] = [
+    ...rows.map(({ helper, target, verdict, reason }) => ({ helper, target, verdict, reason })),
+    ...open
+      .filter(({ helper, target }) => !answered.has(`${helper.id} ${target.id}`))
+      .map(({ helper, target }) => ({
+        helper: helper.id,
+        target: target.id,
+        verdict: "notAsked" as const,
+        reason: "",
+      })),
+  ];
+  if (pairs.length <= PAIRS_MAX) return { shown: pairs, count: pairs.length };
+  const bad = pairs.filter(({ verdict }) => verdict === "open" || verdict === "unknown");
+  const rest = pairs.filter(({ verdict }) => verdict !== "open" && verdict !== "unknown");
+  return { shown: [...bad, ...rest].slice(0, PAIRS_MAX), count: pairs.length };
+}
+
+function namedMembers({ members }: RunbookCase, pairs: readonly PairView[]): IsolationView["members"] {
+  const ids = new Set(pairs.flatMap(({ helper, target }) => [helper, target]));
+  return members.flatMap(({ id, name, side }) =>
+    side === "apart" || !ids.has(id) ? [] : [{ id, name: lineText(name, 60), side }],
+  );
+}

@@ -1,0 +1,134 @@
+/** A step of a runbook: what it asks people to run, and how to see that it is done. */
+import { say, type Words } from "../../base/sentence.ts";
+import type { RuleFile } from "../firewall/dialect.ts";
+import type { SideKey } from "../firewall/sides.ts";
+import type { MixKind } from "../../diagnose/verdict/finding.ts";
+import type { Journal, StepId } from "./journal.ts";
+import type { Observation } from "./observation.ts";
+import type { Window } from "./windows.ts";
+
+/** The rounds of restarts that separate rings. */
+export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
+
+/** What people are asked to run. The commands themselves are made in `commands.ts`. */
+export type Action =
+  /** A cut that leaves the servers' RPC port open can't cost anybody a quorum. */
+  | { readonly kind: "cut"; readonly ports: "gossip" | "gossipAndRpc" }
+  | {
+      readonly kind: "forceLeave";
+      readonly on: SideKey;
+      readonly members: readonly number[];
+      readonly prune: boolean;
+    }
+  | { readonly kind: "rejoin"; readonly members: readonly number[] }
+  | { readonly kind: "saveSnapshots" }
+  | { readonly kind: "recoverPeers"; readonly on: SideKey }
+  | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
+  /** The servers restart one by one, each without its snapshot of the WAN pool. */
+  | { readonly kind: "forgetWan" }
+  /** Shows on which hosts a Serf snapshot still names the other side. */
+  | { readonly kind: "readSnapshots" }
+  | { readonly kind: "stopAll" | "clean" | "startServers" | "startClients" }
+  | { readonly kind: "restart"; readonly round: RestartRound }
+  | { readonly kind: "forget"; readonly on: SideKey; readonly instances: readonly string[] }
+  | { readonly kind: "lift" }
+  /** Undoes the rules because they do harm. */
+  | { readonly kind: "rollBack" };
+
+export interface ActionCommands {
+  readonly title: string;
+  /** Who runs it, and where; one sentence. */
+  readonly where: string;
+  /** Files to save and to copy to the machines where they are run. */
+  readonly files: readonly RuleFile[];
+  /** Lines of shell to type there. A line that begins with `#` says on whose machine the next ones are run. */
+  readonly lines: readonly string[];
+  /** What to know before, and what is not known from here; one sentence each. */
+  readonly notes: readonly Words[];
+}
+
+/** All that a step may look at. */
+export interface Context {
+  readonly journal: Journal;
+  readonly seen: Observation;
+  readonly nowMs: number;
+}
+
+export interface Check {
+  readonly isDone: boolean;
+  /** One line: `118 of 120 agents show every foreign member failed`. */
+  readonly progress: Words;
+  /** What is missing, one sentence each. */
+  readonly missing: readonly Words[];
+  /** That sentence of `missing` which only a person can confirm. */
+  readonly confirm?: Words;
+  /** The step can't be done before this time, ms since 1970. */
+  readonly untilMs?: number;
+  /** How many agents of each side show what is wanted, if the step counts agents. */
+  readonly bySide?: readonly SideCount[];
+}
+
+export interface SideCount {
+  readonly side: SideKey;
+  readonly good: number;
+  readonly of: number;
+}
+
+/** A problem that an observation proves. */
+export interface Relapse {
+  /** The step to open again. If undefined, the current step stays, and only actions that mend it are offered. */
+  readonly backTo: StepId | undefined;
+  readonly reason: Words;
+  /** Actions that mend the problem, besides taking the rules back. */
+  readonly mend?: readonly Action[];
+}
+
+export interface Step {
+  readonly id: StepId;
+  readonly title: Words;
+  readonly why: Words;
+  /** Who runs it, and where. */
+  readonly who: Words;
+  readonly doneWhen: Words;
+  readonly otherwise: Words;
+  readonly goBack: Words;
+  /** How long it takes, where that can be computed. */
+  readonly window?: (journal: Journal) => Window;
+  /** Actions that may be run now; none while something that they need is missing. */
+  readonly actions?: (context: Context) => readonly Action[];
+  readonly check: (context: Context) => Check;
+  /** Changes to the journal when the step is done. */
+  readonly record?: (context: Context) => Partial<Journal>;
+}
+
+export interface Runbook {
+  readonly kind: MixKind;
+  readonly steps: readonly Step[];
+  /** Called with each observation, before the check of the current step. */
+  readonly relapse: (context: Context) => Relapse | undefined;
+}
+
+/** Two actions have the same key if they run the same kind of command on the same side. Journals store it, so it stays English. */
+export function actionKey(action: Action): string {
+  switch (action.kind) {
+    case "cut":
+      return `cut ${action.ports}`;
+    case "forceLeave":
+      return `forceLeave ${action.on}${action.prune ? " prune" : ""}`;
+    case "restart":
+      return `restart ${action.round}`;
+    case "forget":
+    case "recoverPeers":
+    case "restoreSnapshot":
+      return `${action.kind} ${action.on}`;
+    default:
+      return action.kind;
+  }
+}
+
+/** A check that only a person can answer. */
+export function saidCheck(isDone: boolean, what: Words): Check {
+  return isDone
+    ? { isDone, progress: say`you confirmed it`, missing: [] }
+    : { isDone, progress: say`waiting for your confirmation`, missing: [what], confirm: what };
+}

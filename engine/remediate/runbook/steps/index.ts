@@ -1,0 +1,39 @@
+/** The runbook of each kind of mix. */
+import type { MixKind } from "../../../diagnose/verdict/finding.ts";
+import type { RunbookCase } from "../case.ts";
+import type { Runbook } from "../step.ts";
+import { isAlertmanager } from "../../../view/ring.ts";
+import { bridge } from "./bridge.ts";
+import { federationRunbook } from "./federation.ts";
+import { half } from "./half.ts";
+import { alertmanagerLabels, ringLabels } from "./labels.ts";
+import { mingleRunbook } from "./mingle.ts";
+import { plain } from "./plain.ts";
+import { raft } from "./raft.ts";
+
+const RUNBOOKS: Readonly<Record<MixKind, Runbook>> = {
+  P: plain,
+  R: raft,
+  W: federationRunbook,
+  M: mingleRunbook,
+  H: half,
+  B: bridge,
+};
+
+export function runbookOf({
+  kind,
+  poolKind,
+  members = [],
+}: Pick<RunbookCase, "kind" | "poolKind"> & Partial<Pick<RunbookCase, "members">>): Runbook {
+  if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
+  if (poolKind === "nomad" && kind === "R") return nomadRaft;
+  if (poolKind === "nomad" && kind === "W") return nomadFederation;
+  return RUNBOOKS[kind];
+}
+
+// Nomad's servers of all regions are in one pool. So regions are taken apart as plain pools are, with the RPC port closed
+// too, and after a merged Raft there is no second pool to clean. Source: test/netns/nomadRegions (W2) and nomadRaft (R4).
+
+const nomadFederation: Runbook = { ...plain, kind: "W" };
+
+const nomadRaft: Runbook = { ...raft, steps: raft.steps.filter(({ id }) => id !== "rollingRestart") };

@@ -1,0 +1,287 @@
+/**
+ * Merged pools of Loki, Tempo, Mimir or Alertmanager, separated by a label for each side. Gossip doesn't show a member's
+ * settings, so each round of restarts needs a person's word, and then lists that agree with it.
+ */
+import { distinct, either, listed, say, type Words } from "../../../base/sentence.ts";
+import { isPresent } from "../../../diagnose/evidence/evidence.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+
+import { hostOf, isNamedAtStart } from "../../../view/ring.ts";
+import type { StrayInstance } from "../../../view/view.ts";
+import { otherSide } from "../case.ts";
+import { downMembers, isSaid, type Journal } from "../journal.ts";
+import { addressCount, sideFinder, type RingList } from "../ringLists.ts";
+import type { Action, Check, Context, Relapse, RestartRound, Runbook, Step } from "../step.ts";
+import { written } from "./common.ts";
+
+const SIDES = ["a", "b"] as const;
+/** By then, ms, an instance that was cut off is unhealthy. */
+const UNHEALTHY_MS = 75_000;
+
+/** Lists that were read since the open step began. */
+function listsOf({ journal, seen }: Context): RingList[] {
+  return (seen.rings ?? []).filter(({ atMs }) => atMs >= journal.stepSinceMs);
+}
+
+function on({ members }: RingList, key: SideKey): RingList["members"] {
+  return members.filter(({ side }) => side === key);
+}
+
+/** Members whose side isn't known may be of either. */
+function mayBeOn({ members }: RingList, key: SideKey): RingList["members"] {
+  return members.filter(({ side = key }) => side === key);
+}
+
+/** How many members of a side have to run. */
+function sizeOf(journal: Journal, key: SideKey): number {
+  const down = downMembers(journal);
+  return addressCount(
+    journal.case.members.filter((each) => each.side === key && isPresent(each) && !down.has(each.id)),
+  );
+}
+
+function isWhole({ journal }: Context, list: RingList, key: SideKey): boolean {
+  return addressCount(mayBeOn(list, key)) >= sizeOf(journal, key);
+}
+
+function namesOf(names: readonly string[]): Words {
+  return listed([...new Set(names)].map((name) => lineText(name, 60)));
+}
+
+function mergedText(lists: readonly RingList[]): Words[] {
+  return lists
+    .filter((list) => SIDES.every((key) => on(list, key).length > 0))
+    .map(
+      (list) =>
+        say`${list.from} lists members of both sides, such as ${namesOf(SIDES.map((key) => on(list, key)[0]?.name ?? ""))}.`,
+    );
+}
+
+/** What keeps the lists from showing both sides whole and, with `isApart`, each by itself. */
+function missingInLists(context: Context, isApart: boolean): Words[] {
+  const { journal } = context;
+  const lists = listsOf(context);
+  const sizes = SIDES.map((key) => say`${sizeOf(journal, key)} of ${journal.case.names[key]}`);
+  const torn = lists.filter((list) => !SIDES.some((key) => isWhole(context, list, key)));
+  const wrong = [
+    ...(isApart ? mergedText(lists) : []),
+    ...torn.map(({ from }) => say`${from} doesn't list all members of its side (${either(sizes)}).`),
+  ];
+  if (wrong.length > 0) return wrong.slice(0, 5);
+  const unlike = [
+    ...new Map(lists.map((list) => [list.members.map(({ name }) => name).join(), list])).values(),
+  ];
+  const [ofA = [], ofB = []] = SIDES.map((key) =>
+    unlike.filter((list) => isWhole(context, list, key)).map((list) => mayBeOn(list, key)),
+  );
+  const all = sizeOf(journal, "a") + sizeOf(journal, "b");
+  const isShown = ofA.some((a) =>
+    ofB.some((b) => addressCount([...a, ...b]) >= (isApart ? addressCount(a) + addressCount(b) : all)),
+  );
+  return isShown
+    ? []
+    : [
+        isApart
+          ? say`No lists since this step began show all members, ${listed(sizes)}, in two pools. Read one member of each side.`
+          : say`No lists since this step began show all members, ${listed(sizes)}. Read one member of each side.`,
+      ];
+}
+
+/** A side keeps the partitions of the other one, and no page removes them. While one has no owner, all its queries fail. */
+function missingOwners(context: Context): Words[] {
+  const missing = SIDES.flatMap((side) =>
+    listsOf(context)
+      .filter((list) => isWhole(context, list, side) && on(list, side).length > 0)
+      .flatMap((list) => {
+        const namesIn = (members: RingList["members"]): Set<string> =>
+          new Set(members.map(({ name }) => name));
+        const [own, maybe] = [namesIn(on(list, side)), namesIn(mayBeOn(list, side))];
+        const { partitions = [] } = list;
+        const used = new Set(
+          partitions.flatMap(({ key, members }) => (members.some((name) => own.has(name)) ? [key] : [])),
+        );
+        const lacking = partitions.filter(
+          ({ key, members }) => used.has(key) && !members.some((name) => maybe.has(name)),
+        );
+        const count = 1 + Math.max(...lacking.map(({ number }) => number));
+        return lacking.length === 0
+          ? []
+          : [
+              say`${context.journal.case.names[side]} has no owner of partition ${namesOf(lacking.map(({ number }) => `${number}`))}. Once the sides are separate, its queries fail without one. Scale its live-stores or ingesters to ${count} in each zone, and give its Kafka topic at least ${count} partitions.`,
+            ];
+      }),
+  );
+  return distinct(missing);
+}
+
+function runningNames(context: Context): string[] {
+  return [...new Set(listsOf(context).flatMap(({ members }) => members.map(({ name }) => name)))];
+}
+
+function checkOf(missing: readonly Words[], shown: Words, confirm: Words | undefined): Check {
+  const progress = missing.length === 0 ? shown : say`not seen yet`;
+  return confirm === undefined
+    ? { isDone: missing.length === 0, progress, missing }
+    : { isDone: false, progress, missing: [...missing, confirm], confirm };
+}
+
+/** A round of restarts with other settings. */
+function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">): Step {
+  const isApart = id === "verifyLabels";
+  const shown = isApart
+    ? say`every member has restarted, and each side lists all its members and no others`
+    : say`every member has restarted, and each side lists all its members`;
+  return {
+    id,
+    doneWhen: say`${shown}.`,
+    actions: () => [{ kind: "restart", round: id }],
+    ...words,
+    check: (context) => {
+      const { journal } = context;
+      const before = new Set(journal.runningNames ?? journal.case.members.map(({ name }) => name));
+      const old = listsOf(context).flatMap(({ members }) =>
+        members.flatMap(({ name, side }) =>
+          side !== "apart" && isNamedAtStart(name) && before.has(name) ? [name] : [],
+        ),
+      );
+      return checkOf(
+        [
+          ...(old.length === 0 ? [] : [say`Not restarted in this step: ${namesOf(old)}.`]),
+          ...missingInLists(context, isApart),
+          ...(id === "acceptLabels" ? [] : missingOwners(context)),
+        ],
+        shown,
+        isSaid(journal, id) ? undefined : say`Confirm that every member runs with the settings of this step.`,
+      );
+    },
+    // If the last round is opened again, only the member with the wrong label has to restart.
+    record: (context) => ({ runningNames: isApart ? [] : runningNames(context) }),
+  };
+}
+
+/** Instances in the rings of a side that aren't its own. Those of no known side are unhealthy by now if they are gone. */
+function straysOn(context: Context, key: SideKey): StrayInstance[] {
+  const sideOf = sideFinder(context.journal.case);
+  return listsOf(context)
+    .filter((list) => on(list, otherSide(key)).length === 0 && isWhole(context, list, key))
+    .flatMap(({ strays = [] }) => strays)
+    .filter(({ id, ip, isUnhealthy }) => isUnhealthy || sideOf({ name: id, ip, port: 0 }) === otherSide(key));
+}
+
+/** Before the rings show strays, these are the other side's hosts. A name that both sides have is never forgotten. */
+function forgetActions(context: Context): Action[] {
+  const { journal, seen } = context;
+  const members = [...journal.case.members, ...(seen.rings ?? []).flatMap((list) => list.members)];
+  return SIDES.flatMap((key): Action[] => {
+    const isOther = ({ side }: (typeof members)[number]): boolean => side === otherSide(key);
+    const own = new Set(members.filter((member) => !isOther(member)).map(({ name }) => hostOf(name)));
+    const hosts = members
+      .filter(isOther)
+      .map(({ name }) => hostOf(name))
+      .filter((host) => !own.has(host));
+    const strays = journal.verified.verifyLabels === undefined ? [] : straysOn(context, key);
+    const instances = [...new Set([...hosts, ...strays.map(({ id }) => id)])].sort();
+    return instances.length === 0 ? [] : [{ kind: "forget", on: key, instances }];
+  });
+}
+
+const forget: Step = {
+  id: "forget",
+  title: say`Forget the other side's instances`,
+  why: say`Only the member list forgets the other side by itself. The rings keep its instances, and writes to them fail.`,
+  who: say`On each side, forget every instance of the other side in every ring.`,
+  doneWhen: say`no ring that a side uses has an instance of the other side, or an unhealthy one.`,
+  otherwise: say`Each ring has its own page, and only members that use the ring serve it. Give the script such a member too.`,
+  goBack: say`An instance that runs in the pool enters the ring again with its next heartbeat.`,
+  actions: forgetActions,
+  check: (context) => {
+    const { journal } = context;
+    const lists = listsOf(context);
+    const left = SIDES.flatMap((key) => {
+      const strays = straysOn(context, key);
+      return strays.length === 0
+        ? []
+        : [
+            say`${journal.case.names[key]} still has ${namesOf(strays.map(({ id }) => id))} in ${namesOf(strays.map((each) => each.key))}.`,
+          ];
+    });
+    const untilMs = journal.stepSinceMs + UNHEALTHY_MS;
+    const isEarly =
+      left.length === 0 && lists.some(({ strays = [], atMs }) => strays.length > 0 && atMs < untilMs);
+    const isUnread = lists.some(({ strays }) => strays === undefined) && !isSaid(journal, "forget");
+    const check = checkOf(
+      [
+        ...left,
+        ...(isEarly ? [say`Some instances match no member. Wait to see whether their heartbeats stop.`] : []),
+        ...missingInLists(context, true),
+        ...missingOwners(context),
+      ],
+      say`no instances of the other side seen`,
+      isUnread
+        ? say`The rings were not read. Confirm that no ring page has an instance of the other side.`
+        : undefined,
+    );
+    return isEarly ? { ...check, untilMs } : check;
+  },
+};
+
+function relapse(context: Context): Relapse | undefined {
+  const [reason] = context.journal.verified.verifyLabels === undefined ? [] : mergedText(listsOf(context));
+  return reason === undefined ? undefined : { backTo: "verifyLabels", reason };
+}
+
+const ROLL = say`Restart all members, one at a time, because the sides share their rings.`;
+const UNDO = say`Restore the previous settings, and restart again.`;
+
+export const ringLabels: Runbook = {
+  kind: "P",
+  steps: [
+    round("acceptLabels", {
+      title: say`Accept any label, and rejoin regularly`,
+      why: say`A member that verifies labels ignores its own side as soon as that has one. Without \`rejoin_interval\`, a side loses its own members in the third step.`,
+      who: say`In the \`memberlist\` block, remove the other side from \`join_members\`, and set \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\`. ${ROLL}`,
+      otherwise: say`Don't set a label yet. Check that \`join_members\` leads to members of the same side.`,
+      goBack: UNDO,
+    }),
+    round("setLabels", {
+      title: say`Give each side its own label`,
+      why: say`Every member must send its label before any member verifies it. The pools stay merged in this step.`,
+      who: say`Add the \`cluster_label\` that the commands of this step give each side. ${ROLL}`,
+      otherwise: say`Don't turn verification on yet. A member that is missing probably still verifies labels.`,
+      goBack: UNDO,
+    }),
+    round("verifyLabels", {
+      title: say`Verify labels`,
+      why: say`This separates the pools. A minute later, the other side's instances are unhealthy, and writes fail unless you forget them.`,
+      who: say`Set \`cluster_label_verification_disabled: false\`. ${ROLL} Alternate between the sides, so that both finish together. Run the forget scripts as soon as the last member has started.`,
+      otherwise: say`Wait two minutes after the last restart. If the other side is still listed, a member has the wrong label or doesn't verify it.`,
+      goBack: UNDO,
+      actions: (context) => [{ kind: "restart", round: "verifyLabels" }, ...forgetActions(context)],
+    }),
+    forget,
+  ],
+  relapse,
+};
+
+export const alertmanagerLabels: Runbook = {
+  kind: "P",
+  steps: [
+    round("verifyLabels", {
+      title: say`Give each cluster its own label`,
+      why: say`A peer reconnects for 6 hours to every address that it has known, so restarts alone don't separate the clusters.`,
+      who: say`Remove the other cluster from \`--cluster.peer\`, and add the \`--cluster.label\` that the commands of this step give each cluster. Restart one peer of a cluster at a time.`,
+      otherwise: say`Check that all peers of a cluster have the same label, and that \`--cluster.peer\` leads to them.`,
+      goBack: UNDO,
+    }),
+    written("silences", {
+      title: say`Review the silences`,
+      why: say`Each cluster keeps the silences of the other, and they can mute its alerts.`,
+      who: say`In each cluster, run \`amtool silence query\`. Expire those of the other cluster with \`amtool silence expire ID\`.`,
+      doneWhen: say`each cluster has only its own silences.`,
+      otherwise: say`Ask the author that a silence names.`,
+      goBack: say`Create an expired silence again.`,
+    }),
+  ],
+  relapse,
+};

@@ -1,0 +1,121 @@
+/** The step that forces one side's members out of the other's lists. It is done when every agent shows them as left. */
+import { joined, say, type Words } from "../../../base/sentence.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import { largerFirst, unaddressable, type RunbookCase } from "../case.ts";
+import {
+  everyAgentShows,
+  foreign,
+  isHeard,
+  isOut,
+  memberNames,
+  own,
+  readingsSince,
+  sightingText,
+} from "../checks.ts";
+import { LEAVE_DEFAULTS } from "../forceLeave.ts";
+import { offeredAt, type StepId } from "../journal.ts";
+import { actionKey, type Action, type Context, type Relapse, type Step } from "../step.ts";
+import { settleMs, type Window } from "../windows.ts";
+import { freshOf } from "./common.ts";
+
+export interface LeaveStepOptions {
+  readonly id: StepId;
+  readonly title: Words;
+  /** On which sides the commands run. */
+  readonly on: (context: Context) => readonly SideKey[];
+  /** The side whose agents must show the result; undefined means both sides. */
+  readonly shownOn?: (context: Context) => SideKey | undefined;
+  /** Whether this is the last force-leave. The wait before the rules may be lifted begins when it is done. */
+  readonly isLast: boolean;
+}
+
+export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions): Step {
+  return {
+    id,
+    title,
+    why: say`Agents keep trying to reconnect to a failed member for one to three days. Force-leave stops that.`,
+    who: say`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
+    doneWhen: say`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
+    otherwise: say`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
+    goBack: say`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,
+    window: ({ case: runbookCase }) => leaveWindow(runbookCase),
+    actions: (context) =>
+      largerFirst(context.journal.case)
+        .filter(({ key }) => on(context).includes(key))
+        .flatMap(({ key }) => leaveAction(context, key)),
+    check: (context) => {
+      const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", isOut, shownOn?.(context));
+      return shown.isDone ? shown : { ...shown, missing: [...shown.missing, ...unaddressableText(context)] };
+    },
+    ...(isLast ? { record: ({ nowMs }) => ({ leftAtMs: nowMs }) } : {}),
+  };
+}
+
+/** The script waits once more for quiet, then pauses between batches; the last names reach everybody within a minute. */
+function leaveWindow(runbookCase: RunbookCase): Window {
+  const { batchSize, pauseSeconds } = LEAVE_DEFAULTS;
+  const [{ count }] = largerFirst(runbookCase);
+  const pausesMs = Math.max(0, Math.ceil(count / batchSize) - 1) * pauseSeconds * 1_000;
+  const fromMs = settleMs(runbookCase.plane) + pausesMs;
+  return { fromMs, toMs: fromMs + 60_000 };
+}
+
+/** The force-leave that may be run on a side now. It needs fresh lists that were read after the last one was offered. */
+function leaveAction(context: Context, on: SideKey): Action[] {
+  const key = actionKey({ kind: "forceLeave", on, members: [], prune: false });
+  const sinceMs = readSinceMs(context, key);
+  const lists = [...readingsSince(context, sinceMs).values()];
+  if (!lists.some(({ agent }) => context.journal.case.members[agent]?.side === on)) return [];
+  if (foreign(context, sinceMs, isHeard, on).length > 0) return [];
+  if (own(context, sinceMs, (state) => state === "leaving", on).length > 0) return [];
+  const failed = foreign(context, sinceMs, (state) => state === "failed", on);
+  const unnamed = unaddressable(context.journal.case);
+  const members = [...new Set(failed.map(({ member }) => member.id))].filter((id) => !unnamed.has(id));
+  return members.length === 0 ? [] : [{ kind: "forceLeave", on, members, prune: false }];
+}
+
+/** Members that share a name: a force-leave could hit either of them. */
+function unaddressableText({ journal }: Context): Words[] {
+  const ids = unaddressable(journal.case);
+  if (ids.size === 0) return [];
+  return [
+    say`Not addressable by name: ${memberNames(journal.case.members.filter(({ id }) => ids.has(id)))}. Rename one of the agents and let it rejoin its own pool, or keep the rules until the name is reaped (serf 24 h, consul 72 h).`,
+  ];
+}
+
+/** Readings must be newer than this, ms since 1970: commands that were offered before may have changed the pool. */
+export function readSinceMs({ journal, nowMs }: Context, key: string): number {
+  return Math.max(
+    journal.stepSinceMs,
+    nowMs - freshOf({ journal }),
+    offeredAt(journal, key) ?? 0,
+    // Readings from before a restart do not count.
+    journal.resumedAtMs - 1,
+  );
+}
+
+/** Offers to forget names, but only if every agent of both sides was just read and shows all of them as left. */
+export function pruneActions(context: Context): Action[] {
+  return (["a", "b"] as const).flatMap((on): Action[] => {
+    const sinceMs = readSinceMs(context, actionKey({ kind: "forceLeave", on, members: [], prune: true }));
+    if (!everyAgentShows(context, sinceMs, "left", (state) => state === "left").isDone) return [];
+    const unnamed = unaddressable(context.journal.case);
+    const members = context.journal.case.members.filter(
+      ({ id, side }) => side !== on && side !== "apart" && !unnamed.has(id),
+    );
+    if (members.length === 0) return [];
+    return [{ kind: "forceLeave", on, members: members.map(({ id }) => id), prune: true }];
+  });
+}
+
+/** If a member that was forced out is failed again, agents try to reconnect to it, so the runbook has to go back. */
+export function stragglerRelapse(context: Context, backTo: StepId): Relapse | undefined {
+  const { leftAtMs, liftedAtMs } = context.journal;
+  if (leftAtMs === undefined) return undefined;
+  const failed = foreign(context, leftAtMs, (state) => state === "failed");
+  if (failed.length === 0) return undefined;
+  return {
+    backTo: liftedAtMs === undefined ? backTo : "isolate",
+    reason: say`Failed again, so agents try to reconnect to them: ${joined(sightingText(failed))}`,
+  };
+}

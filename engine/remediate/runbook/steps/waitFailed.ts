@@ -1,0 +1,114 @@
+/** The wait after a cut, until each side shows the other one as failed. */
+import { joined, say, type Words } from "../../../base/sentence.ts";
+import { STILL_HEARD } from "../brokenCuts.ts";
+import { largerFirst, type RunbookCase } from "../case.ts";
+import { everyAgentShows, foreign, isHeard, sightingText } from "../checks.ts";
+import type { Check, Context, Step } from "../step.ts";
+import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
+
+export const waitFailed: Step = {
+  id: "waitFailed",
+  title: say`Wait until failed`,
+  why: say`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
+  who: say`Wait, and keep reading all agents. There is nothing to run.`,
+  doneWhen: say`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
+  otherwise: say`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
+  goBack: say`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
+  window: ({ case: runbookCase }) => {
+    const { fromMs, toMs } = bothFailedWindow(runbookCase);
+    const calmMs = settleMs(runbookCase.plane);
+    return { fromMs: fromMs + calmMs, toMs: toMs + calmMs };
+  },
+  check: (context) => {
+    const { journal, nowMs } = context;
+    const shown = allFailed(context);
+    const { bySide = [] } = shown;
+    if (!shown.isDone || journal.failedSinceMs === undefined)
+      return {
+        isDone: false,
+        progress: shown.progress,
+        missing: [...smallSideText(context), ...shown.missing, ...lateText(context)],
+        bySide,
+      };
+    const untilMs = journal.failedSinceMs + settleMs(journal.case.plane);
+    return {
+      isDone: nowMs >= untilMs,
+      progress: shown.progress,
+      missing:
+        nowMs >= untilMs
+          ? []
+          : [
+              say`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`,
+            ],
+      untilMs,
+      bySide,
+    };
+  },
+};
+
+/** Time from the cut until each side shows the other one as failed: the smaller one takes longest. */
+function bothFailedWindow(runbookCase: RunbookCase): Window {
+  const [more, fewer] = largerFirst(runbookCase);
+  return failureWindow(fewer.count, more.count, runbookCase.plane);
+}
+
+function bothFailedLimitMs(runbookCase: RunbookCase): number {
+  const [more, fewer] = largerFirst(runbookCase);
+  return failureLimitMs(fewer.count, more.count, runbookCase.plane);
+}
+
+/** Why the wait is long; nothing if both sides need about the same time. */
+function smallSideText({ journal: { case: runbookCase } }: Context): Words[] {
+  const [more, fewer] = largerFirst(runbookCase);
+  const { plane, names } = runbookCase;
+  const [soonMs, lateMs] = [
+    failureWindow(more.count, fewer.count, plane).toMs,
+    failureWindow(fewer.count, more.count, plane).toMs,
+  ];
+  return lateMs < 2 * soonMs
+    ? []
+    : [
+        say`${names[more.key]} is ready within ${waitText(soonMs)}. ${names[fewer.key]} has fewer agents, which find the other ${more.count} one by one: up to ${waitText(lateMs)}.`,
+      ];
+}
+
+/** Possible reasons if members take longer to fail than usual. */
+function lateText({ journal, nowMs }: Context): Words[] {
+  const { toMs } = bothFailedWindow(journal.case);
+  if (nowMs < journal.stepSinceMs + toMs) return [];
+  const limit = waitText(bothFailedLimitMs(journal.case));
+  return [
+    say`This takes longer than the ${waitText(toMs)} that healthy agents need. Either the rules don't isolate the sides, or agents are overloaded and probe more slowly, for up to ${limit}. Verify the isolation again.`,
+  ];
+}
+
+/** Only lists that were read since the step began count, since older ones may be from before the cut. */
+export function allFailed(context: Context): Check {
+  return everyAgentShows(
+    context,
+    context.journal.stepSinceMs,
+    "failed",
+    (state) => !isHeard(state) && state !== "unknown",
+  );
+}
+
+/** Members that are still heard after the longest time that a failure takes are not cut off. */
+export function neverFailed(context: Context): Words | undefined {
+  const { journal, nowMs } = context;
+  if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
+  const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
+  if (nowMs < overMs) return undefined;
+  const heard = foreign(context, overMs, isHeard);
+  return heard.length === 0
+    ? undefined
+    : joined([
+        say`after the longest time that a failure takes, ${joined(sightingText(heard))}`,
+        silentText(context),
+      ]);
+}
+
+/** If no ping passes but nobody fails, it is one of two broken cuts. */
+function silentText({ journal: { isolation } }: Context): Words {
+  const isSilent = isolation?.rows.every(({ verdict }) => verdict === "blocked") ?? false;
+  return isSilent ? say`Even so, no ping passed. ${STILL_HEARD}` : "";
+}

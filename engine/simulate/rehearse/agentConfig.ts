@@ -1,0 +1,125 @@
+/** How the agents of a rehearsal are configured: their product's defaults, the gossip settings of their files, their keys. */
+import { bytesFromText } from "../../base/bytes.ts";
+import { Secret } from "../../base/secret.ts";
+import { sha256 } from "../../base/sha256.ts";
+import type { Agent } from "../../lint/model/agent.ts";
+import { parseGoDurationMs } from "../../lint/model/assignments.ts";
+import type { GossipSeal } from "../../lint/model/gossip.ts";
+import { known } from "../../lint/model/source.ts";
+import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";
+import { lan, local, wan, type SwimConfig } from "../../protocol/swim/config.ts";
+import type { Plane, PoolKind } from "../../view/view.ts";
+import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
+import type { SimulatedMember } from "./plan.ts";
+
+/** Leaves out coordinates and compression, which do not matter here, and votes on names, which could stop members. */
+export function agentConfig(product: PoolKind, plane: Plane, agent?: Agent): SerfConfig {
+  const base = profileOf(product, plane);
+  const swim =
+    agent === undefined
+      ? base.swim
+      : { ...profileSetting(agent, base.swim), ...gossipSettings(agent, plane) };
+  return {
+    ...base,
+    disableCoordinates: true,
+    enableNameConflictResolution: false,
+    swim: { ...swim, enableCompression: false },
+  };
+}
+
+function profileOf(product: PoolKind, plane: Plane): SerfConfig {
+  if (product === "nomad") return nomadServer();
+  if (product !== "consul") return serfAgent();
+  return plane === "wan" ? consulWan() : consulLan();
+}
+
+const PROFILES: Readonly<Record<string, () => SwimConfig>> = { lan, local, wan };
+
+/** Serf's `profile`. */
+function profileSetting({ product, settings }: Agent, base: SwimConfig): SwimConfig {
+  const profile = product === "serf" ? String(known(settings.scalar("profile"))) : "";
+  return PROFILES[profile]?.() ?? base;
+}
+
+/** The settings that decide how fast news spread, with their names in the simulation. */
+const DURATIONS = new Map<string, keyof SwimConfig>([
+  ["gossip_interval", "gossipIntervalMs"],
+  ["probe_interval", "probeIntervalMs"],
+  ["probe_timeout", "probeTimeoutMs"],
+  ["pull_push_interval", "pushPullIntervalMs"],
+]);
+const COUNTS = new Map<string, keyof SwimConfig>([
+  ["gossip_nodes", "gossipNodes"],
+  ["retransmit_mult", "retransmitMult"],
+  ["retransmit_factor", "retransmitMult"],
+  ["suspicion_mult", "suspicionMult"],
+]);
+
+function gossipSettings(agent: Agent, plane: Plane): Partial<SwimConfig> {
+  const found: [keyof SwimConfig, number][] = [];
+  for (const key of gossipKeys(agent, plane)) {
+    const name = key.slice(key.lastIndexOf(".") + 1);
+    const value = known(agent.settings.scalar(key));
+    const duration = DURATIONS.get(name);
+    const count = COUNTS.get(name);
+    const number = duration === undefined ? Number(value) : parseGoDurationMs(String(value));
+    const target = duration ?? count;
+    if (target !== undefined && number !== undefined && number > 0) found.push([target, number]);
+  }
+  return Object.fromEntries(found);
+}
+
+/** Consul has a block for each pool; systems built on memberlist have the settings beside their join list. */
+function gossipKeys({ product, settings }: Agent, plane: Plane): string[] {
+  const prefix = product === "consul" ? `gossip_${plane}.` : "";
+  const isRead = product === "consul" || product === "memberlist";
+  return [...DURATIONS.keys(), ...COUNTS.keys()]
+    .map((name) => prefix + name)
+    .filter((key) => isRead && settings.has(key));
+}
+
+/** What the agent's files say about the speed of gossip, as written: `profile`, `gossip_lan.gossip_interval`. */
+export function writtenGossipSettings(agent: Agent): string[] {
+  const profile = agent.product === "serf" && agent.settings.has("profile") ? ["profile"] : [];
+  return [...profile, ...(["lan", "wan"] as const).flatMap((plane) => gossipKeys(agent, plane))];
+}
+
+const NONCE_BYTES = 12;
+const MARK_BYTES = 16;
+
+/** Opens what was sealed with an equal key. */
+const MARKS: Aead = {
+  seal(key, plain) {
+    const sealed = new Uint8Array(NONCE_BYTES + plain.length + MARK_BYTES);
+    sealed.set(plain, NONCE_BYTES);
+    sealed.set(markOf(key), NONCE_BYTES + plain.length);
+    return sealed;
+  },
+  open(key, sealed) {
+    const end = sealed.length - MARK_BYTES;
+    if (end < NONCE_BYTES) return undefined;
+    const [own, other] = [markOf(key), sealed.subarray(end)];
+    return own.every((byte, i) => byte === other[i]) ? sealed.slice(NONCE_BYTES, end) : undefined;
+  },
+};
+
+/** The keyring of a member; undefined if it gossips unencrypted. */
+export function keyringOf(seal: GossipSeal): Keyring | undefined {
+  return seal.kind === "key"
+    ? new Keyring(MARKS, [new Secret(sha256(bytesFromText(seal.identity)))])
+    : undefined;
+}
+
+/** The same members, where an unknown key is the one that its pool has, or else the others: then it is no barrier. */
+export function withKnownSeals(members: readonly SimulatedMember[]): readonly SimulatedMember[] {
+  const known = members.filter(({ seal }) => seal.kind !== "any");
+  return members.map((member) => {
+    if (member.seal.kind !== "any") return member;
+    const like = known.find(({ pool }) => pool === member.pool) ?? known[0];
+    return { ...member, seal: like?.seal ?? { kind: "none" } };
+  });
+}
+
+function markOf(key: Secret): Uint8Array {
+  return key.reveal().subarray(0, MARK_BYTES);
+}

@@ -1,0 +1,59 @@
+/** The terms of a rehearsal: pools, their members, and who would contact whom. */
+import type { Address } from "../../base/address.ts";
+import type { Agent, GossipProduct } from "../../lint/model/agent.ts";
+import type { GossipSeal } from "../../lint/model/gossip.ts";
+import type { Where } from "../../lint/model/source.ts";
+import type { MergeGuard } from "../../protocol/serf/mergeGuard.ts";
+import type { Tags } from "../../protocol/serf/tags.ts";
+
+/** Members that are meant to be one gossip pool. */
+export interface PlannedPool {
+  readonly id: string;
+  readonly product: GossipProduct;
+  readonly plane: "lan" | "wan";
+  /** For people: `Consul LAN pool of dc1`. */
+  readonly title: string;
+}
+
+/** One gossip member: an agent's in its LAN or WAN pool, or one that is known only from a join list. */
+export interface SimulatedMember {
+  /** Unique in the rehearsal, and its name in gossip. */
+  readonly name: string;
+  readonly pool: PlannedPool;
+  /** Undefined for a seed that no file describes. */
+  readonly agent: Agent | undefined;
+  readonly address: Address;
+  /** The address in the files, where a network segment has another one than its agent. */
+  readonly bind: string | undefined;
+  readonly tags: Tags;
+  readonly guard: MergeGuard | undefined;
+  readonly seal: GossipSeal;
+  readonly label: string;
+  /** Whether its allow list admits an address, by the files' own addresses; undefined without a list. */
+  readonly admits: ((other: SimulatedMember) => boolean) | undefined;
+}
+
+/** One member would contact another, because a file says so. */
+export interface PlannedContact {
+  readonly from: SimulatedMember;
+  readonly to: SimulatedMember;
+  /** The entry of the join list. */
+  readonly at: Where;
+  /** As written there. */
+  readonly text: string;
+}
+
+/** An entry that cannot be simulated, and why. */
+export interface SkippedJoin {
+  readonly at: Where;
+  readonly text: string;
+  readonly why: string;
+}
+
+export interface RehearsalPlan {
+  readonly members: readonly SimulatedMember[];
+  /** Contacts between two pools. */
+  readonly crossings: readonly PlannedContact[];
+  readonly skipped: readonly SkippedJoin[];
+  readonly assumptions: readonly string[];
+}

@@ -1,0 +1,259 @@
+/** Simulates what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
+import { t } from "../../base/sentence.ts";
+import { applyFixes } from "../../lint/edits.ts";
+import { judge, type Refine } from "../../lint/config/judge.ts";
+import type { LintFinding } from "../../lint/finding.ts";
+import type { Fleet } from "../../lint/model/fleet.ts";
+import type { Where } from "../../lint/model/source.ts";
+import { FixProof } from "../../lint/proof.ts";
+import { sessionOf, type SessionOptions } from "../../lint/session.ts";
+import { planRehearsal } from "./contacts.ts";
+import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
+import { medianRun, simulate, type JoinResult } from "./simulate.ts";
+
+/** What kept two pools apart although one contacted the other. */
+export type Barrier =
+  | "datacenter name"
+  | "segment"
+  | "server role"
+  | "gossip key"
+  | "label"
+  | "node id"
+  | "other";
+
+export interface SimulatedJoin {
+  readonly from: PlannedPool;
+  readonly to: PlannedPool;
+  /** The member that would make the contact, and the one that it would reach. */
+  readonly by: string;
+  readonly target: string;
+  /** The entry as written, and `dc2/server.hcl:9`. */
+  readonly text: string;
+  readonly place: string;
+  readonly at: Where;
+  /** `merged`: some member has one of the other pool in its list. `held`: they met, and a barrier kept them apart. */
+  readonly outcome: "merged" | "held";
+  readonly result: JoinResult;
+  /** Whether it merges only if the two meet before anyone else of their pools is there, whom a guard would refuse. */
+  readonly isEarly: boolean;
+  /** If held: by what, and what would happen without any barrier. */
+  readonly barriers: readonly Barrier[];
+  readonly unguarded: JoinResult | undefined;
+}
+
+/** Pools that become one when all contacts are simulated together. */
+export interface Merge {
+  readonly pools: readonly PlannedPool[];
+  readonly result: JoinResult;
+  readonly places: readonly string[];
+  /** Whether each of its joins needs a gossip key that is kept outside of the files. */
+  readonly needsKeys: boolean;
+}
+
+export interface Rehearsal {
+  readonly pools: readonly {
+    readonly pool: PlannedPool;
+    readonly members: number;
+    readonly strangers: number;
+  }[];
+  readonly crossings: readonly SimulatedJoin[];
+  readonly merges: readonly Merge[];
+  readonly skipped: readonly { readonly place: string; readonly text: string; readonly why: string }[];
+  readonly assumptions: readonly string[];
+}
+
+/** Members of one pool that take part; more of the same kind only take time. */
+const POOL_MEMBERS_MAX = 24;
+/** Contacts that are simulated; a fleet with more has one mistake many times. */
+const CROSSINGS_MAX = 60;
+/** Of more contacts, only those are run again that were slow: by chance, gossip may have missed a member. */
+const TIMED_MAX = 5;
+const SLOW_MS = 2_000;
+const SKIPPED_MAX = 200;
+
+export function rehearse(fleet: Fleet): Rehearsal {
+  const { members, crossings: contacts, skipped, assumptions } = planRehearsal(fleet);
+  const met = contacts.slice(0, CROSSINGS_MAX);
+  const crossings = met.map((contact) => crossing(contact, members, fleet, met.length));
+  const left = contacts.length - met.length;
+  const placed = skipped
+    .slice(0, SKIPPED_MAX)
+    .map(({ at, text, why }) => ({ place: fleet.describe(at), text, why }));
+  return {
+    pools: poolsOf(members),
+    crossings,
+    merges: mergesOf(met, crossings, members, fleet),
+    skipped: placed,
+    assumptions:
+      left === 0 ? assumptions : [...assumptions, t`${left} more contacts between pools were not simulated.`],
+  };
+}
+
+function crossing(
+  contact: PlannedContact,
+  members: readonly SimulatedMember[],
+  fleet: Fleet,
+  count: number,
+): SimulatedJoin {
+  const { from, to, at, text } = contact;
+  const sample = sampleOf([from.pool, to.pool], [contact], members);
+  const late = simulate(sample, [contact], true);
+  // Agents start in any order, so the two may also meet while they are alone.
+  const early =
+    late.firstMs === undefined && sample.length > 2 ? simulate([from, to], [contact], true) : undefined;
+  const isEarly = early?.firstMs !== undefined;
+  const isTimed = late.wholeMs !== undefined && (count <= TIMED_MAX || late.wholeMs > SLOW_MS);
+  const result = isEarly ? early : isTimed ? medianRun(sample, [contact], count) : late;
+  const isHeld = result.firstMs === undefined;
+  return {
+    from: from.pool,
+    to: to.pool,
+    by: from.name,
+    target: to.name,
+    text,
+    at,
+    result,
+    isEarly,
+    place: fleet.describe(at),
+    outcome: isHeld ? "held" : "merged",
+    barriers: isHeld ? barriersIn(result.refusals, contact) : [],
+    unguarded: isHeld ? simulate(sample, [contact], false) : undefined,
+  };
+}
+
+/** Chooses members from each pool: those that make a contact, and some more. */
+function sampleOf(
+  pools: readonly PlannedPool[],
+  contacts: readonly PlannedContact[],
+  members: readonly SimulatedMember[],
+): SimulatedMember[] {
+  const needed = new Set(contacts.flatMap(({ from, to }) => [from, to]));
+  return pools.flatMap((pool) => {
+    const own = members.filter((member) => member.pool === pool);
+    const first = own.filter((member) => needed.has(member));
+    const rest = own.filter((member) => !needed.has(member));
+    return [...first, ...rest].slice(0, Math.max(POOL_MEMBERS_MAX, first.length));
+  });
+}
+
+/** What Consul and memberlist say when they refuse, so it stays English. JSON has the names. */
+const REFUSALS: readonly (readonly [RegExp, Barrier])[] = [
+  [/wrong datacenter/, "datacenter name"],
+  [/wrong segment/, "segment"],
+  [/is not a server/, "server role"],
+  [/conflicting node ID/, "node id"],
+  [/decrypt|encrypt/i, "gossip key"],
+  [/label/i, "label"],
+];
+
+/** Reads the barriers from the refusals. A peer that just hangs up gives no reason, so labels are compared too. */
+function barriersIn(refusals: readonly string[], { from, to }: PlannedContact): Barrier[] {
+  const found = new Set<Barrier>();
+  for (const refusal of refusals)
+    for (const [words, barrier] of REFUSALS) if (words.test(refusal)) found.add(barrier);
+  if (from.label !== to.label) found.add("label");
+  if (found.size === 0) found.add("other");
+  return [...found];
+}
+
+/** Groups the pools that merging contacts connect, and simulates each group once more as a whole. */
+function mergesOf(
+  contacts: readonly PlannedContact[],
+  crossings: readonly SimulatedJoin[],
+  members: readonly SimulatedMember[],
+  fleet: Fleet,
+): Merge[] {
+  const merged = contacts.filter((_, index) => crossings[index]?.outcome === "merged");
+  const groups: { pools: Set<PlannedPool>; contacts: PlannedContact[] }[] = [];
+  for (const contact of merged) {
+    const touching = groups.filter(({ pools }) => pools.has(contact.from.pool) || pools.has(contact.to.pool));
+    const group = {
+      pools: new Set([contact.from.pool, contact.to.pool, ...touching.flatMap(({ pools }) => [...pools])]),
+      contacts: [...touching.flatMap((one) => one.contacts), contact],
+    };
+    for (const one of touching) groups.splice(groups.indexOf(one), 1);
+    groups.push(group);
+  }
+  const early = new Set(contacts.filter((_, index) => crossings[index]?.isEarly));
+  return groups.map(({ pools, contacts: own }) => ({
+    pools: [...pools],
+    result:
+      crossings.find((_, index) => own.length === 1 && contacts[index] === own[0])?.result ??
+      medianRun(
+        own.every((contact) => early.has(contact))
+          ? [...new Set(own.flatMap(({ from, to }) => [from, to]))]
+          : sampleOf([...pools], own, members),
+        own,
+        groups.length,
+      ),
+    needsKeys: own.every(({ from, to }) => [from, to].some(hasHiddenKey)),
+    places: [...new Set(own.map(({ at }) => fleet.describe(at)))],
+  }));
+}
+
+function hasHiddenKey({ seal, agent }: SimulatedMember): boolean {
+  return seal.kind === "any" && (agent?.hasKeyElsewhere === true || agent?.key !== undefined);
+}
+
+function poolsOf(members: readonly SimulatedMember[]): Rehearsal["pools"] {
+  const found = new Map<PlannedPool, { pool: PlannedPool; members: number; strangers: number }>();
+  for (const { pool, agent } of members) {
+    const row = found.get(pool) ?? { pool, members: 0, strangers: 0 };
+    if (agent === undefined) row.strangers += 1;
+    else row.members += 1;
+    found.set(pool, row);
+  }
+  return [...found.values()];
+}
+
+export interface RehearsedTwice {
+  readonly asIs: Rehearsal;
+  /** Undefined if none of these lines has a fix. */
+  readonly fixed: { readonly rehearsal: Rehearsal; readonly fixes: readonly TriedFix[] } | undefined;
+}
+
+export interface TriedFix {
+  readonly place: string;
+  readonly title: string;
+}
+
+/** One fix may uncover the next; the limit stops fixes that undo each other. */
+const ROUNDS_MAX = 5;
+
+export function rehearseWithFixes(
+  texts: ReadonlyMap<string, string>,
+  options: SessionOptions,
+  refine: Refine,
+): RehearsedTwice {
+  const asIs = rehearsed(texts, options, refine);
+  let now = { texts, ...asIs };
+  const fixes: TriedFix[] = [];
+  for (let round = 0; round < ROUNDS_MAX && now.rehearsal.crossings.length > 0; round += 1) {
+    const lines = new Set(now.rehearsal.crossings.map(({ place }) => place));
+    const proven = now.proof.together(now.findings.filter((finding) => lines.has(placeOf(finding))));
+    const chosen = proven.flatMap(({ fix }) => fix ?? []);
+    const result = applyFixes(chosen, (path) => now.texts.get(path));
+    if (result.applied.length === 0) break;
+    for (const finding of proven) fixes.push({ place: placeOf(finding), title: finding.fix?.title ?? "" });
+    const fresh = new Map([...now.texts, ...result.texts]);
+    now = { texts: fresh, ...rehearsed(fresh, options, refine) };
+  }
+  return {
+    asIs: asIs.rehearsal,
+    fixed: fixes.length === 0 ? undefined : { rehearsal: now.rehearsal, fixes },
+  };
+}
+
+function rehearsed(
+  texts: ReadonlyMap<string, string>,
+  options: SessionOptions,
+  refine: Refine,
+): { readonly rehearsal: Rehearsal; readonly findings: readonly LintFinding[]; readonly proof: FixProof } {
+  const session = sessionOf(texts, options);
+  const { all } = judge(session, [], { refine, baseline: [] });
+  return { rehearsal: rehearse(session.fleet), findings: all, proof: new FixProof(session, refine) };
+}
+
+function placeOf({ path, line }: LintFinding): string {
+  return `${path}:${line}`;
+}

@@ -1,0 +1,257 @@
+/** A rehearsal in words: text for a terminal, Markdown for an editor, and the published JSON. */
+import { markdownCode, markdownText } from "../../base/markdown.ts";
+import { joined, listed, say, t, textOf, type Words } from "../../base/sentence.ts";
+import { visible } from "../../base/visible.ts";
+import type { PlannedPool } from "./plan.ts";
+import type { Barrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
+
+interface Marks {
+  /** The page's own title; a terminal begins with the result. */
+  readonly title: readonly Words[];
+  readonly part: (text: string) => string;
+  readonly item: (text: string) => string;
+  readonly foreign: (text: string) => string;
+  /** Formats text that is quoted from a file. */
+  readonly code: (text: string) => string;
+}
+
+const TEXT: Marks = {
+  title: [],
+  part: (text) => text,
+  item: (text) => `  - ${text}`,
+  foreign: visible,
+  code: (text) => `\`${visible(text)}\``,
+};
+const MARKDOWN: Marks = {
+  title: [say`Rehearsal of a deployment`],
+  part: (text) => `## ${text}`,
+  item: (text) => `- ${text}`,
+  foreign: markdownText,
+  code: markdownCode,
+};
+const SKIPPED_SHOWN = 10;
+
+export function rehearsalText(twice: RehearsedTwice): string {
+  return words(twice, TEXT);
+}
+
+export function rehearsalMarkdown(twice: RehearsedTwice): string {
+  return words(twice, MARKDOWN);
+}
+
+function words({ asIs, fixed }: RehearsedTwice, marks: Marks): string {
+  const blocks = [
+    ...marks.title.map((title) => `# ${textOf(title)}`),
+    marks.part(verdict(asIs)),
+    ...outcomeParts(asIs, marks),
+    ...(fixed === undefined ? [] : fixedParts(fixed, marks)),
+    ...list(t`Not simulated`, skippedWords(asIs.skipped, marks), marks),
+    ...list(t`Simulated pools`, poolWords(asIs, marks), marks),
+    ...list(t`Assumed`, asIs.assumptions.map(marks.foreign), marks),
+    t`Nothing was sent. Times count from the join.`,
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+/** The result in a sentence. What was not simulated may merge pools, so it is never left out of a good one. */
+export function verdict({ merges, crossings, pools, skipped }: Rehearsal): string {
+  const held = crossings.filter(({ outcome }) => outcome === "held").length;
+  const [merge] = merges;
+  if (merge !== undefined) return mergesText(merge, merges);
+  if (pools.length === 0) return t`No agents that gossip were found.`;
+  return textOf(
+    joined([
+      skipped.length === 0
+        ? say`No pools merge.`
+        : say`Can't tell for ${skipped.length}{1 join|# joins}, which could not be simulated. The others merge no pools.`,
+      held === 0 ? "" : say`${held}{1 join|# joins} to another pool ${held}{is|are} refused.`,
+    ]),
+  );
+}
+
+function mergesText({ pools: { length }, result }: Merge, merges: readonly Merge[]): string {
+  const isUnsure = merges.every(({ needsKeys }) => needsKeys);
+  if (merges.length > 1)
+    return isUnsure
+      ? t`Pools merge in ${merges.length} places if their gossip keys fit, which no file shows.`
+      : t`Pools merge in ${merges.length} places.`;
+  if (result.wholeMs === undefined)
+    return isUnsure
+      ? t`${length} pools merge in part if their gossip keys fit, which no file shows.`
+      : t`${length} pools merge in part.`;
+  return isUnsure
+    ? t`${length} pools merge into one if their gossip keys fit, which no file shows.`
+    : t`${length} pools merge into one.`;
+}
+
+/** Pools that merge, and the lines that merge them or are refused. */
+function outcomeParts({ crossings, merges }: Rehearsal, marks: Marks): string[] {
+  const linesOf = (outcome: SimulatedJoin["outcome"], wordsOf: typeof mergedWords): string[] =>
+    crossings.filter((each) => each.outcome === outcome).map((each) => wordsOf(each, marks));
+  return [
+    ...list(t`Joins that merge pools`, linesOf("merged", mergedWords), marks),
+    ...(crossings.filter(({ outcome }) => outcome === "merged").length > 1
+      ? list(
+          t`Together`,
+          merges.map((merge) => mergeWords(merge, marks)),
+          marks,
+        )
+      : []),
+    ...list(t`Joins that another pool refuses`, linesOf("held", heldWords), marks),
+  ];
+}
+
+function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>, marks: Marks): string[] {
+  const titles = fixes.map(({ place, title }) => `${marks.foreign(place)}: ${marks.foreign(title)}`);
+  return [
+    ...list(t`Quick fixes that help (nothing was written)`, titles, marks),
+    t`With these fixes: ${verdict(rehearsal)}`,
+    ...outcomeParts(rehearsal, marks),
+  ];
+}
+
+function poolWords({ pools, crossings }: Rehearsal, { foreign }: Marks): string[] {
+  const isMet = (pool: PlannedPool): boolean =>
+    crossings.some(({ from, to }) => from === pool || to === pool);
+  return pools
+    .filter(({ pool, members }) => members > 0 || isMet(pool))
+    .map(({ pool, members, strangers }) =>
+      strangers === 0
+        ? t`${foreign(pool.title)}: ${members}{1 member|# members}`
+        : t`${foreign(pool.title)}: ${members}{1 member|# members}, and ${strangers}{1 join address|# join addresses} that no file describes`,
+    );
+}
+
+function mergeWords({ pools, result }: Merge, { foreign }: Marks): string {
+  const { firstMs, wholeMs, members, mixed } = result;
+  const names = pools.map(({ title }) => foreign(title)).join(" + ");
+  return wholeMs === undefined
+    ? t`${names}: after ${seconds(firstMs)}, ${mixed} of ${members} members list members of another pool`
+    : t`${names}: one pool of ${members} members within ${timeToMerge(result)}`;
+}
+
+function mergedWords(
+  { place, text, by, from, to, result, isEarly }: SimulatedJoin,
+  { foreign, code }: Marks,
+): string {
+  const rest =
+    result.wholeMs === undefined
+      ? t`${result.mixed} of ${result.members} members list members of the other pool then${reasonsOf(result, foreign)}.`
+      : t`Their ${result.members} members form one pool within ${timeToMerge(result)}.`;
+  const [only, ...more] = result.mixedPools;
+  const side =
+    only === undefined || more.length > 0 ? "" : t`Only the ${foreign(only.title)} accepts the join.`;
+  const early = isEarly ? t`This happens only if it starts before the others of its pool.` : "";
+  const join = t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} into the ${foreign(to.title)}.`;
+  return textOf(joined([join, rest, side, early]));
+}
+
+function timeToMerge({ wholeMs, slowestMs }: SimulatedJoin["result"]): string {
+  return slowestMs === undefined
+    ? seconds(wholeMs)
+    : t`${seconds(wholeMs)}, or ${Math.ceil(slowestMs / 1_000)} s if gossip misses one of them`;
+}
+
+function reasonsOf({ refusals }: SimulatedJoin["result"], foreign: Marks["foreign"]): string {
+  return refusals.length === 0 ? "" : ` (${refusals.map(foreign).slice(0, 2).join("; ")})`;
+}
+
+const BARRIER_WORDS: Readonly<Record<Barrier, Words>> = {
+  "datacenter name": say`the datacenter names differ`,
+  segment: say`the segments differ`,
+  "server role": say`that pool accepts only its servers`,
+  "gossip key": say`the gossip keys differ`,
+  label: say`the labels differ`,
+  "node id": say`both have the same node ID`,
+  other: say`the other side doesn't accept it`,
+};
+
+function heldWords(crossing: SimulatedJoin, { foreign, code }: Marks): string {
+  const { place, text, by, from, to, barriers, unguarded, result } = crossing;
+  const because = listed(barriers.map((barrier) => BARRIER_WORDS[barrier]));
+  const otherwise =
+    unguarded?.firstMs === undefined
+      ? ""
+      : unguarded.wholeMs === undefined
+        ? t`Otherwise the pools would begin to merge after ${seconds(unguarded.firstMs)}.`
+        : t`Otherwise their ${unguarded.members} members would form one pool within ${seconds(unguarded.wholeMs)}.`;
+  const reason = result.refusals[0] === undefined ? "" : ` (“${foreign(result.refusals[0])}”)`;
+  return t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} to the ${foreign(to.title)}. It is refused because ${because}${reason}. ${otherwise}`.trim();
+}
+
+function skippedWords(skipped: Rehearsal["skipped"], { foreign, code }: Marks): string[] {
+  const shown = skipped
+    .slice(0, SKIPPED_SHOWN)
+    .map(({ place, text, why }) => t`${foreign(place)}: ${code(text)}, because ${foreign(why)}`);
+  return skipped.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${skipped.length - SKIPPED_SHOWN} more`];
+}
+
+function list(title: string, items: readonly string[], marks: Marks): string[] {
+  return items.length === 0 ? [] : [section(title, items, marks)];
+}
+
+function section(title: string, items: readonly string[], { item }: Marks): string {
+  return [`${title}:`, "", ...items.map(item)].join("\n");
+}
+
+/** Rounds up: which member gossip reaches next is chance, so a real merge never takes exactly as long. */
+function seconds(ms: number | undefined): string {
+  return ms === undefined ? "?" : ms <= 1_000 ? "1 s" : `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`;
+}
+
+/** The published shape; `version` grows when it changes. */
+export function rehearsalJson({ asIs, fixed }: RehearsedTwice): unknown {
+  return {
+    version: 1,
+    ...plain(asIs),
+    fixed: fixed === undefined ? null : { fixes: fixed.fixes, ...plain(fixed.rehearsal) },
+  };
+}
+
+function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): object {
+  return {
+    merges: merges.map(({ pools: merged, result, places, needsKeys }) => ({
+      pools: merged.map(({ title }) => title),
+      members: result.members,
+      firstSeconds: inSeconds(result.firstMs),
+      wholeSeconds: inSeconds(result.wholeMs),
+      slowestSeconds: inSeconds(result.slowestMs),
+      places,
+      needsKeys,
+    })),
+    crossings: crossings.map(
+      ({ from, to, by, target, text, place, outcome, barriers, result, unguarded }) => ({
+        place,
+        text,
+        by,
+        target,
+        outcome,
+        barriers,
+        from: from.title,
+        to: to.title,
+        members: result.members,
+        mixed: result.mixed,
+        firstSeconds: inSeconds(result.firstMs),
+        wholeSeconds: inSeconds(result.wholeMs),
+        refusals: result.refusals,
+        withoutBarriers:
+          unguarded === undefined
+            ? null
+            : { firstSeconds: inSeconds(unguarded.firstMs), wholeSeconds: inSeconds(unguarded.wholeMs) },
+      }),
+    ),
+    pools: pools.map(({ pool, members, strangers }) => ({
+      title: pool.title,
+      product: pool.product,
+      plane: pool.plane,
+      members,
+      strangers,
+    })),
+    unplayed: skipped,
+    assumptions,
+  };
+}
+
+function inSeconds(ms: number | undefined): number | null {
+  return ms === undefined ? null : ms / 1_000;
+}

@@ -1,0 +1,231 @@
+/** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
+import { unreachable } from "../../../base/assert.ts";
+import { listed, t } from "../../../base/sentence.ts";
+import { mingled } from "../../../remediate/firewall/refusal.ts";
+import type { SideKey } from "../../../remediate/firewall/sides.ts";
+import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/case.ts";
+import { planIsolation, type Round } from "../../../remediate/runbook/isolation.ts";
+import type { IsolationRow, Observation } from "../../../remediate/runbook/observation.ts";
+import { ruleSetOf, type CutPorts } from "../../../remediate/runbook/ruleSet.ts";
+import type { Action } from "../../../remediate/runbook/step.ts";
+import { Rafts } from "./rafts.ts";
+import type { RehearsalCase } from "./selection.ts";
+import { SimulatedPool } from "./simulatedPool.ts";
+
+/** Time for one `force-leave` on an agent, ms: measured 200 to 400 with serf, 1,000 to 1,500 with consul. */
+const LEAVE_MS = { serf: 300, consul: 1_200 } as const;
+/** Time to restart an agent by hand. */
+const RESTART_MS = 5_000;
+const RETRY_EVERY_MS = 30_000;
+
+export class RunbookOperator {
+  readonly pool: SimulatedPool;
+  private readonly rafts: Rafts;
+  /** Kind M: the second entries of servers that are listed twice. */
+  private readonly doubles: ReadonlySet<number>;
+  private isCleaned = false;
+
+  constructor(
+    private readonly selection: RehearsalCase,
+    seed: number,
+  ) {
+    const { case: own, addresses } = selection;
+    this.pool = new SimulatedPool(own, seed, addresses);
+    this.doubles = new Set(mingled(caseRoster(own))?.members.map(({ id }) => id) ?? []);
+    const servers = own.members.filter(({ isServer, id }) => isServer && !this.doubles.has(id));
+    this.rafts = new Rafts(own.poolKind === "serf" ? [] : servers, own, this.pool);
+  }
+
+  get members(): readonly CaseMember[] {
+    return this.selection.case.members;
+  }
+
+  /** Lets time pass, then updates Raft from the members' lists. */
+  pass(ms: number): void {
+    this.pool.world.runFor(ms);
+    this.rafts.look();
+  }
+
+  /** What every running agent would answer now. */
+  read(atMs: number): Observation {
+    const read = this.members.filter(
+      ({ id, side }) =>
+        side !== "apart" && this.pool.isRunning(id) && !(this.isCleaned && this.doubles.has(id)),
+    );
+    return {
+      atMs,
+      lists: read.map(({ id: agent }) => {
+        const states = this.members.map(({ id }) => this.pool.stateOn(agent, id));
+        return { agent, atMs, stateOf: (id: number) => states[id] };
+      }),
+      raft: this.rafts.readings(atMs),
+      newcomers: [],
+      returns: [],
+    };
+  }
+
+  do(action: Action): void {
+    switch (action.kind) {
+      case "cut":
+        return this.cut(action.ports);
+      case "lift":
+      case "rollBack":
+        return this.lift();
+      case "forceLeave":
+        return this.forceLeave(action.on, action.members);
+      case "rejoin":
+        return this.rejoin(action.members);
+      case "recoverPeers":
+        return this.recover(action.on);
+      case "stopAll":
+        for (const { id } of this.members)
+          if (!this.selection.whatIf.forgotten.includes(id)) this.pool.stop(id);
+        return;
+      case "clean":
+        for (const { id } of this.members) if (!this.pool.isRunning(id)) this.pool.clean(id);
+        this.isCleaned = true;
+        return;
+      case "startServers":
+        return this.startThose((member) => member.isServer);
+      case "startClients":
+        return this.startThose((member) => !member.isServer);
+      case "forgetWan":
+        // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
+        return this.selection.case.plane === "wan" ? this.rollingRestart() : undefined;
+      case "saveSnapshots":
+      case "restoreSnapshot":
+      case "readSnapshots":
+      case "restart":
+      case "forget":
+        // The key-value store, rings and the files of hosts are not simulated.
+        return;
+      default:
+        return unreachable(action);
+    }
+  }
+
+  /** Applies the rules of the case to every host, except where `whatIf` says otherwise. */
+  cut(ports: CutPorts): void {
+    const { case: own, whatIf } = this.selection;
+    const set = ruleSetOf(own, ports);
+    if (!set.ok) return;
+    const { policy } = set.value;
+    for (const { id, side } of this.members) {
+      const isOn = side !== "apart" && (whatIf.onlySide === undefined || whatIf.onlySide === side);
+      if (isOn && !whatIf.forgotten.includes(id))
+        this.pool.network.apply(id, { policy, protocols: whatIf.protocols });
+    }
+  }
+
+  lift(): void {
+    this.pool.network.lift();
+    for (const id of this.selection.whatIf.returners) this.pool.start(id);
+  }
+
+  /** Like the script, runs on one agent of the side: one that sees a fellow member alive and still lists a target. */
+  forceLeave(on: SideKey, members: readonly number[]): void {
+    const own = this.members.filter(({ side, id }) => side === on && this.pool.isRunning(id));
+    const wants = (agent: number): number[] =>
+      members.filter((id) => {
+        const state = this.pool.stateOn(agent, id);
+        return state !== undefined && state !== "left";
+      });
+    const hasFriend = (agent: number): boolean =>
+      own.length === 1 || own.some(({ id }) => id !== agent && this.pool.stateOn(agent, id) === "alive");
+    const agent = own.find(({ id }) => hasFriend(id) && wants(id).length > 0);
+    if (agent === undefined) return;
+    const eachMs = this.selection.case.poolKind === "consul" ? LEAVE_MS.consul : LEAVE_MS.serf;
+    for (const id of wants(agent.id)) {
+      this.pool.forceLeave(agent.id, this.members[id]?.name ?? "");
+      this.pass(eachMs);
+    }
+  }
+
+  /** Restarts the servers of each side one by one, each without its memory of the WAN pool. */
+  private rollingRestart(): void {
+    for (const { id, side } of this.members) {
+      if (side === "apart" || !this.pool.isRunning(id)) continue;
+      this.pool.stop(id);
+      this.pool.clean(id);
+      this.pass(RESTART_MS);
+      this.pool.start(id);
+      const friend = this.members.find(
+        (other) => other.side === side && other.id !== id && this.pool.isRunning(other.id),
+      );
+      if (friend !== undefined) this.pool.join(id, friend.id);
+      this.pass(RESTART_MS);
+    }
+  }
+
+  /** Joins again and again, as an agent's retry loop does, until `isOver`. */
+  loop(from: number, to: number, isOver: () => boolean): void {
+    const { world } = this.pool;
+    world.at(world.now + RETRY_EVERY_MS, () => {
+      if (isOver()) return;
+      this.pool.join(from, to);
+      this.loop(from, to, isOver);
+    });
+  }
+
+  /** On how many hosts the rules are, and what they drop there. */
+  get cutText(): string {
+    const { forgotten, onlySide, protocols } = this.selection.whatIf;
+    const hosts = this.members.filter(({ side }) => side !== "apart");
+    const ruled = hosts.filter(
+      ({ id, side }) => !forgotten.includes(id) && (onlySide === undefined || onlySide === side),
+    );
+    return t`The rules are on ${ruled.length} of ${hosts.length} hosts and drop ${listed(protocols)}.`;
+  }
+
+  /** The result of the isolation check that the members would make among themselves. */
+  verify(): IsolationRow[] {
+    return planIsolation(caseSplit(this.selection.case)).rounds.map((round) => {
+      const verdict = this.judge(round);
+      return {
+        helper: round.helper.id,
+        target: round.target.id,
+        verdict,
+        reason: verdict === "unknown" ? t`a member that is needed isn't running` : "",
+      };
+    });
+  }
+
+  private judge({ helper, target, helperFriend, targetFriend }: Round): IsolationRow["verdict"] {
+    const { network } = this.pool;
+    const needed = [helper, target, helperFriend, targetFriend];
+    if (needed.some((member) => member === undefined || !this.pool.isRunning(member.id))) return "unknown";
+    const isOpen = network.passes(helper.id, target.id, "udp") && network.passes(target.id, helper.id, "udp");
+    return isOpen ? "open" : "blocked";
+  }
+
+  private rejoin(members: readonly number[]): void {
+    for (const id of members) {
+      const { side } = this.members[id] ?? {};
+      const friend = this.members.find((other) => other.side === side && other.id !== id);
+      if (friend !== undefined) this.pool.join(id, friend.id);
+    }
+  }
+
+  private recover(side: SideKey): void {
+    const servers = this.members.filter((member) => member.side === side && member.isServer);
+    for (const { id } of servers) this.pool.stop(id);
+    this.pass(RESTART_MS);
+    this.rafts.recover(side);
+    for (const { id } of servers) this.pool.start(id);
+  }
+
+  /** Starts members again. LAN names join LAN names, WAN names join WAN names: so there are two pools again. */
+  private startThose(wanted: (member: CaseMember) => boolean): void {
+    const started = this.members.filter((member) => wanted(member) && !this.pool.isRunning(member.id));
+    for (const { id } of started) this.pool.start(id);
+    for (const isDouble of [false, true]) {
+      const pool = this.members.filter(({ id }) => this.doubles.has(id) === isDouble);
+      const first = pool.find(({ id }) => this.pool.isRunning(id));
+      if (first === undefined) continue;
+      this.pool.gather([
+        first.id,
+        ...started.filter((member) => pool.includes(member) && member !== first).map(({ id }) => id),
+      ]);
+    }
+  }
+}

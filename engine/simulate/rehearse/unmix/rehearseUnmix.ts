@@ -1,0 +1,321 @@
+/**
+ * Follows the runbook of a case to its end on a copy of the pool in virtual time. Or simulates other steps or an incomplete
+ * cut, to show the consequences. Same case, same seed, same rehearsal. The result holds as far as the assumptions do.
+ */
+import { ok, type Result } from "../../../base/result.ts";
+import { joined, say, t, textOf, type Words } from "../../../base/sentence.ts";
+import type { Instant } from "../../../base/time.ts";
+import { largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import { foreign, isHeard, sightingText } from "../../../remediate/runbook/checks.ts";
+import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
+import type { Observation } from "../../../remediate/runbook/observation.ts";
+import { isMerged } from "../../../remediate/runbook/raftChecks.ts";
+import { boardOf, isolated, observe, offer, stated, type Board } from "../../../remediate/runbook/runbook.ts";
+import { actionKey } from "../../../remediate/runbook/step.ts";
+import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../../remediate/runbook/windows.ts";
+import { RunbookOperator } from "./operator.ts";
+import {
+  AS_ASKED,
+  selectMembers,
+  type Act,
+  type RehearsalCase,
+  type RetryLoop,
+  type WhatIf,
+} from "./selection.ts";
+
+export interface RehearsedLine {
+  /** ms of virtual time since the first step. */
+  readonly atMs: number;
+  readonly text: string;
+}
+
+export interface UnmixRehearsal {
+  readonly kind: RunbookCase["kind"];
+  readonly members: number;
+  readonly seed: number;
+  readonly holds: boolean;
+  /** One sentence: why it holds, or what went wrong. */
+  readonly verdict: string;
+  /** ms of virtual time from the first step to the end. */
+  readonly tookMs: number;
+  readonly lines: readonly RehearsedLine[];
+  readonly assumptions: readonly string[];
+}
+
+export interface RehearsalOptions {
+  readonly seed: number;
+  readonly whatIf: WhatIf;
+}
+
+/** How often all agents are read, ms. */
+const READ_EVERY_MS = 5_000;
+/** A step that takes this much longer than its window is stuck. */
+const PATIENCE_MS = 120_000;
+/** How long an alarm may last: a member of one's own side may be away for a restart. */
+const ALARM_MS = 60_000;
+
+/** The error says why this case can't be rehearsed. */
+export function rehearseUnmix(
+  runbookCase: RunbookCase,
+  { seed, whatIf }: RehearsalOptions = { seed: 1, whatIf: AS_ASKED },
+): Result<UnmixRehearsal, string> {
+  const selection = selectMembers(runbookCase, whatIf);
+  if (!selection.ok) return selection;
+  const performance = new Performance(selection.value, seed);
+  const rehearsal = performance.run();
+  return ok(rehearsal.holds || !performance.isOfKindR ? rehearsal : asKindR(rehearsal, selection.value));
+}
+
+/** Adds what becomes of it if people follow the runbook that is right for it. */
+function asKindR(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
+  const other = new Performance(
+    { ...selection, case: { ...selection.case, kind: "R" } },
+    rehearsal.seed,
+  ).run();
+  const end = other.holds
+    ? t`Rehearsed as a runbook for merged pools and Raft from the start, it holds.`
+    : t`Rehearsed as a runbook for merged pools and Raft from the start, it would not hold either. ${other.verdict}`;
+  const why = t`A leader takes in every server of its own region or datacenter that gossip shows as alive.`;
+  return {
+    ...rehearsal,
+    verdict: `${rehearsal.verdict} ${why} ${end}`,
+  };
+}
+
+class Performance {
+  private readonly operator: RunbookOperator;
+  private journal: Journal;
+  private readonly lines: RehearsedLine[] = [];
+  private startedAt: Instant = 0;
+  private told = 1;
+  private readonly reached = new Set<RetryLoop>();
+
+  constructor(
+    private readonly selection: RehearsalCase,
+    private readonly seed: number,
+  ) {
+    this.operator = new RunbookOperator(selection, seed);
+    this.journal = openJournal(selection.case, selection.case.openedAtMs);
+  }
+
+  run(): UnmixRehearsal {
+    const { pool } = this.operator;
+    const mixedMs = pool.mix();
+    this.startedAt = pool.world.now;
+    if (mixedMs === undefined)
+      return this.result(false, t`The simulated pool didn't form. Try another --seed.`);
+    this.log(
+      t`${this.selection.case.members.length} members list each other, ${waitText(mixedMs)} after one join`,
+    );
+    this.setOut();
+    this.journal = openJournal(this.selection.case, this.nowMs);
+    for (const id of [...this.selection.absent, ...this.selection.whatIf.returners])
+      this.journal = stated(this.journal, { step: "evidence", what: "down", member: id }, this.nowMs);
+    return this.selection.whatIf.order === undefined
+      ? this.follow()
+      : this.improvise(this.selection.whatIf.order);
+  }
+
+  /** Stops the members that are away, and begins the retry loops. */
+  private setOut(): void {
+    const { absent, whatIf } = this.selection;
+    for (const id of [...absent, ...whatIf.returners]) this.operator.pool.stop(id);
+    for (const loop of whatIf.retryLoops) this.operator.loop(loop.from, loop.to, () => this.hasReached(loop));
+    this.operator.pass(1_000);
+  }
+
+  /** A loop ends with its first success after the rules were lifted. */
+  private hasReached({ from, to }: RetryLoop): boolean {
+    return this.journal.liftedAtMs !== undefined && this.operator.pool.stateOn(from, to) === "alive";
+  }
+
+  private noteRetries(): void {
+    const { members } = this.selection.case;
+    for (const loop of this.selection.whatIf.retryLoops) {
+      if (this.reached.has(loop) || !this.hasReached(loop)) continue;
+      this.reached.add(loop);
+      const where = loop.place === "" ? "" : ` (${loop.place})`;
+      this.log(
+        t`The retry loop of ${members[loop.from]?.name ?? "?"}${where} reached ${members[loop.to]?.name ?? "?"}.`,
+      );
+    }
+  }
+
+  /** Whether this is the runbook of another kind, and the two sides share a Raft by now. */
+  get isOfKindR(): boolean {
+    const context = { journal: this.journal, seen: this.operator.read(this.nowMs), nowMs: this.nowMs };
+    return this.selection.case.kind === "P" && isMerged(context, 0);
+  }
+
+  private get nowMs(): number {
+    return this.selection.case.openedAtMs + Math.floor(this.operator.pool.world.now - this.startedAt);
+  }
+
+  private follow(): UnmixRehearsal {
+    let stepAt = this.nowMs;
+    let alarmAt: number | undefined;
+    let before = "";
+    for (;;) {
+      const seen = this.operator.read(this.nowMs);
+      this.noteRetries();
+      const reopened = this.handle(observe(this.journal, seen, this.nowMs));
+      if (reopened !== undefined) return this.result(false, reopened);
+      const board = boardOf(this.journal, seen, this.nowMs);
+      const { current, alarm } = board;
+      if (current === undefined) return this.end(seen);
+      if (current.id !== before) [before, stepAt] = [current.id, this.nowMs];
+      alarmAt = alarm === "" ? undefined : (alarmAt ?? this.nowMs);
+      if (alarmAt !== undefined && this.nowMs - alarmAt > ALARM_MS) return this.result(false, alarm);
+      const longestMs = (current.window?.(this.journal).toMs ?? 0) + PATIENCE_MS;
+      if (this.nowMs - stepAt > longestMs)
+        return this.result(
+          false,
+          t`The runbook stops at “${current.title}”. ${joined([t`${board.check.progress}.`, ...board.check.missing])}`,
+        );
+      if (alarm === "") this.act(board, seen);
+      this.operator.pass(READ_EVERY_MS);
+    }
+  }
+
+  /** One turn of a person who follows the runbook: runs what is offered, and confirms what is done. */
+  private act(board: Board, seen: Observation): void {
+    const step = board.current?.id;
+    if (step === undefined) return;
+    const done = new Set<string>();
+    for (const action of board.actions) {
+      const key = actionKey(action);
+      const isPrune = action.kind === "forceLeave" && action.prune;
+      const isAgain =
+        action.kind !== "forceLeave" &&
+        this.journal.offered.some((each) => each.action === key && each.atMs >= this.journal.stepSinceMs);
+      if (isPrune || isAgain || done.has(key)) continue;
+      if (!boardOf(this.journal, seen, this.nowMs).actions.some((each) => actionKey(each) === key)) continue;
+      done.add(key);
+      this.handle(offer(this.journal, seen, action, this.nowMs));
+      this.operator.do(action);
+      if (action.kind === "cut") {
+        this.log(this.operator.cutText);
+        this.operator.pass(1_000);
+        this.handle(isolated(this.journal, this.operator.verify(), true, this.nowMs));
+      }
+    }
+    this.speak(step);
+  }
+
+  /** Reports a step as done, if that brings the runbook forward. */
+  private speak(step: StepId): void {
+    const seen = this.operator.read(this.nowMs);
+    const { check } = boardOf(this.journal, seen, this.nowMs);
+    const said = stated(this.journal, { step, what: "done" }, this.nowMs);
+    const after = boardOf(said, seen, this.nowMs).check;
+    const counts = (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
+    if (counts && this.isNews(step)) this.handle(said);
+  }
+
+  private isNews(step: string): boolean {
+    const { said, stepSinceMs } = this.journal;
+    return !said.some((each) => each.step === step && each.what === "done" && each.atMs >= stepSinceMs);
+  }
+
+  /** Keeps the journal and tells its new lines. Returns why an earlier step is open again, if one is. */
+  private handle(journal: Journal): string | undefined {
+    // The log has a maximum length, but rehearsals end before they reach it.
+    const news = journal.log.slice(this.told);
+    this.told = journal.log.length;
+    this.journal = journal;
+    for (const { atMs, text } of news) this.lines.push({ atMs: atMs - this.selection.case.openedAtMs, text });
+    return news.find(({ reopenedFor }) => reopenedFor !== undefined)?.reopenedFor;
+  }
+
+  private end(seen: Observation): UnmixRehearsal {
+    const heard = this.heardIn(seen);
+    if (heard !== "") return this.result(false, t`The pools are still merged: ${heard}`);
+    const { kind } = this.selection.case;
+    const when =
+      kind === "M"
+        ? t`two minutes after the start, no list shows a name twice.`
+        : this.journal.liftedAtMs === undefined
+          ? t`no member sees the other side while the rules are in place.`
+          : t`two minutes after the rules were removed, no member sees the other side.`;
+    return this.result(true, t`It holds: ${when}`);
+  }
+
+  private improvise(order: readonly Act[]): UnmixRehearsal {
+    for (const act of order) {
+      this.log(textOf(ACT_TEXTS[act]));
+      this.perform(act);
+    }
+    this.log(t`two minutes of watching`);
+    let isApart = false;
+    for (let passed = 0; passed < WATCH_MS; passed += READ_EVERY_MS) {
+      this.operator.pass(READ_EVERY_MS);
+      this.noteRetries();
+      const heard = this.heardIn(this.operator.read(this.nowMs));
+      if (heard !== "" && isApart) return this.result(false, t`Members of the other side are back: ${heard}`);
+      isApart ||= heard === "";
+    }
+    return this.end(this.operator.read(this.nowMs));
+  }
+
+  private perform(act: Act): void {
+    switch (act) {
+      case "cut":
+        this.operator.cut("gossip");
+        return this.log(this.operator.cutText);
+      case "wait":
+        return this.waitFailed();
+      case "leave":
+        for (const on of ["a", "b"] as const)
+          this.operator.forceLeave(
+            on,
+            this.selection.case.members.filter(({ side }) => side !== on).map(({ id }) => id),
+          );
+        return;
+      case "hold":
+        return this.operator.pass(HOLD_MS);
+      case "lift":
+        this.journal = { ...this.journal, liftedAtMs: this.nowMs };
+        return this.operator.lift();
+    }
+  }
+
+  private waitFailed(): void {
+    const { plane } = this.selection.case;
+    const [more, fewer] = largerFirst(this.selection.case);
+    const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, plane);
+    while (this.nowMs < untilMs && this.heardIn(this.operator.read(this.nowMs)) !== "")
+      this.operator.pass(READ_EVERY_MS);
+    this.operator.pass(settleMs(plane));
+  }
+
+  private heardIn(seen: Observation): string {
+    const context = { journal: this.journal, seen, nowMs: this.nowMs };
+    return textOf(joined(sightingText(foreign(context, this.nowMs - 1, isHeard)).slice(0, 3)));
+  }
+
+  private log(text: string): void {
+    this.lines.push({ atMs: this.nowMs - this.selection.case.openedAtMs, text });
+  }
+
+  private result(holds: boolean, verdict: string): UnmixRehearsal {
+    const { case: own, assumptions } = this.selection;
+    return {
+      kind: own.kind,
+      members: own.members.length,
+      seed: this.seed,
+      holds,
+      verdict,
+      tookMs: this.nowMs - own.openedAtMs,
+      lines: this.lines,
+      assumptions,
+    };
+  }
+}
+
+const ACT_TEXTS: Readonly<Record<Act, Words>> = {
+  cut: say`the rules are applied`,
+  wait: say`wait until all members of the other side are listed as failed, then 30 seconds more`,
+  leave: say`each side forces the other out`,
+  hold: say`20 s for reconnects under way`,
+  lift: say`the rules are lifted`,
+};

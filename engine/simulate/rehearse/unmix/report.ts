@@ -1,0 +1,71 @@
+/** A rehearsed unmix in words: the verdict, a transcript with virtual times, and what was assumed. */
+import { markdownSentence } from "../../../base/markdown.ts";
+import { t } from "../../../base/sentence.ts";
+import { lineText } from "../../../remediate/firewall/plainText.ts";
+import { waitText } from "../../../remediate/runbook/windows.ts";
+import type { UnmixRehearsal } from "./rehearseUnmix.ts";
+
+export function unmixRehearsalText(rehearsal: UnmixRehearsal): string {
+  const { lines, assumptions } = rehearsal;
+  return `${[
+    verdictText(rehearsal),
+    "",
+    ...lines.map(({ atMs, text }) => `${clock(atMs)}  ${lineText(text, 1_000)}`),
+    "",
+    t`Assumed:`,
+    ...assumptions.map((each) => `  - ${each}`),
+    "",
+    footer(rehearsal),
+  ].join("\n")}\n`;
+}
+
+export function unmixRehearsalMarkdown(rehearsal: UnmixRehearsal): string {
+  const { lines, assumptions, verdict, holds } = rehearsal;
+  return `${[
+    `# ${t`Unmix rehearsed on a simulated copy`}`,
+    "",
+    holds ? `**${markdownSentence(verdict)}**` : `**${t`It would not hold.`}** ${markdownSentence(verdict)}`,
+    "",
+    `## ${t`What would happen`}`,
+    "",
+    // No line can close this fence, because none begins with a tilde.
+    "~~~text",
+    ...lines.map(({ atMs, text }) => `${clock(atMs)}  ${lineText(text, 1_000)}`),
+    "~~~",
+    "",
+    `## ${t`Assumed`}`,
+    "",
+    ...assumptions.map((each) => `- ${markdownSentence(each)}`),
+    "",
+    footer(rehearsal),
+  ].join("\n")}\n`;
+}
+
+export function unmixRehearsalJson(rehearsal: UnmixRehearsal): unknown {
+  const { kind, members, seed, holds, verdict, tookMs, lines, assumptions } = rehearsal;
+  return {
+    kind,
+    members,
+    seed,
+    holds,
+    verdict,
+    seconds: Math.round(tookMs / 1_000),
+    transcript: lines.map(({ atMs, text }) => ({ seconds: Math.round(atMs) / 1_000, text })),
+    assumptions,
+  };
+}
+
+function footer({ members, seed, tookMs }: UnmixRehearsal): string {
+  return t`Simulated with a copy of the pool (${members} members, --seed ${seed}), ${waitText(tookMs)} in simulated time. Nothing was sent.`;
+}
+
+function verdictText({ holds, verdict }: UnmixRehearsal): string {
+  return holds ? `✓ ${verdict}` : t`✗ It would not hold. ${lineText(verdict, 1_000)}`;
+}
+
+/** `  1:02.4`: minutes, seconds and a tenth. */
+function clock(atMs: number): string {
+  const tenths = Math.max(0, Math.round(atMs / 100));
+  const seconds = `${Math.floor(tenths / 10) % 60}`.padStart(2, "0");
+  return `${Math.floor(tenths / 600)}:${seconds}.${tenths % 10}`.padStart(8);
+}

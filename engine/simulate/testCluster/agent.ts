@@ -1,0 +1,121 @@
+/** One agent of a cluster: its plan, its state, and its nodes while it runs. */
+import { formatAddress } from "../../base/address.ts";
+import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
+import { lanGuard, wanGuard } from "../../protocol/products/merge.ts";
+import { wanName } from "../../protocol/products/names.ts";
+import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
+import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../../protocol/products/tags.ts";
+import { consulLan, consulWan, serfAgent } from "../../protocol/serf/config.ts";
+import type { SerfOptions } from "../../protocol/serf/node.ts";
+import type { SerfSnapshot } from "../../protocol/serf/snapshot.ts";
+import type { Tags } from "../../protocol/serf/tags.ts";
+import type { NetworkEnd } from "../world/network.ts";
+import { lan, wan, type SwimConfig } from "../../protocol/swim/config.ts";
+import type { AgentStatus, ClusterSpec } from "../../view/cluster.ts";
+import type { Plane } from "../../view/view.ts";
+import type { RunningNode } from "./runtime.ts";
+import { sizeOf, type AgentPlan } from "./topology.ts";
+
+export class ClusterAgent implements NetworkEnd {
+  readonly nodes = new Map<Plane, RunningNode>();
+  state: AgentStatus["state"] = "killed";
+  /** What its next start finds on disk from an earlier run. */
+  snapshot: SerfSnapshot | undefined;
+
+  constructor(
+    readonly plan: AgentPlan,
+    /** The pool that its LAN node is in, as `ClusterPool.key`. */
+    readonly lanPool: string,
+  ) {}
+
+  get name(): string {
+    return this.plan.name;
+  }
+
+  /** Latencies depend on the datacenter. */
+  get zone(): string {
+    return this.plan.datacenter;
+  }
+
+  get isThere(): boolean {
+    return this.state === "running" || this.state === "paused";
+  }
+
+  get status(): AgentStatus {
+    const { name, datacenter, role, lan } = this.plan;
+    return { name, datacenter, role, state: this.state, address: formatAddress(lan) };
+  }
+}
+
+// What an agent's nodes are, by its plan: a Serf node in its LAN pool, and for a Consul server one in the WAN pool.
+
+/** The Consul version that our members announce; real agents of any 1.x accept it. */
+const BUILD = "1.8.7:";
+
+/** The node of `plan` in one plane; undefined if it has none there. */
+export function nodeOptions(plan: AgentPlan, plane: Plane, spec: ClusterSpec): Options | undefined {
+  return plane === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
+}
+
+/** A node's name in one plane. */
+function nameIn(plan: AgentPlan, plane: Plane): string {
+  return plane === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
+}
+
+/** Compression saves nothing on one machine; receivers read both forms. */
+const SWIM: Partial<SwimConfig> = { enableCompression: false };
+
+type Options = Pick<SerfOptions, "name" | "address" | "config" | "tags" | "guard">;
+
+/**
+ * In larger clusters members keep no coordinates (a standard option of Serf), because each would remember its round
+ * trips to all others.
+ */
+export const COORDINATES_MAX = 2_000;
+
+function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
+  const { name, datacenter, id, lan: address, role } = plan;
+  const common = { swim: lan(SWIM), disableCoordinates: sizeOf(spec) > COORDINATES_MAX };
+  if (spec.product === "serf" || role === "rogue")
+    return { name, address, config: serfAgent(common), tags: serfTags(plan) };
+  const guard = lanGuard({ node: name, datacenter, id, segment: "" });
+  const tags = role === "server" ? serverLanTags(serverOf(plan)) : clientTags(identityOf(plan));
+  return {
+    name,
+    address,
+    config: consulLan({
+      ...common,
+      timeoutOverride: reconnectTimeoutMs,
+      enableNameConflictResolution: role !== "server",
+    }),
+    tags,
+    guard,
+  };
+}
+
+function wanOptions(plan: AgentPlan, spec: ClusterSpec): Options | undefined {
+  if (plan.wan === undefined || spec.product !== "consul") return undefined;
+  const config = consulWan({
+    swim: wan({ gossipNodes: 3, ...SWIM }),
+    timeoutOverride: reconnectTimeoutMs,
+  });
+  const tags = serverWanTags(serverOf(plan));
+  return { name: nameIn(plan, "wan"), address: plan.wan, config, tags, guard: wanGuard() };
+}
+
+/** A rogue is a plain Serf agent: it has no tag that says where it belongs. */
+function serfTags({ role, datacenter }: AgentPlan): Tags {
+  if (role === "rogue") return [];
+  return [
+    ["dc", datacenter],
+    ["role", role === "server" ? "db" : "web"],
+  ];
+}
+
+function identityOf({ name: node, datacenter, id }: AgentPlan): Omit<ConsulServer, "port"> {
+  return { node, datacenter, id, build: BUILD };
+}
+
+function serverOf(plan: AgentPlan): ConsulServer {
+  return { ...identityOf(plan), port: CONSUL_PORTS.rpc, wanPort: plan.wan?.port ?? CONSUL_PORTS.wan };
+}

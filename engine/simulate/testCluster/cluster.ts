@@ -1,0 +1,255 @@
+/**
+ * A cluster of agents on a runtime: it starts them, brings them together in their pools, watches, disturbs and stops
+ * them. The same class serves sockets and virtual time; `socketRuntime.ts` and `simulatedCluster.ts` bring the runtime and
+ * the clock.
+ */
+import { assert } from "../../base/assert.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { Secret } from "../../base/secret.ts";
+import { t } from "../../base/sentence.ts";
+import { NodeAead } from "../../io/network/aead.ts";
+import type { SerfEvent } from "../../protocol/serf/events.ts";
+import { introduce } from "../../protocol/serf/node.ts";
+import type { JoinGossip } from "../../protocol/swim/membership.ts";
+import { Identities } from "../../protocol/swim/identities.ts";
+import type { ActiveFault, ClusterSpec, FaultRequest } from "../../view/cluster.ts";
+import type { Plane } from "../../view/view.ts";
+import { Keyring } from "../../protocol/wire/encryption.ts";
+import type { FaultNote } from "../../view/event.ts";
+import { ClusterAgent, nodeOptions } from "./agent.ts";
+import { ClusterPool } from "./clusterPool.ts";
+import { Faults, type FaultGround } from "./faults.ts";
+import { Gathering } from "./gathering.ts";
+import type { RunningNode, Runtime } from "./runtime.ts";
+import { planStranger, type AgentPlan, type Placing, type Topology } from "./topology.ts";
+
+export interface ClusterMake {
+  readonly spec: ClusterSpec;
+  readonly topology: Topology;
+  readonly placing: Placing;
+  readonly runtime: Runtime;
+  /** Gossip key of an encrypted cluster. */
+  readonly key: Secret | undefined;
+}
+
+export type ClusterListener = (agent: ClusterAgent, plane: Plane, event: SerfEvent) => void;
+
+/** Members of simulated pools from this size on know each other from the start instead of joining. */
+const INTRODUCED_FROM = 500;
+
+/** The WAN pool of all servers. */
+const WAN = "wan";
+
+export class Cluster implements FaultGround {
+  readonly agents: ClusterAgent[];
+  readonly pools = new Map<string, ClusterPool>();
+  /** Shared by all nodes, because their tables mostly say the same of the same members. */
+  private readonly identities = new Identities();
+  private readonly joinGossip: JoinGossip = { isMuted: true };
+  readonly faults: Faults;
+  private readonly gatherings = new Set<Gathering>();
+  private readonly listeners = new Set<ClusterListener>();
+  private strangers = 0;
+  private readonly aead = new NodeAead();
+
+  constructor(private readonly make: ClusterMake) {
+    const { spec, topology } = make;
+    this.agents = topology.agents.map((plan) => new ClusterAgent(plan, lanKey(plan.datacenter)));
+    // Stays English: it is the name of the pool.
+    for (const { name } of spec.datacenters) this.addPool(lanKey(name), `${name} LAN`, "lan");
+    if (topology.agents.some(({ wan }) => wan !== undefined)) this.addPool(WAN, "WAN", "wan");
+    this.faults = new Faults(this);
+  }
+
+  get runtime(): Runtime {
+    return this.make.runtime;
+  }
+
+  get spec(): ClusterSpec {
+    return this.make.spec;
+  }
+
+  get placing(): Placing {
+    return this.make.placing;
+  }
+
+  /** Starts every agent, each alone for now. */
+  startAll(): void {
+    for (const agent of this.agents) this.startAgent(agent, this.keyring());
+  }
+
+  /** Brings each pool together, then calls back once. `isComplete` is false if some member does not know all others. */
+  gather(onDone: (isComplete: boolean) => void): void {
+    const apart = new Set([...this.pools.values()].filter(({ running }) => running.length > 0));
+    let isComplete = true;
+    const settled = (pool: ClusterPool, isWhole: boolean): void => {
+      isComplete &&= isWhole;
+      pool.settled();
+      apart.delete(pool);
+      if (apart.size > 0) return;
+      this.joinGossip.isMuted = false;
+      onDone(isComplete);
+    };
+    for (const pool of [...apart]) {
+      const [first, ...others] = pool.running;
+      if (first === undefined) continue;
+      if (this.spec.runs === "simulated" && others.length >= INTRODUCED_FROM) {
+        introduce([first, ...others].map(({ node }) => node));
+        settled(pool, true);
+      } else this.gatherings.add(new Gathering(first, others, (isWhole) => settled(pool, isWhole)));
+    }
+    for (const gathering of this.gatherings) gathering.begin();
+  }
+
+  /** Listens to the events of every node; the returned function ends that. */
+  onEvent(listener: ClusterListener): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  agent(name: string): ClusterAgent | undefined {
+    return this.agents.find((each) => each.name === name);
+  }
+
+  /** Starts a fault, which lasts until it is undone or its time is over. The error says what the request has wrong. */
+  inject(request: FaultRequest): Result<ActiveFault, string> {
+    return this.faults.inject(request);
+  }
+
+  stop(): void {
+    this.faults.forget();
+    for (const agent of this.agents) for (const running of agent.nodes.values()) running.stop();
+  }
+
+  // What faults do to agents.
+
+  kill(agent: ClusterAgent): void {
+    this.halt(agent, t`was killed`);
+    agent.state = "killed";
+  }
+
+  pause(agent: ClusterAgent, isPaused: boolean): void {
+    if (!agent.isThere) return;
+    for (const running of agent.nodes.values()) running.setPaused(isPaused);
+    agent.state = isPaused ? "paused" : "running";
+  }
+
+  setClockRate(agent: ClusterAgent, rate: number): void {
+    for (const running of agent.nodes.values()) running.setClockRate(rate);
+  }
+
+  leave(agent: ClusterAgent): void {
+    for (const running of agent.nodes.values()) running.command({ kind: "leave" });
+    agent.state = "left";
+  }
+
+  /** Starts an agent again, with the cluster's key or a different one, and lets it join its pools. */
+  restart(agent: ClusterAgent, key: "cluster's" | "another" = "cluster's"): void {
+    if (agent.nodes.size > 0) this.halt(agent, t`is restarting`);
+    this.startAgent(agent, key === "another" ? this.strayKeyring() : this.keyring());
+    for (const [plane, running] of agent.nodes) this.joinPool(agent, plane, running);
+  }
+
+  /** Adds a plain Serf agent that belongs to no datacenter and joins the LAN pool of this one. */
+  addRogue(datacenter: string): Result<ClusterAgent, string> {
+    const { spec, topology, placing } = this.make;
+    if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
+    this.strangers += 1;
+    const plan = planStranger(spec, topology, placing, this.strangers);
+    if (!plan.ok) return plan;
+    const agent = this.add(plan.value, datacenter);
+    this.restart(agent);
+    return ok(agent);
+  }
+
+  /** Adds an agent that was not in the specification, without starting it. */
+  add(plan: AgentPlan, datacenter: string): ClusterAgent {
+    const agent = new ClusterAgent(plan, lanKey(datacenter));
+    this.agents.push(agent);
+    return agent;
+  }
+
+  /** Lets an agent's LAN node join through another agent of any pool. */
+  joinThrough(agent: ClusterAgent, other: ClusterAgent, plane: Plane = "lan"): void {
+    const address = plane === "lan" ? other.plan.lan : other.plan.wan;
+    assert(address !== undefined, "only servers are in the WAN pool");
+    agent.nodes.get("lan")?.command({ kind: "join", join: 0, addresses: [address] });
+  }
+
+  noteFault(note: FaultNote): void {
+    for (const pool of this.pools.values()) pool.noteFault(note);
+  }
+
+  poolKey(agent: ClusterAgent, plane: Plane): string {
+    return plane === "wan" ? WAN : agent.lanPool;
+  }
+
+  private addPool(key: string, name: string, plane: Plane): void {
+    const { spec, runtime } = this.make;
+    const { product: kind, isEncrypted: encrypted, runs } = spec;
+    const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
+    const info = { id: `${spec.name}/${key}`, name, kind, plane, attach, encrypted };
+    const security = { label: spec.label, keyring: this.keyring() };
+    this.pools.set(key, new ClusterPool(key, { ...info, environment: "development" }, runtime, security));
+  }
+
+  private startAgent(agent: ClusterAgent, keyring: Keyring | undefined): void {
+    const { spec, runtime } = this.make;
+    for (const plane of ["lan", "wan"] as const) {
+      const options = nodeOptions(agent.plan, plane, spec);
+      if (options === undefined) continue;
+      const running = runtime.start({
+        ...options,
+        keyring,
+        label: spec.label,
+        random: runtime.random,
+        identities: this.identities,
+        joinGossip: this.joinGossip,
+        // As with real agents, a join that a guard refuses may already have told the other side about us.
+        tellsFirst: true,
+        snapshot: plane === "lan" ? agent.snapshot : undefined,
+        host: agent,
+        onEvent: (event) => this.handle(agent, plane, running, event),
+      });
+      agent.nodes.set(plane, running);
+      this.pools.get(this.poolKey(agent, plane))?.joined(running);
+    }
+    agent.state = "running";
+  }
+
+  private halt(agent: ClusterAgent, why: string): void {
+    for (const [plane, running] of agent.nodes) {
+      running.stop();
+      this.pools.get(this.poolKey(agent, plane))?.stopped(running, why);
+    }
+    agent.nodes.clear();
+  }
+
+  private joinPool(agent: ClusterAgent, plane: Plane, running: RunningNode): void {
+    const others = this.pools.get(this.poolKey(agent, plane))?.running ?? [];
+    const addresses = others.filter((other) => other !== running).map(({ node }) => node.address);
+    // One answer is enough, but a paused or cut-off member gives none, so try three.
+    running.command({ kind: "join", join: 0, addresses: addresses.slice(0, 3), ignoreOld: true });
+  }
+
+  private handle(agent: ClusterAgent, plane: Plane, running: RunningNode, event: SerfEvent): void {
+    this.pools.get(this.poolKey(agent, plane))?.handle(running, event);
+    if (event.kind === "joinFinished")
+      for (const gathering of this.gatherings) gathering.handle(running, event);
+    if (event.kind === "left") this.runtime.after(0, () => this.halt(agent, t`has left`));
+    for (const listener of this.listeners) listener(agent, plane, event);
+  }
+
+  private keyring(): Keyring | undefined {
+    return this.make.key === undefined ? undefined : new Keyring(this.aead, [this.make.key]);
+  }
+
+  private strayKeyring(): Keyring {
+    const { random } = this.make.runtime;
+    return new Keyring(this.aead, [new Secret(Uint8Array.from({ length: 16 }, () => random.below(256)))]);
+  }
+}
+
+function lanKey(datacenter: string): string {
+  return `lan/${datacenter}`;
+}

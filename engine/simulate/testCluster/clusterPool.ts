@@ -1,0 +1,294 @@
+/**
+ * One pool of a cluster as a `PoolSource`: what its members believe, each read from its own table as a guest would read
+ * its answer. In large pools only the first ones are vantages.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { t } from "../../base/sentence.ts";
+import { now } from "../../io/clock.ts";
+import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
+import { FedPool, ownTable, PoolFeed } from "../../io/network/poolFeed.ts";
+import { WireTap } from "../../io/network/wireTap.ts";
+import { Observer } from "../../observe/client/observer.ts";
+import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import type { SerfEvent } from "../../protocol/serf/events.ts";
+import type { SwimEvent } from "../../protocol/swim/events.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import { NO_TRAFFIC, type PoolInfo, type OwnTraffic } from "../../view/view.ts";
+import type { Vitals } from "../../view/vitals.ts";
+import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { PacketSecurity } from "../../protocol/wire/packet.ts";
+import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/tally.ts";
+import type { FaultNote } from "../../view/event.ts";
+import type { RunningNode, Runtime } from "./runtime.ts";
+
+/** Members whose own view is kept beside the others', and rows of all these views together. */
+const VANTAGES_MAX = 48;
+const VANTAGE_ROWS_MAX = 20_000;
+/** A ping whose helper is paused never ends by itself, ms of the runtime. */
+const PING_MS_MAX = 5_000;
+/** Changes within this time, ms of the runtime, are read at once. */
+const READ_WITHIN_MS = 100;
+/** More for each member, since reading takes as long as the table. */
+const READ_WITHIN_MS_A_MEMBER = 0.1;
+/** Table rows that one reading takes; the rest follows in the next. */
+const ROWS_AT_ONCE = 4_000;
+
+export class ClusterPool extends FedPool implements PoolSource {
+  private readonly observer: Observer;
+  protected readonly feed: PoolFeed;
+  private readonly members = new Map<string, RunningNode>();
+  private readonly tap: WireTap;
+  private isTapped = false;
+  /** What members said and heard that run no more. */
+  private readonly gone = new MessageTally();
+  private readonly goneTraffic = noTraffic();
+  /** What waits for the end of a ping, by its helper and its member. */
+  private readonly pings = new Map<string, (answer: ProbeAnswer) => void>();
+  private readonly stale = new Set<RunningNode>();
+  private isReadPlanned = false;
+  /** While members come together there is nothing to see yet, and much to read. */
+  private isSettling = true;
+
+  constructor(
+    readonly key: string,
+    info: PoolInfo,
+    private readonly runtime: Runtime,
+    security: PacketSecurity,
+  ) {
+    super();
+    this.observer = new Observer(info);
+    this.feed = new PoolFeed(
+      this.observer.ledger,
+      () => this.traffic(),
+      () => this.vitals(),
+      { now: () => runtime.now, wallMs: () => runtime.wallMs },
+    );
+    this.tap = new WireTap({
+      security,
+      epochMs: () => runtime.wallMs - runtime.now,
+      clock: now,
+      onSwitch: (isOn) => {
+        this.isTapped = isOn;
+        for (const member of this.members.values()) this.listenTo(member);
+      },
+    });
+  }
+
+  get info(): PoolInfo {
+    return this.observer.ledger.get("info");
+  }
+
+  /** Members that run, oldest first. */
+  get running(): readonly RunningNode[] {
+    return [...this.members.values()];
+  }
+
+  joined(member: RunningNode): void {
+    this.members.set(vantageOf(member), member);
+    if (this.isTapped) this.listenTo(member);
+    this.readSoon(member);
+  }
+
+  /** It runs no more, and what it believed last is no view any more. */
+  stopped(member: RunningNode, why: string): void {
+    this.stale.delete(member);
+    if (!this.members.delete(vantageOf(member))) return;
+    this.gone.add(member.node.swim.tally);
+    addTraffic(this.goneTraffic, member.traffic);
+    const message = `${member.node.name} ${why}.`;
+    this.observer.vantageFailed(this.runtime.wallMs, vantageOf(member), {
+      kind: "unreachable",
+      message,
+      advice: t`Undo the fault to see its view again.`,
+    });
+    this.feed.notify();
+  }
+
+  /** The members have come together: from now on what they believe is read. */
+  settled(): void {
+    this.isSettling = false;
+    for (const member of this.members.values()) this.readSoon(member);
+    this.read();
+  }
+
+  handle(member: RunningNode, event: SerfEvent): void {
+    switch (event.kind) {
+      case "memberJoined":
+      case "memberUpdated":
+      case "memberLeft":
+      case "memberFailed":
+        return this.readSoon(member);
+      case "memberReaped":
+        this.observer.handleLeave(this.runtime.wallMs, member.node.name, {
+          node: event.name,
+          prune: true,
+        });
+        return this.readSoon(member);
+      case "coordinateHeard":
+        if (!this.isFirst(member)) return;
+        this.observer.handlePong(this.runtime.wallMs, event.name, event.rttMs, event.coordinate);
+        return this.feed.notify();
+      case "swim":
+        return this.handleSwim(member, event.event);
+      default:
+        return;
+    }
+  }
+
+  /** Notes on the timeline what was done to the cluster. */
+  noteFault(note: FaultNote): void {
+    const atMs = this.runtime.wallMs;
+    this.observer.ledger.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
+    this.feed.notify();
+  }
+
+  /** Lets a member of this pool ping another one; undefined if the helper does not run here. */
+  pingFrom(probe: Extract<MemberProbe, { kind: "pingFrom" }>): Promise<ProbeAnswer> | undefined {
+    const helper = this.running.find(({ node }) => node.name === probe.helper);
+    if (helper === undefined) return undefined;
+    const address = helper.node.swim.member(probe.member)?.address ?? probe.lastAt?.member;
+    if (address === undefined)
+      return Promise.resolve({ kind: "notAsked", reason: t`${probe.helper} doesn't know ${probe.member}` });
+    const key = `${probe.helper}\0${probe.member}`;
+    return new Promise((resolve) => {
+      const forget = this.runtime.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
+      this.pings.set(key, (answer) => {
+        forget();
+        this.pings.delete(key);
+        resolve(answer);
+      });
+      helper.command({ kind: "ping", node: probe.member, address });
+    });
+  }
+
+  wireMessages(wish: WireWish): WireAnswer {
+    return this.tap.answer(wish);
+  }
+
+  /** Stops observing. The cluster keeps running. */
+  detach(): Promise<void> {
+    this.feed.onChange(() => undefined);
+    return Promise.resolve();
+  }
+
+  /** Reads the members of a small pool although nothing changed: a runbook counts only lists that are recent. */
+  renew(): void {
+    if (this.members.size <= VANTAGES_MAX) for (const member of this.members.values()) this.readSoon(member);
+  }
+
+  /** Reads what is stale now, whatever its time. */
+  read(): void {
+    let rows = 0;
+    for (const member of this.stale) {
+      if (rows > ROWS_AT_ONCE) return this.plan();
+      this.stale.delete(member);
+      rows += this.readOne(member);
+    }
+    this.feed.notify();
+  }
+
+  private listenTo(member: RunningNode): void {
+    const { address } = member.node.options;
+    const listener = (note: WireNote): void => {
+      if (this.isTold(note)) this.tap.handle(note, address);
+    };
+    member.listen(this.isTapped ? listener : undefined);
+  }
+
+  /**
+   * What one member says to another is heard by both, and told once: a packet by its sender, both ways of a stream by who
+   * opened it, since only that end knows the address of the other.
+   */
+  private isTold({ way, protocol, peer, isDialed }: WireNote): boolean {
+    return protocol === "tcp" ? isDialed : way === "out" || !this.members.has(formatAddress(peer));
+  }
+
+  private handleSwim(member: RunningNode, event: SwimEvent): void {
+    if (event.kind === "pingFinished") {
+      const { name, rttMs } = event;
+      const answer: ProbeAnswer = rttMs === undefined ? { kind: "notReached" } : { kind: "reached", rttMs };
+      return this.pings.get(`${member.node.name}\0${name}`)?.(answer);
+    }
+    if (event.kind === "memberRefuted" || event.kind === "memberReaped") return this.readSoon(member);
+    if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
+    const { name: node, from } = event;
+    const incarnation = member.node.swim.member(node)?.incarnation ?? 0;
+    const by = member.node.name;
+    this.observer.handleGossip(this.runtime.wallMs, by, { kind: "suspect", node, from, incarnation });
+    this.readSoon(member);
+  }
+
+  private isFirst(member: RunningNode): boolean {
+    const [first] = this.members.values();
+    return first === member;
+  }
+
+  private readSoon(member: RunningNode): void {
+    if (this.isSettling) return;
+    if (this.stale.has(member) || !this.isVantage(member)) return;
+    this.stale.add(member);
+    this.plan();
+  }
+
+  private isVantage(member: RunningNode): boolean {
+    const { size } = this.members;
+    if (size <= VANTAGES_MAX) return true;
+    let left = Math.max(1, Math.min(VANTAGES_MAX, Math.floor(VANTAGE_ROWS_MAX / size)));
+    for (const each of this.members.values()) {
+      if (each === member) return true;
+      left -= 1;
+      if (left === 0) return false;
+    }
+    return false;
+  }
+
+  private plan(): void {
+    if (this.isReadPlanned) return;
+    this.isReadPlanned = true;
+    this.runtime.after(READ_WITHIN_MS + READ_WITHIN_MS_A_MEMBER * this.members.size, () => {
+      this.isReadPlanned = false;
+      this.read();
+    });
+  }
+
+  private readOne(member: RunningNode): number {
+    const table = ownTable(member.node);
+    if (table === undefined) return 0;
+    this.observer.handleState(this.runtime.wallMs, vantageOf(member), table.rows, table.serf);
+    return table.rows.count;
+  }
+
+  /** All members' messages together, and how healthy those feel that run. */
+  private vitals(): Vitals {
+    const tally = new MessageTally();
+    tally.add(this.gone);
+    const health = { members: 0, worst: 0, sum: 0 };
+    for (const { node } of this.members.values()) {
+      tally.add(node.swim.tally);
+      const { healthScore } = node.swim;
+      health.members += 1;
+      health.sum += healthScore;
+      health.worst = Math.max(health.worst, healthScore);
+    }
+    return vitalsOf(tally, this.observer.ledger.rtts, { health });
+  }
+
+  /** All members' packets together. A member has no budget: it answers whoever probes it. */
+  private traffic(): OwnTraffic {
+    const total = { ...this.goneTraffic };
+    for (const { traffic } of this.members.values()) addTraffic(total, traffic);
+    return { ...NO_TRAFFIC, ...total };
+  }
+}
+
+function addTraffic(total: NodeTraffic, more: NodeTraffic): void {
+  total.packetsOut += more.packetsOut;
+  total.bytesOut += more.bytesOut;
+  total.packetsIn += more.packetsIn;
+  total.bytesIn += more.bytesIn;
+  total.streamsOut += more.streamsOut;
+}
+
+function vantageOf({ node }: RunningNode): string {
+  return formatAddress(node.options.address);
+}

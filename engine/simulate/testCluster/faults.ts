@@ -1,0 +1,238 @@
+/** Active faults: each lasts for its time or until it is undone, and leaves nothing behind. */
+import { unreachable } from "../../base/assert.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { say, t, textOf } from "../../base/sentence.ts";
+import {
+  faultText,
+  type ActiveFault,
+  type Fault,
+  type FaultRequest,
+  type FaultTargets,
+} from "../../view/cluster.ts";
+import type { Disturbance } from "../world/network.ts";
+import type { FaultNote } from "../../view/event.ts";
+import type { ClusterAgent } from "./agent.ts";
+import type { Runtime } from "./runtime.ts";
+
+/** What faults act on; the cluster. */
+export interface FaultGround {
+  readonly runtime: Runtime;
+  readonly agents: readonly ClusterAgent[];
+  kill(agent: ClusterAgent): void;
+  pause(agent: ClusterAgent, isPaused: boolean): void;
+  /** `rate`: seconds that pass on the agent's clock in each second of the runtime. */
+  setClockRate(agent: ClusterAgent, rate: number): void;
+  leave(agent: ClusterAgent): void;
+  restart(agent: ClusterAgent, key?: "cluster's" | "another"): void;
+  addRogue(datacenter: string): Result<ClusterAgent, string>;
+  noteFault(note: FaultNote): void;
+}
+
+type Undo = () => void;
+
+interface Held {
+  readonly row: ActiveFault;
+  readonly undo: Undo;
+  readonly forget: () => void;
+}
+
+export class Faults {
+  private readonly held = new Map<number, Held>();
+  private nextId = 1;
+
+  constructor(private readonly ground: FaultGround) {}
+
+  get active(): readonly ActiveFault[] {
+    return [...this.held.values()].map(({ row }) => row);
+  }
+
+  inject({ fault, forMs }: FaultRequest): Result<ActiveFault, string> {
+    if (forMs !== undefined && !(forMs > 0)) return fail(t`a fault lasts longer than 0 s`);
+    const undo = this.begin(fault);
+    if (!undo.ok) return undo;
+    const { runtime } = this.ground;
+    const id = this.nextId;
+    this.nextId += 1;
+    const sinceMs = runtime.wallMs;
+    const row = {
+      id,
+      text: textOf(faultText(fault)),
+      sinceMs,
+      untilMs: forMs === undefined ? undefined : sinceMs + forMs,
+    };
+    const forget = forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
+    this.held.set(id, { row, undo: undo.value, forget });
+    this.ground.noteFault({ detail: faultText(fault), fault: id });
+    return ok(row);
+  }
+
+  /** Ends one fault; returns false if there is none with this number. */
+  undo(id: number): boolean {
+    const held = this.held.get(id);
+    if (held === undefined) return false;
+    this.held.delete(id);
+    held.forget();
+    held.undo();
+    this.ground.noteFault({ detail: say`undone: ${held.row.text}`, fault: id, sequel: "undone" });
+    return true;
+  }
+
+  undoAll(): number {
+    const ids = [...this.held.keys()].reverse();
+    for (const id of ids) this.undo(id);
+    return ids.length;
+  }
+
+  /** Cancels all timers without undoing any fault, because the cluster ends. */
+  forget(): void {
+    for (const { forget } of this.held.values()) forget();
+    this.held.clear();
+  }
+
+  private begin(fault: Fault): Result<Undo, string> {
+    switch (fault.kind) {
+      case "kill":
+      case "pause":
+      case "leave":
+      case "wrongKey":
+      case "clockSlow":
+      case "slow": {
+        const agents = this.agentsOf(fault.targets);
+        if (!agents.ok) return agents;
+        // A paused member cannot announce that it leaves.
+        const able = agents.value.filter(({ state, isThere }) =>
+          fault.kind === "leave" ? state === "running" : isThere,
+        );
+        return able.length === 0
+          ? fail(t`${namesOf(agents.value).join(", ")} isn't running; first undo the fault that stopped it`)
+          : this.beginOn(fault, able);
+      }
+      case "rogueJoin":
+        return this.beginRogue(fault.targets);
+      case "partition":
+      case "loss":
+      case "delay":
+      case "duplicate":
+      case "reorder":
+        return this.beginBetween(fault);
+      default:
+        return unreachable(fault);
+    }
+  }
+
+  private beginOn(
+    fault: Extract<Fault, { kind: "kill" | "pause" | "leave" | "wrongKey" | "slow" | "clockSlow" }>,
+    agents: readonly ClusterAgent[],
+  ): Result<Undo, string> {
+    const { ground } = this;
+    switch (fault.kind) {
+      case "kill":
+        agents.forEach((agent) => ground.kill(agent));
+        return ok(() => this.restartAll(agents));
+      case "leave":
+        agents.forEach((agent) => ground.leave(agent));
+        return ok(() => this.restartAll(agents));
+      case "wrongKey":
+        agents.forEach((agent) => ground.restart(agent, "another"));
+        return ok(() => this.restartAll(agents));
+      case "pause":
+        agents.forEach((agent) => ground.pause(agent, true));
+        return ok(() => agents.forEach((agent) => ground.pause(agent, false)));
+      case "clockSlow":
+        if (!(fault.rate > 0) || !(fault.rate < 1)) return fail(t`a slow clock's rate is between 0 and 1`);
+        agents.forEach((agent) => ground.setClockRate(agent, fault.rate));
+        return ok(() => agents.forEach((agent) => ground.setClockRate(agent, 1)));
+      case "slow":
+        if (!(fault.stoppedMs > 0) || !(fault.runningMs > 0))
+          return fail(t`a slow member is stopped and running for more than 0 ms`);
+        return ok(this.slow(agents, fault.stoppedMs, fault.runningMs));
+      default:
+        return unreachable(fault);
+    }
+  }
+
+  private restartAll(agents: readonly ClusterAgent[]): void {
+    for (const agent of agents) this.ground.restart(agent);
+  }
+
+  /** Pauses and resumes the members in turn, as if they got too little processor time. */
+  private slow(agents: readonly ClusterAgent[], stoppedMs: number, runningMs: number): Undo {
+    const { ground } = this;
+    let forget: () => void = () => undefined;
+    const turn = (isPaused: boolean): void => {
+      agents.forEach((agent) => ground.pause(agent, isPaused));
+      forget = ground.runtime.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
+    };
+    turn(true);
+    return () => {
+      forget();
+      agents.forEach((agent) => ground.pause(agent, false));
+    };
+  }
+
+  private beginRogue(datacenters: FaultTargets): Result<Undo, string> {
+    const rogues: ClusterAgent[] = [];
+    for (const datacenter of datacenters) {
+      const rogue = this.ground.addRogue(datacenter);
+      if (!rogue.ok) return rogue;
+      rogues.push(rogue.value);
+    }
+    return ok(() => rogues.forEach((rogue) => rogue.isThere && this.ground.leave(rogue)));
+  }
+
+  private beginBetween(
+    fault: Extract<Fault, { kind: "partition" | "loss" | "delay" | "duplicate" | "reorder" }>,
+  ): Result<Undo, string> {
+    const [from, to] = [this.agentsOf(fault.from), this.agentsOf(fault.to)];
+    if (!from.ok) return from;
+    if (!to.ok) return to;
+    if ("probability" in fault && !(fault.probability >= 0 && fault.probability <= 1))
+      return fail(t`a probability is between 0 and 1`);
+    const ways: (readonly [string[], string[]])[] = [[namesOf(from.value), namesOf(to.value)]];
+    if (!fault.isOneWay) ways.push([namesOf(to.value), namesOf(from.value)]);
+    const { network } = this.ground.runtime;
+    const undos = ways.map(([one, other]) =>
+      fault.kind === "partition"
+        ? network.cut(
+            one,
+            other.filter((name) => !one.includes(name)),
+          )
+        : network.disturb(one, other, disturbanceOf(fault)),
+    );
+    return ok(() => undos.forEach((undo) => undo()));
+  }
+
+  private agentsOf(targets: FaultTargets): Result<ClusterAgent[], string> {
+    const { agents } = this.ground;
+    const found = new Set<ClusterAgent>();
+    for (const target of targets) {
+      const meant = agents.filter(
+        ({ name, plan }) => target === "all" || name === target || plan.datacenter === target,
+      );
+      if (meant.length === 0) return fail(t`no member or datacenter is named ${target}`);
+      meant.forEach((agent) => found.add(agent));
+    }
+    return found.size === 0 ? fail(t`name a member, a datacenter, or all`) : ok([...found]);
+  }
+}
+
+function disturbanceOf(
+  fault: Extract<Fault, { kind: "loss" | "delay" | "duplicate" | "reorder" }>,
+): Disturbance {
+  switch (fault.kind) {
+    case "loss":
+      return { loss: fault.probability };
+    case "delay":
+      return { delayMs: fault.delayMs, jitterMs: fault.jitterMs };
+    case "duplicate":
+      return { duplicate: fault.probability };
+    case "reorder":
+      return { reorder: fault.probability, reorderMs: fault.byMs };
+    default:
+      return unreachable(fault);
+  }
+}
+
+function namesOf(agents: readonly ClusterAgent[]): string[] {
+  return agents.map(({ name }) => name);
+}

@@ -1,0 +1,45 @@
+/**
+ * Where the members of a cluster run: on sockets (`socketRuntime.ts`) or in virtual time (`simulator/serfWorld.ts`). Faults and
+ * commands work the same on both.
+ */
+import type { Random } from "../../base/random.ts";
+import type { Instant } from "../../base/time.ts";
+import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
+import type { SerfNode, SerfOptions } from "../../protocol/serf/node.ts";
+import type { WireListener } from "../../protocol/wire/tracedMachine.ts";
+import type { Network, NetworkEnd } from "../world/network.ts";
+import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+
+export interface Runtime {
+  readonly now: Instant;
+  /** The runtime's clock in ms since 1970. */
+  readonly wallMs: number;
+  /** Cuts and disturbances between agents, by name. On sockets, all of its links are perfect. */
+  readonly network: Network;
+  readonly random: Random;
+  /** Calls `action` once `ms` have passed; the returned function prevents it. */
+  after(ms: number, action: () => void): () => void;
+  start(options: NodeOptions): RunningNode;
+}
+
+export interface NodeOptions extends SerfOptions {
+  /** The agent, which faults of the network name. */
+  readonly host: NetworkEnd;
+  /** Commands that it gives in return run after the step, never inside. */
+  readonly onEvent: (event: SerfEvent) => void;
+}
+
+/** A node on a runtime. */
+export interface RunningNode {
+  readonly node: SerfNode;
+  command(command: SerfCommand): void;
+  /** Pauses the node as SIGSTOP would, or resumes it; input waits meanwhile. */
+  setPaused(isPaused: boolean): void;
+  /** `rate`: seconds that pass on the node's clock in each second of the runtime. */
+  setClockRate(rate: number): void;
+  /** Listens to what the node sends and receives; undefined ends that. */
+  listen(listener: WireListener | undefined): void;
+  /** Stops the node and frees its sockets at once, without a goodbye. */
+  stop(): void;
+  readonly traffic: NodeTraffic;
+}

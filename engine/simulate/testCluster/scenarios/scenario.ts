@@ -1,0 +1,159 @@
+/**
+ * A guided scenario: a cluster, what happens to it step by step, what must follow, and a verdict. It is a generator
+ * that yields what it waits for, so that the same file runs at once in virtual time, and slowly enough to watch in the
+ * editor.
+ */
+import { assert } from "../../../base/assert.ts";
+import { faultText, type ClusterSpec, type DatacenterSpec, type Fault } from "../../../view/cluster.ts";
+import { simulateCluster } from "../simulatedCluster.ts";
+import { t, textOf, type Words } from "../../../base/sentence.ts";
+import type { SerfStatus } from "../../../protocol/serf/tags.ts";
+import type { ClusterAgent } from "../agent.ts";
+import type { Cluster } from "../cluster.ts";
+
+export interface ClusterScenario {
+  readonly id: string;
+  readonly title: Words;
+  /** What it shows, in a sentence or two. */
+  readonly teaches: Words;
+  /** Rules whose pages explain how this accident gets into configurations. */
+  readonly rules: readonly string[];
+  readonly product: ClusterSpec["product"];
+  readonly datacenters: readonly DatacenterSpec[];
+  /** How often it calls `run.next`. */
+  readonly steps: number;
+  script(run: ScenarioRun): ScenarioSteps;
+}
+
+/** What a scenario works with: the cluster, what its members believe, and the transcript with its expectations. */
+export class ScenarioRun {
+  readonly lines: string[] = [];
+  step = 0;
+  words = "";
+  hasFailed = false;
+  private readonly startedAt: number;
+
+  constructor(readonly cluster: Cluster) {
+    this.startedAt = cluster.runtime.now;
+  }
+
+  /** Begins the next step. */
+  next(words: string): void {
+    this.step += 1;
+    this.words = words;
+    this.log(t`step ${this.step}: ${words}`);
+  }
+
+  private log(words: string): void {
+    const seconds = ((this.cluster.runtime.now - this.startedAt) / 1_000).toFixed(3);
+    this.lines.push(`${seconds.padStart(8)}  ${words}`);
+  }
+
+  agent(name: string): ClusterAgent {
+    const found = this.cluster.agent(name);
+    assert(found !== undefined, `the scenario's cluster has a ${name}`);
+    return found;
+  }
+
+  /** Starts a fault; the returned function undoes it. */
+  inject(fault: Fault): () => void {
+    const active = this.cluster.inject({ fault });
+    assert(active.ok, `${textOf(faultText(fault))} can be done`);
+    this.log(t`fault: ${active.value.text}`);
+    return () => {
+      this.cluster.faults.undo(active.value.id);
+      this.log(t`undone: ${active.value.text}`);
+    };
+  }
+
+  /** Waits until the condition holds, and notes in the transcript whether it came to hold. */
+  *until(words: string, isSo: () => boolean, maxMs: number): ScenarioSteps {
+    yield { isSo, maxMs };
+    this.expect(words, isSo());
+  }
+
+  *wait(ms: number): ScenarioSteps {
+    yield { isSo: () => false, maxMs: ms };
+  }
+
+  expect(words: string, isSo: boolean): void {
+    if (!isSo) this.hasFailed = true;
+    this.log(`${isSo ? "✓" : "✗"} ${words}`);
+  }
+
+  /** The status of one agent in another's LAN table; undefined if it never heard of it. */
+  sees(viewer: string, whom: string): SerfStatus | undefined {
+    return this.agent(viewer).nodes.get("lan")?.node.members.find(whom)?.status;
+  }
+
+  /** Whether all running `viewers` list all of `whom` with one of these statuses. */
+  allSee(
+    viewers: readonly string[],
+    whom: readonly string[],
+    ...statuses: (SerfStatus | undefined)[]
+  ): boolean {
+    return viewers.every(
+      (viewer) =>
+        !this.agent(viewer).isThere ||
+        whom.every((name) => name === viewer || statuses.includes(this.sees(viewer, name))),
+    );
+  }
+
+  /** Names of the agents of a datacenter. */
+  namesOf(datacenter: string): string[] {
+    return this.cluster.agents.filter(({ plan }) => plan.datacenter === datacenter).map(({ name }) => name);
+  }
+
+  /** The kinds of mix that Lanekeeper finds in a pool now. */
+  findings(pool: string): string[] {
+    const source = this.cluster.pools.get(pool);
+    source?.read();
+    return source?.snapshot().findings.map(({ kind, certainty }) => `${kind} ${certainty}`) ?? [];
+  }
+}
+
+/** What a scenario waits for: `isSo` is asked until it is true, or until `maxMs` of the runtime's time are over. */
+export interface ScenarioWait {
+  readonly isSo: () => boolean;
+  readonly maxMs: number;
+}
+
+export type ScenarioSteps = Generator<ScenarioWait, void>;
+
+export interface ScenarioResult {
+  readonly transcript: string;
+  readonly isPassed: boolean;
+}
+
+/** 2026-01-01, because transcripts must not depend on when they are made. */
+const STARTED_MS = 1_767_225_600_000;
+
+/** The cluster of a scenario. */
+export function scenarioSpec({ id, product, datacenters }: ClusterScenario, seed: number): ClusterSpec {
+  const open = { isEncrypted: false, label: "", addressRange: "127.77.0.0/16" } as const;
+  return { name: id, product, datacenters, runs: "simulated", seed, ...open };
+}
+
+/** Runs a scenario in virtual time, as fast as possible. The same scenario and seed give the same transcript on every machine. */
+export function runScenario(scenario: ClusterScenario, seed: number): ScenarioResult {
+  const simulated = simulateCluster(scenarioSpec(scenario, seed), STARTED_MS);
+  assert(simulated.ok, "a scenario's cluster can be made");
+  const { cluster, runtime } = simulated.value;
+  const run = new ScenarioRun(cluster);
+  for (const { isSo, maxMs } of scenario.script(run)) {
+    if (!isSo()) runtime.runFor(maxMs, isSo);
+  }
+  cluster.stop();
+  const verdict = verdictText(run);
+  const text = [
+    `# ${t`${scenario.title} (random seed ${seed})`}`,
+    `# ${textOf(scenario.teaches)}`,
+    ...run.lines,
+    verdict,
+  ];
+  return { transcript: `${text.join("\n")}\n`, isPassed: !run.hasFailed };
+}
+
+export function verdictText({ hasFailed }: ScenarioRun): string {
+  return hasFailed ? t`verdict: failed; see the lines marked ✗` : t`verdict: passed`;
+}

@@ -1,0 +1,265 @@
+/** A runtime of real sockets: one driver for each node, wall-clock time, and faults applied at each node's gate. */
+import { randomBytes } from "node:crypto";
+import { createServer } from "node:net";
+import { formatAddress, type Address } from "../../base/address.ts";
+import type { Input, Machine, Outbox, Payload, StreamId } from "../../base/machine.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { Secret } from "../../base/secret.ts";
+import { t } from "../../base/sentence.ts";
+import type { Instant } from "../../base/time.ts";
+import { now, systemRandom, wallMs } from "../../io/clock.ts";
+import { Driver } from "../../io/network/driver.ts";
+import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
+import { SerfNode } from "../../protocol/serf/node.ts";
+import { Network, type Fate, type NetworkEnd } from "../world/network.ts";
+import { Pausable } from "../world/pausable.ts";
+import type { ClusterSpec } from "../../view/cluster.ts";
+import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
+import { Cluster } from "./cluster.ts";
+import type { NodeOptions, RunningNode, Runtime } from "./runtime.ts";
+import { planTopology, type Placing, type Topology } from "./topology.ts";
+
+class SocketRuntime implements Runtime {
+  readonly random = systemRandom;
+  readonly network = new Network(systemRandom);
+  /** Resolves when all nodes that were started so far listen, or with the reason why one cannot. */
+  allListening = Promise.resolve<string | undefined>(undefined);
+  private readonly timers = new Set<NodeJS.Timeout>();
+  private readonly ends = new Map<string, NetworkEnd>();
+
+  get now(): number {
+    return now();
+  }
+
+  get wallMs(): number {
+    return wallMs();
+  }
+
+  after(ms: number, action: () => void): () => void {
+    const timer = setTimeout(() => {
+      this.timers.delete(timer);
+      action();
+    }, ms);
+    this.timers.add(timer);
+    return () => {
+      clearTimeout(timer);
+      this.timers.delete(timer);
+    };
+  }
+
+  start(options: NodeOptions): RunningNode {
+    this.ends.set(formatAddress(options.address), options.host);
+    const node = new SocketNode(options, this);
+    this.allListening = Promise.all([this.allListening, node.listening]).then(([a, b]) => a ?? b);
+    return node;
+  }
+
+  /** The member at an address; real agents are strangers, and go by their IP address. */
+  endAt(address: Address): { readonly end: NetworkEnd; readonly isStranger: boolean } {
+    const end = this.ends.get(formatAddress(address));
+    return end === undefined
+      ? { end: { name: address.ip, zone: "" }, isStranger: true }
+      : { end, isStranger: false };
+  }
+
+  /** Cancels all timers of the runtime. */
+  end(): void {
+    for (const timer of this.timers) clearTimeout(timer);
+    this.timers.clear();
+  }
+}
+
+class SocketNode implements RunningNode {
+  readonly node: SerfNode;
+  /** Resolves when the node listens, or with the system's words for why it cannot. */
+  readonly listening: Promise<string | undefined>;
+  private readonly pausable: Pausable<SerfCommand, SerfEvent>;
+  /** Between the member and its gate, so that it also hears packets that a fault then drops. */
+  private readonly wire: TracedMachine<SerfCommand, SerfEvent>;
+  private readonly driver: Driver<SerfCommand, SerfEvent>;
+
+  constructor(options: NodeOptions, runtime: SocketRuntime) {
+    this.node = new SerfNode(options);
+    this.pausable = new Pausable(this.node);
+    this.wire = new TracedMachine(this.pausable);
+    this.driver = new Driver(new Gate(options.host, this.wire, runtime), options.onEvent);
+    this.listening = this.driver.listen(options.address).then(
+      () => undefined,
+      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    );
+  }
+
+  get traffic(): NodeTraffic {
+    return this.driver.traffic;
+  }
+
+  command(command: SerfCommand): void {
+    void this.listening.then((problem) => problem === undefined && this.driver.command(command));
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.pausable.setPaused(isPaused);
+    this.driver.wake();
+  }
+
+  setClockRate(rate: number): void {
+    this.pausable.setRate(now(), rate);
+    this.driver.wake();
+  }
+
+  listen(listener: WireListener | undefined): void {
+    this.wire.listen(listener);
+  }
+
+  stop(): void {
+    this.driver.end();
+  }
+}
+
+/**
+ * Applies network faults to a member that runs on sockets, with the same `simulator/network.ts` as in virtual time.
+ * Streams are checked when they are dialed: a cut in either direction keeps them from opening, because TCP needs both.
+ * Packets from real agents are checked when they arrive.
+ */
+class Gate<C, E> implements Machine<C, E>, Outbox<E> {
+  private out: Outbox<E> | undefined;
+  /** Counts streams that a cut kept from opening. Their ids are negative, because the host never heard of them. */
+  private deadStreams = 0;
+  private readonly dialedTo = new Map<StreamId, NetworkEnd>();
+
+  constructor(
+    private readonly self: NetworkEnd,
+    private readonly inner: Machine<C, E>,
+    private readonly runtime: SocketRuntime,
+  ) {}
+
+  get deadline(): Instant {
+    return this.inner.deadline;
+  }
+
+  /** On sockets a driver uses one outbox all its life, so that delayed packets can still go into it. */
+  step(now: Instant, input: Input<C>, out: Outbox<E>): void {
+    this.out = out;
+    if (input.kind === "datagram" && !this.runtime.network.isUndisturbed && this.isKeptOut(input.from))
+      return;
+    if (input.kind === "streamClosed") this.dialedTo.delete(input.stream);
+    this.inner.step(now, input, this);
+  }
+
+  send(to: Address, bytes: Payload): void {
+    const { network } = this.runtime;
+    if (network.isUndisturbed) return this.out?.send(to, bytes);
+    this.deliver(network.packet(this.self, this.runtime.endAt(to).end), () => this.out?.send(to, bytes));
+  }
+
+  dial(to: Address): StreamId {
+    const { network } = this.runtime;
+    if (network.isUndisturbed) return this.open(to);
+    const { end } = this.runtime.endAt(to);
+    if (!network.isCut(this.self, end) && !network.isCut(end, this.self)) {
+      const stream = this.open(to);
+      this.dialedTo.set(stream, end);
+      return stream;
+    }
+    this.deadStreams += 1;
+    return -this.deadStreams;
+  }
+
+  write(stream: StreamId, bytes: Payload): void {
+    const to = this.dialedTo.get(stream);
+    if (to === undefined || this.runtime.network.isUndisturbed) return this.out?.write(stream, bytes);
+    // TCP sends lost pieces again: loss only delays a stream, and a cut silences it.
+    const delayMs = this.runtime.network.streamDelayMs(this.self, to);
+    if (delayMs !== undefined) this.after(delayMs, () => this.out?.write(stream, bytes));
+  }
+
+  close(stream: StreamId): void {
+    this.dialedTo.delete(stream);
+    this.out?.close(stream);
+  }
+
+  event(event: E): void {
+    this.out?.event(event);
+  }
+
+  private open(to: Address): StreamId {
+    return this.out?.dial(to) ?? -1;
+  }
+
+  /** Packets of our own members were already checked when they were sent. */
+  private isKeptOut(from: Address): boolean {
+    const { end, isStranger } = this.runtime.endAt(from);
+    return isStranger && this.runtime.network.packet(end, this.self).kind === "lost";
+  }
+
+  private deliver(fate: Fate, pass: () => void): void {
+    if (fate.kind === "lost") return;
+    this.after(fate.afterMs, pass);
+    if (fate.copyAfterMs !== undefined) this.after(fate.copyAfterMs, pass);
+  }
+
+  private after(ms: number, action: () => void): void {
+    if (ms <= 0) action();
+    else this.runtime.after(ms, action);
+  }
+}
+
+// A cluster on this machine's loopback, over real UDP and TCP: each member has its own address with standard ports.
+
+export interface LocalCluster {
+  readonly cluster: Cluster;
+  readonly placing: Placing;
+  /** Whether every member knew everybody when `start` resolved. */
+  readonly isComplete: boolean;
+  /** The gossip key of an encrypted cluster. */
+  readonly key: Secret | undefined;
+  end(): void;
+}
+
+export interface LocalOptions {
+  /** Used instead of a new key. */
+  readonly key?: Secret;
+  /** Used instead of finding out what this machine allows. */
+  readonly placing?: Placing;
+}
+
+/** Starts all members and resolves when every pool has come together. The error names an address that is taken. */
+export async function startLocalCluster(
+  spec: ClusterSpec,
+  options: LocalOptions = {},
+): Promise<Result<LocalCluster, string>> {
+  const standard = planTopology(spec, "addresses");
+  if (!standard.ok) return standard;
+  const placing = options.placing ?? (await placingHere(standard.value));
+  const topology = placing === "addresses" ? standard : planTopology(spec, placing);
+  if (!topology.ok) return topology;
+  const runtime = new SocketRuntime();
+  const key = spec.isEncrypted ? (options.key ?? new Secret(randomBytes(32))) : undefined;
+  const cluster = new Cluster({ spec, topology: topology.value, placing, runtime, key });
+  const end = (): void => {
+    cluster.stop();
+    runtime.end();
+  };
+  cluster.startAll();
+  const problem = await runtime.allListening;
+  if (problem !== undefined) {
+    end();
+    return fail(
+      t`${problem}: another cluster or agent may be running there; stop it, or choose another range`,
+    );
+  }
+  const isComplete = await new Promise<boolean>((resolve) => cluster.gather(resolve));
+  return ok({ cluster, placing, isComplete, key, end });
+}
+
+/** Linux has all of 127.0.0.0/8. Other systems have only 127.0.0.1, unless somebody configured more. */
+async function placingHere({ agents: [first] }: Topology): Promise<Placing> {
+  if (first === undefined) return "addresses";
+  const code = await new Promise<string>((resolve) => {
+    const server = createServer();
+    server.once("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? ""));
+    server.listen(0, first.lan.ip, () => server.close(() => resolve("")));
+  });
+  return code === "EADDRNOTAVAIL" ? "ports" : "addresses";
+}

@@ -1,0 +1,162 @@
+/**
+ * The status of a cluster in plain data, the commands by which real agents join it, and conditions that a run can wait
+ * for.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { base64FromBytes } from "../../base/bytes.ts";
+import type { Secret } from "../../base/secret.ts";
+import { t } from "../../base/sentence.ts";
+import type { SerfEvent } from "../../protocol/serf/events.ts";
+import type { SerfNode } from "../../protocol/serf/node.ts";
+import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
+import type { ClusterAgent } from "./agent.ts";
+import type { Cluster } from "./cluster.ts";
+import { SERF_PORT, type Placing } from "./topology.ts";
+
+/** First port for real agents on a machine with one loopback address; those of members are higher. */
+const GUEST_PORT_BASE = 20_000;
+
+export interface Progress {
+  readonly state: ClusterStatus["state"];
+  readonly speed: number;
+  readonly reachedSpeed: number;
+  readonly scenario: ScenarioStatus | undefined;
+  readonly notes: readonly string[];
+}
+
+export function statusOf(
+  cluster: Cluster,
+  { state, speed, reachedSpeed, scenario, notes }: Progress,
+): ClusterStatus {
+  const { name, runs } = cluster.spec;
+  return {
+    name,
+    runs,
+    state,
+    speed,
+    reachedSpeed,
+    scenario,
+    notes,
+    agents: cluster.agents.map(({ status }) => status),
+    pools: [...cluster.pools.values()].map(({ key, info }) => ({ key, name: info.name })),
+    faults: cluster.faults.active,
+  };
+}
+
+export function placingNotes(placing: Placing): string[] {
+  if (placing === "addresses") return [];
+  return [t`This machine has 127.0.0.1 only: members have ports of their own instead of the standard ones.`];
+}
+
+/** The command line of a real agent. The key is in a file that it reads, not in the command. */
+export interface AttachCommand {
+  readonly program: "serf" | "consul";
+  readonly command: string;
+}
+
+/** The text of the configuration file with the cluster's key, which the commands name. */
+export function keyFileText(program: AttachCommand["program"], key: Secret): string {
+  const text = base64FromBytes(key.reveal());
+  return `${JSON.stringify(program === "serf" ? { encrypt_key: text } : { encrypt: text })}\n`;
+}
+
+/** Commands by which a real agent joins the LAN pool of a datacenter at a free address. `keyFile` has `keyFileText`. */
+export function attachCommands(
+  cluster: Cluster,
+  datacenter: string,
+  keyFile: string | undefined,
+): AttachCommand[] {
+  const first = cluster.agents.find(({ plan, isThere }) => plan.datacenter === datacenter && isThere);
+  if (first === undefined) return [];
+  const { product, datacenters } = cluster.spec;
+  const { ip, port } = first.plan.lan;
+  const hasPorts = cluster.placing === "ports";
+  // Real agents get address .250 of the /24, which members leave free; or, on the shared address, ports below theirs.
+  const own = hasPorts ? ip : `${ip.split(".").slice(0, 3).join(".")}.250`;
+  const ownPort = GUEST_PORT_BASE + 4 * datacenters.findIndex(({ name }) => name === datacenter);
+  const [serfPort, rpcPort] = hasPorts ? [ownPort, ownPort + 1] : [SERF_PORT, 7373];
+  const consulPorts = hasPorts ? [`-serf-lan-port=${ownPort + 2}`, `-http-port=${ownPort + 3}`] : [];
+  const seed = formatAddress({ ip, port });
+  const file = keyFile === undefined ? [] : [`-config-file=${keyFile}`];
+  const serf = [
+    ...["serf agent", `-node=real-serf-${datacenter}`, `-bind=${own}:${serfPort}`],
+    `-rpc-addr=${own}:${rpcPort}`,
+    ...[`-tag dc=${datacenter}`, `-retry-join=${seed}`],
+    ...file,
+  ];
+  if (product === "serf") return [{ program: "serf", command: serf.join(" ") }];
+  const consul = [
+    ...["consul agent", `-node=real-consul-${datacenter}`, `-datacenter=${datacenter}`],
+    ...[`-bind=${own}`, `-client=${own}`, `-retry-join=${seed}`, "-data-dir=$(mktemp -d)"],
+    ...["-disable-host-node-id", "-grpc-port=-1", "-dns-port=-1", ...consulPorts],
+    ...file,
+  ];
+  return [
+    { program: "consul", command: consul.join(" ") },
+    { program: "serf", command: serf.join(" ") },
+  ];
+}
+
+// Conditions that a run can wait for; each reads every member's own table.
+
+/** Whether some member suspects another. */
+export function isSomebodySuspect(cluster: Cluster): boolean {
+  return running(cluster).some(({ nodes }) => (nodes.get("lan")?.node.swim.suspectCount ?? 0) > 0);
+}
+
+/** Whether some agents are gone, and every running member knows: it lists them as failed or left, or not at all. */
+export function isGoneKnown(cluster: Cluster): boolean {
+  const gone = cluster.agents.filter(({ isThere }) => !isThere);
+  return (
+    gone.length > 0 &&
+    running(cluster).every((viewer) =>
+      gone.every(({ name }) => {
+        const status = viewer.nodes.get("lan")?.node.members.find(name)?.status;
+        return status === undefined || status === "failed" || status === "left";
+      }),
+    )
+  );
+}
+
+/** All members of each pool list the same members in the same state. */
+export function agreement(cluster: Cluster): boolean {
+  for (const { running: members } of cluster.pools.values()) {
+    const [first, ...others] = members.map(({ node }) => node);
+    if (first === undefined) continue;
+    const isSame = ({ swim, members: rows }: SerfNode): boolean =>
+      first.swim.agreesWith(swim) && first.members.agreesWith(rows);
+    if (!others.every(isSame)) return false;
+  }
+  return true;
+}
+
+/** Virtual ms between two checks, for each member: the more members, the longer a check takes. */
+const LOOK_EVERY_MS_A_MEMBER = 0.1;
+
+/** A condition that is checked again only after some member had news, and less often in large clusters. */
+export function watched(
+  cluster: Cluster,
+  isSo: (cluster: Cluster) => boolean,
+): { isSo(): boolean; end(): void } {
+  let [hasNews, lookedAt, answer] = [true, -Infinity, false];
+  const end = cluster.onEvent((_agent, _plane, event) => (hasNews ||= isNews(event)));
+  return {
+    end,
+    isSo: () => {
+      const { now } = cluster.runtime;
+      if (!hasNews || now - lookedAt < LOOK_EVERY_MS_A_MEMBER * cluster.agents.length) return answer;
+      [hasNews, lookedAt, answer] = [false, now, isSo(cluster)];
+      return answer;
+    },
+  };
+}
+
+/** Answered probes change nothing, and they are nearly all events. */
+function isNews(event: SerfEvent): boolean {
+  if (event.kind === "swim") return event.event.kind !== "probeFinished";
+  return event.kind !== "coordinateHeard";
+}
+
+function running({ agents }: Cluster): ClusterAgent[] {
+  return agents.filter(({ state }) => state === "running");
+}

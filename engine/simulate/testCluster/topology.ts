@@ -1,0 +1,181 @@
+/**
+ * Turns a specification into the agents of a cluster: names, addresses and ids as Consul or Serf would have them. Pure:
+ * the same specification gives the same agents on every machine.
+ */
+import {
+  cidrContains,
+  ipFromBytes,
+  ipToBytes,
+  parseCidr,
+  type Address,
+  type Cidr,
+} from "../../base/address.ts";
+import { bytesFromText, hexFromBytes } from "../../base/bytes.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/sentence.ts";
+import { sha256 } from "../../base/sha256.ts";
+import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
+import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
+import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
+
+/** The port of a plain Serf agent. Source: serf cmd/serf/command/agent/config.go. */
+export const SERF_PORT = 7946;
+/** Most agents in one cluster. On sockets, each node needs one for UDP and one for TCP. */
+export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
+  sockets: 1_000,
+  simulated: 10_000,
+};
+
+/** One agent before it is started. */
+export interface AgentPlan {
+  /** Its name in the LAN pool; in the WAN pool it is `name.datacenter`. */
+  readonly name: string;
+  readonly datacenter: string;
+  readonly role: "server" | "client" | "rogue";
+  /** A UUID, as Consul's node id. */
+  readonly id: string;
+  readonly lan: Address;
+  /** Only Consul servers have one. */
+  readonly wan: Address | undefined;
+}
+
+export interface Topology {
+  readonly agents: readonly AgentPlan[];
+  /** Number of the first free address of the range, for agents that come later. */
+  readonly nextHost: number;
+}
+
+/** Whether each agent has its own address, or all share 127.0.0.1 with different ports. */
+export type Placing = "addresses" | "ports";
+
+const LOOPBACK: Cidr = { base: "127.0.0.0", prefixBits: 8 };
+const ONLY = "127.0.0.1";
+/** First port when all agents share 127.0.0.1: below the ports that systems give to clients. */
+const PORT_BASE = 21_000;
+
+/** Places all agents of a cluster, or says what is wrong with the specification. */
+export function planTopology(spec: ClusterSpec, placing: Placing = "addresses"): Result<Topology, string> {
+  const problem = problemOf(spec);
+  if (problem !== undefined) return fail(problem);
+  const range = loopbackRange(spec.addressRange);
+  if (!range.ok) return range;
+  const agents: AgentPlan[] = [];
+  let host = 0;
+  for (const datacenter of spec.datacenters) {
+    // Each datacenter begins at a new third number, so that its range has a name: 127.77.2.0/24.
+    host = Math.ceil((host + 1) / 256) * 256;
+    for (const { name, role } of agentsOf(datacenter)) {
+      host = nextUsable(host + 1);
+      const place = placeOf(range.value, host, placing, agents.length, spec.product);
+      if (!place.ok) return place;
+      const wan = spec.product === "consul" && role === "server" ? place.value.wan : undefined;
+      const { lan } = place.value;
+      agents.push({ name, datacenter: datacenter.name, role, id: nodeId(`${spec.name}/${name}`), lan, wan });
+    }
+  }
+  return ok({ agents, nextHost: Math.ceil((host + 1) / 256) * 256 });
+}
+
+/** Plans another agent for a running cluster, such as a rogue. `number` counts them. */
+export function planStranger(
+  spec: ClusterSpec,
+  { nextHost }: Topology,
+  placing: Placing,
+  number: number,
+): Result<AgentPlan, string> {
+  const range = loopbackRange(spec.addressRange);
+  if (!range.ok) return range;
+  const place = placeOf(range.value, nextHost + number, placing, AGENTS_MAX.sockets + number, spec.product);
+  if (!place.ok) return place;
+  const name = `rogue-${number}`;
+  const id = nodeId(`${spec.name}/${name}`);
+  return ok({ name, datacenter: "elsewhere", role: "rogue", id, lan: place.value.lan, wan: undefined });
+}
+
+/** Number of agents in a specification. */
+export function sizeOf({ datacenters }: ClusterSpec): number {
+  return datacenters.reduce((sum, { servers, clients }) => sum + servers + clients, 0);
+}
+
+function problemOf(spec: ClusterSpec): string | undefined {
+  const { datacenters, runs, label } = spec;
+  if (bytesFromText(label).length > LABEL_BYTES_MAX) return t`a label has at most ${LABEL_BYTES_MAX} bytes`;
+  const agents = sizeOf(spec);
+  if (agents < 1) return t`a cluster has at least one member`;
+  const most = AGENTS_MAX[runs];
+  if (agents > most)
+    return runs === "sockets"
+      ? t`${agents} members are too many: at most ${most} in a test cluster on loopback; in simulated time there can be more`
+      : t`${agents} members are too many: at most ${most} in a test cluster in simulated time`;
+  const names = datacenters.map(({ name }) => name);
+  const doubled = names.find((name, index) => names.indexOf(name) !== index);
+  return doubled === undefined ? undefined : t`datacenter ${doubled} is given twice`;
+}
+
+function loopbackRange(text: string): Result<Cidr, string> {
+  const range = parseCidr(text);
+  if (!range.ok) return range;
+  if (range.value.prefixBits >= LOOPBACK.prefixBits && cidrContains(LOOPBACK, range.value.base)) return range;
+  return fail(t`${text} is not inside 127.0.0.0/8: test clusters live on loopback only`);
+}
+
+function* agentsOf({ name: dc, servers, clients }: DatacenterSpec): Generator<{
+  readonly name: string;
+  readonly role: "server" | "client";
+}> {
+  for (let i = 1; i <= servers; i += 1) yield { name: `${dc}-server-${i}`, role: "server" };
+  for (let i = 1; i <= clients; i += 1) yield { name: `${dc}-client-${i}`, role: "client" };
+}
+
+/** Skips addresses that end in 0, and those from .250 on, which are for real agents. */
+function nextUsable(host: number): number {
+  const last = host % 256;
+  return last === 0 ? host + 1 : last >= 250 ? host + 257 - last : host;
+}
+
+function placeOf(
+  range: Cidr,
+  host: number,
+  placing: Placing,
+  index: number,
+  product: ClusterSpec["product"],
+): Result<{ lan: Address; wan: Address }, string> {
+  if (placing === "ports") {
+    const port = PORT_BASE + 2 * index;
+    return ok({ lan: { ip: ONLY, port }, wan: { ip: ONLY, port: port + 1 } });
+  }
+  const bytes = ipToBytes(range.base);
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  view.setUint32(0, view.getUint32(0) + host);
+  const ip = ipFromBytes(bytes);
+  if (!ip.ok || !cidrContains(range, ip.value))
+    return fail(t`${range.base}/${range.prefixBits} doesn't have enough addresses for this cluster`);
+  const lanPort = product === "consul" ? CONSUL_PORTS.lan : SERF_PORT;
+  return ok({
+    lan: { ip: ip.value, port: lanPort },
+    wan: { ip: ip.value, port: CONSUL_PORTS.wan },
+  });
+}
+
+/** Makes a UUID from a name, always the same one. */
+function nodeId(name: string): string {
+  const hex = hexFromBytes(sha256(bytesFromText(name)).subarray(0, 16));
+  const parts = [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`];
+  return [...parts, hex.slice(20)].join("-");
+}
+
+/**
+ * The datacenters of a cluster, as people write them.
+ * Reads `dc1=3+12,dc2=3+12`: servers + clients of each datacenter.
+ */
+export function parseDatacenters(text: string): Result<DatacenterSpec[], string> {
+  const datacenters: DatacenterSpec[] = [];
+  for (const part of text.split(",")) {
+    const match = /^\s*([a-z0-9][a-z0-9-]{0,31})=(\d{1,4})(?:\+(\d{1,4}))?\s*$/.exec(part);
+    if (match === null)
+      return fail(t`"${part.trim()}" isn't a datacenter; write NAME=SERVERS+CLIENTS, such as dc1=3+12`);
+    const [, name = "", servers = "0", clients = "0"] = match;
+    datacenters.push({ name, servers: Number(servers), clients: Number(clients) });
+  }
+  return ok(datacenters);
+}

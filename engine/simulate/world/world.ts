@@ -1,0 +1,275 @@
+/**
+ * Many machines, one network, and one clock that jumps from one event to the next. The machines are the same ones that
+ * run on sockets, and cannot tell the difference. Same machines, same seed, same run.
+ */
+import { formatAddress, type Address } from "../../base/address.ts";
+import { assert } from "../../base/assert.ts";
+import { bytesIn, type Machine, type Payload, type StreamEnd, type StreamId } from "../../base/machine.ts";
+import type { Instant } from "../../base/time.ts";
+import type { Fate, Network } from "./network.ts";
+import { HappeningQueue, type Happening } from "./queue.ts";
+import { WorldNode, type Inbox, type NodeWorld } from "./worldNode.ts";
+
+/** Observes a world and never interferes. */
+export interface Witness<C, E> {
+  onEvent?(now: Instant, node: WorldNode<C, E>, event: E): void;
+  /** `to` is undefined when no node has the address. */
+  onPacket?(
+    now: Instant,
+    from: WorldNode<C, E>,
+    to: WorldNode<C, E> | undefined,
+    bytes: Uint8Array,
+    fate: Fate,
+  ): void;
+  onStreamData?(bytes: Uint8Array): void;
+}
+
+/** All traffic so far. */
+export interface WorldTraffic {
+  packets: number;
+  packetBytes: number;
+  streams: number;
+}
+
+const NOWHERE: Fate = { kind: "lost", why: "cut" };
+
+export class World<C, E> implements NodeWorld<C, E> {
+  /** Nodes by index, without those that were removed. */
+  readonly nodes = new Map<number, WorldNode<C, E>>();
+  private added = 0;
+  readonly traffic: WorldTraffic = { packets: 0, packetBytes: 0, streams: 0 };
+  private readonly queue = new HappeningQueue();
+  private readonly witnesses: Witness<C, E>[] = [];
+  private readonly byPort = new Map<number, Map<string, WorldNode<C, E>>>();
+  private readonly connections = new WeakMap<WorldNode<C, E>, Map<StreamId, Connection<C, E>>>();
+
+  constructor(readonly network: Network) {}
+
+  get now(): Instant {
+    return this.queue.now;
+  }
+
+  /** Adds a machine that starts `at`, by default now. */
+  add(
+    { name, address, zone = "" }: { name: string; address: Address; zone?: string },
+    machine: Machine<C, E>,
+    at: Instant = this.now,
+  ): WorldNode<C, E> {
+    assert(this.nodeAt(address) === undefined, `nobody else lives at ${formatAddress(address)}`);
+    const node = new WorldNode(this, this.added, name, zone, address, machine);
+    this.added += 1;
+    this.nodes.set(node.index, node);
+    const byIp = this.byPort.get(address.port) ?? new Map<string, WorldNode<C, E>>();
+    this.byPort.set(address.port, byIp.set(address.ip, node));
+    node.wakeAt(at);
+    return node;
+  }
+
+  /** Kills a node and frees its address for another one. */
+  remove(node: WorldNode<C, E>): void {
+    node.kill();
+    if (this.nodes.delete(node.index)) this.byPort.get(node.address.port)?.delete(node.address.ip);
+  }
+
+  watch(witness: Witness<C, E>): void {
+    this.witnesses.push(witness);
+  }
+
+  /** Plans an action from outside, such as a fault. */
+  at(at: Instant, action: () => void): void {
+    this.plan(at, { happen: action });
+  }
+
+  /** Calls `action` once `ms` have passed; the returned function prevents it. */
+  after(ms: number, action: () => void): () => void {
+    let isWanted = true;
+    this.at(this.now + ms, () => isWanted && action());
+    return () => (isWanted = false);
+  }
+
+  runFor(ms: number, isDone?: () => boolean): void {
+    this.run(this.now + ms, isDone);
+  }
+
+  /** Runs until the instant `until`, or until `isDone` returns true (asked after every event). */
+  run(until: Instant, isDone?: () => boolean): void {
+    const { queue } = this;
+    while (queue.nextAt <= until) {
+      queue.take()?.happen();
+      if (isDone?.() === true) return;
+    }
+    queue.now = Math.max(queue.now, until);
+  }
+
+  plan(at: Instant, item: Happening): void {
+    this.queue.plan(at, item);
+  }
+
+  nodeAt({ ip, port }: Address): WorldNode<C, E> | undefined {
+    return this.byPort.get(port)?.get(ip);
+  }
+
+  sent(from: WorldNode<C, E>, address: Address, bytes: Payload): void {
+    const to = this.nodeAt(address);
+    const isLost = to === undefined || from.isMuted || to.isMuted;
+    const fate = isLost ? NOWHERE : this.network.packet(from, to);
+    this.traffic.packets += 1;
+    this.traffic.packetBytes += bytes.length;
+    from.traffic.packetsOut += 1;
+    from.traffic.bytesOut += bytes.length;
+    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytesIn(bytes), fate);
+    if (to === undefined || fate.kind === "lost") return;
+    const packet = new Packet(to, from, bytes);
+    this.plan(this.now + fate.afterMs, packet);
+    if (fate.copyAfterMs !== undefined) this.plan(this.now + fate.copyAfterMs, packet);
+  }
+
+  dialed(from: WorldNode<C, E>, address: Address, stream: StreamId): void {
+    const to = this.nodeAt(address);
+    if (to === undefined) {
+      const refused = { kind: "streamClosed", stream, reason: "refused" } as const;
+      return this.plan(this.now, { happen: () => from.receive(refused) });
+    }
+    this.traffic.streams += 1;
+    from.traffic.streamsOut += 1;
+    if (to.isMuted) return;
+    const accepted = to.nextStreamId();
+    const connection = new Connection(
+      this.queue,
+      this.network,
+      { node: from, stream, arrivedUntil: 0 },
+      { node: to, stream: accepted, arrivedUntil: 0 },
+      (end) => this.streamsOf(end.node).delete(end.stream),
+    );
+    this.streamsOf(from).set(stream, connection);
+    this.streamsOf(to).set(accepted, connection);
+    connection.open();
+  }
+
+  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Payload): void {
+    for (const witness of this.witnesses) witness.onStreamData?.(bytesIn(bytes));
+    this.streamsOf(from).get(stream)?.write(from, bytes);
+  }
+
+  closed(from: WorldNode<C, E>, stream: StreamId): void {
+    this.streamsOf(from).get(stream)?.close(from);
+    this.streamsOf(from).delete(stream);
+  }
+
+  notify(node: WorldNode<C, E>, event: E): void {
+    for (const witness of this.witnesses) witness.onEvent?.(this.now, node, event);
+  }
+
+  private streamsOf(node: WorldNode<C, E>): Map<StreamId, Connection<C, E>> {
+    const known = this.connections.get(node);
+    if (known !== undefined) return known;
+    const streams = new Map<StreamId, Connection<C, E>>();
+    this.connections.set(node, streams);
+    return streams;
+  }
+}
+
+class Packet<C, E> implements Happening {
+  constructor(
+    private readonly to: WorldNode<C, E>,
+    private readonly from: WorldNode<C, E>,
+    private readonly bytes: Payload,
+  ) {}
+
+  happen(): void {
+    this.to.receive({ kind: "datagram", from: this.from.address, bytes: this.bytes });
+  }
+}
+
+// A byte stream between two nodes of a world, in order, and lossless while both ends run and no cut holds.
+
+/** One end: its node, its stream number there, and when the last piece sent to it arrives. */
+export interface ConnectionEnd<C, E> {
+  readonly node: WorldNode<C, E>;
+  readonly stream: StreamId;
+  arrivedUntil: Instant;
+}
+
+class Connection<C, E> {
+  private state: "dialing" | "open" | "givenUp" = "dialing";
+  private readonly ends: readonly [ConnectionEnd<C, E>, ConnectionEnd<C, E>];
+
+  constructor(
+    private readonly queue: HappeningQueue,
+    private readonly network: Network,
+    dialing: ConnectionEnd<C, E>,
+    accepting: ConnectionEnd<C, E>,
+    /** Called for each end that will hear nothing more. */
+    private readonly forget: (end: ConnectionEnd<C, E>) => void,
+  ) {
+    this.ends = [dialing, accepting];
+  }
+
+  /** Tells both ends that the stream is open; the dialing end hears it one way later. */
+  open(attempt = 0): void {
+    if (this.state === "givenUp") return;
+    const [dialing, accepting] = this.ends;
+    const there = this.network.streamDelayMs(dialing.node, accepting.node);
+    const back = this.network.streamDelayMs(accepting.node, dialing.node, true);
+    if (there === undefined || back === undefined) return this.retry(attempt);
+    this.deliver(accepting, there, {
+      kind: "streamOpened",
+      stream: accepting.stream,
+      peer: dialing.node.address,
+      dialed: false,
+    });
+    this.queue.plan(this.queue.now + there, { happen: () => this.answer(back) });
+  }
+
+  write(from: WorldNode<C, E>, bytes: Payload): void {
+    const to = this.otherEnd(from);
+    const delayMs = this.network.streamDelayMs(from, to.node, this.isAccepting(from));
+    if (delayMs === undefined || this.state !== "open") return;
+    this.deliver(to, delayMs, { kind: "streamData", stream: to.stream, bytes });
+  }
+
+  close(from: WorldNode<C, E>): void {
+    const to = this.otherEnd(from);
+    if (this.state === "dialing") this.state = "givenUp";
+    const delayMs = this.network.streamDelayMs(from, to.node, this.isAccepting(from));
+    if (delayMs !== undefined) this.end(to, delayMs, "ended");
+  }
+
+  private retry(attempt: number): void {
+    const afterMs = this.network.retryDialMs(attempt);
+    if (afterMs === undefined) return;
+    this.queue.plan(this.queue.now + afterMs, { happen: () => this.open(attempt + 1) });
+  }
+
+  private isAccepting(node: WorldNode<C, E>): boolean {
+    return this.ends[1].node === node;
+  }
+
+  private answer(delayMs: number): void {
+    const [dialing, accepting] = this.ends;
+    if (!accepting.node.isRunning) return;
+    this.state = "open";
+    this.deliver(dialing, delayMs, {
+      kind: "streamOpened",
+      stream: dialing.stream,
+      peer: accepting.node.address,
+      dialed: true,
+    });
+  }
+
+  private end(to: ConnectionEnd<C, E>, delayMs: number, reason: StreamEnd): void {
+    this.deliver(to, delayMs, { kind: "streamClosed", stream: to.stream, reason });
+    this.queue.plan(to.arrivedUntil, { happen: () => this.forget(to) });
+  }
+
+  /** Pieces arrive in the order in which they were written, whatever their delays. */
+  private deliver(to: ConnectionEnd<C, E>, delayMs: number, input: Inbox<C>): void {
+    to.arrivedUntil = Math.max(to.arrivedUntil, this.queue.now + delayMs);
+    this.queue.plan(to.arrivedUntil, { happen: () => to.node.receive(input) });
+  }
+
+  private otherEnd(node: WorldNode<C, E>): ConnectionEnd<C, E> {
+    const [dialing, accepting] = this.ends;
+    return dialing.node === node ? accepting : dialing;
+  }
+}

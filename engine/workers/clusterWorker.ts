@@ -1,0 +1,120 @@
+/** The worker thread of one test cluster. Its members run here, so that the editor stays responsive. */
+import { unreachable } from "../base/assert.ts";
+import { t } from "../base/sentence.ts";
+import type { ClusterPool } from "../simulate/testCluster/clusterPool.ts";
+import { SCENARIOS } from "../simulate/testCluster/scenarios/index.ts";
+import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";
+import type { ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.ts";
+import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
+import { openParentPort } from "./parentPort.ts";
+
+/** Time between two status messages that nobody asked for, ms. */
+const STATUS_MS = 500;
+/** As often as a guest reads a pool, ms. */
+const RENEW_MS = 5_000;
+
+const port = openParentPort();
+const reply = (message: ClusterWorkerReply): void => port.postMessage(message);
+
+let run: ClusterRun | undefined;
+let beat: NodeJS.Timeout | undefined;
+
+port.on("message", (command: ClusterWorkerCommand) => {
+  void obey(command).catch((error: unknown) =>
+    reply({ kind: "failed", reason: error instanceof Error ? error.message : String(error) }),
+  );
+});
+
+async function obey(command: ClusterWorkerCommand): Promise<void> {
+  switch (command.kind) {
+    case "start":
+      return start(command);
+    case "tell": {
+      const answer = (await run?.obey(command.command)) ?? {
+        isDone: false,
+        text: t`the cluster does not run`,
+      };
+      reply({ kind: "answer", id: command.id, answer });
+      if (command.command.kind === "stop") end();
+      return;
+    }
+    case "snapshot": {
+      const view = run?.cluster.pools.get(command.pool)?.snapshot();
+      if (view !== undefined) reply({ kind: "pool", pool: command.pool, reply: { kind: "snapshot", view } });
+      return;
+    }
+    case "probe": {
+      const { pool, probeId, probe } = command;
+      const answer = (await run?.probe(pool, probe)) ?? {
+        kind: "notAsked",
+        reason: t`the cluster has stopped`,
+      };
+      reply({ kind: "pool", pool, reply: { kind: "probed", probeId, answer } });
+      return;
+    }
+    case "wireMessages": {
+      const { id, pool, wish } = command;
+      const answer = run?.cluster.pools.get(pool)?.wireMessages(wish);
+      if (answer !== undefined) reply({ kind: "pool", pool, reply: { kind: "wireMessages", id, answer } });
+      return;
+    }
+    default:
+      return unreachable(command);
+  }
+}
+
+async function start(command: Extract<ClusterWorkerCommand, { kind: "start" }>): Promise<void> {
+  const scenario = SCENARIOS.find(({ id }) => id === command.scenario);
+  const spec = scenario === undefined ? command.spec : scenarioSpec(scenario, command.spec.seed);
+  const started = await ClusterRun.start({ ...spec, name: command.spec.name });
+  if (!started.ok) {
+    reply({ kind: "failed", reason: started.error });
+    port.close();
+    return;
+  }
+  run = started.value;
+  run.onChange(() => tellStatus());
+  tellStatus();
+  beat = setInterval(tellStatus, STATUS_MS);
+  for (const pool of run.cluster.pools.values()) follow(pool, 1_000 / command.updatesPerSecondMax);
+  if (scenario !== undefined) await run.runScenario(scenario);
+}
+
+let told = "";
+
+/** Sends the status if it has changed. */
+function tellStatus(): void {
+  if (run === undefined) return;
+  const { status } = run;
+  const text = JSON.stringify(status);
+  if (text === told) return;
+  told = text;
+  reply({ kind: "status", status });
+}
+
+function follow(pool: ClusterPool, pauseMs: number): void {
+  const { key } = pool;
+  let flush: NodeJS.Timeout | undefined;
+  const tell = (): void => {
+    const delta = pool.takeDelta();
+    if (delta !== undefined) reply({ kind: "pool", pool: key, reply: { kind: "delta", delta } });
+    const events = pool.takeEvents();
+    if (events.length > 0) reply({ kind: "pool", pool: key, reply: { kind: "events", events } });
+  };
+  reply({ kind: "pool", pool: key, reply: { kind: "snapshot", view: pool.snapshot() } });
+  setInterval(() => pool.renew(), RENEW_MS).unref();
+  pool.onChange(() => {
+    flush ??= setTimeout(() => {
+      flush = undefined;
+      tell();
+    }, pauseMs);
+  });
+  tell();
+}
+
+function end(): void {
+  clearInterval(beat);
+  run = undefined;
+  // Pending flushes find nothing to send; the thread ends after its last timer.
+  port.close();
+}

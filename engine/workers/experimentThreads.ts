@@ -1,0 +1,61 @@
+/** Runs Lifeguard's experiment on several threads. */
+import { availableParallelism } from "node:os";
+import { parentPort, Worker } from "node:worker_threads";
+import { runCell, type GridCell, type CellSample } from "../simulate/world/experiment.ts";
+
+interface Job {
+  readonly cell: GridCell;
+  readonly seed: number;
+}
+
+interface Waiting {
+  readonly job: Job;
+  readonly resolve: (sample: CellSample) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class ExperimentThreads {
+  private readonly waiting: Waiting[] = [];
+  private readonly workers: readonly Worker[];
+  private readonly idle: Worker[];
+
+  /** `program` is the URL of a module that calls `playForParent`. */
+  constructor(
+    program: string,
+    readonly count = availableParallelism(),
+  ) {
+    this.workers = Array.from({ length: count }, () => new Worker(new URL(program)));
+    this.idle = [...this.workers];
+  }
+
+  /** Plays one run of a cell; runs begin in the order in which they were asked for. */
+  run(cell: GridCell, seed: number): Promise<CellSample> {
+    return new Promise((resolve, reject) => {
+      this.waiting.push({ job: { cell, seed }, resolve, reject });
+      this.goOn();
+    });
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.workers.map((worker) => worker.terminate()));
+  }
+
+  private goOn(): void {
+    const worker = this.waiting.length > 0 ? this.idle.pop() : undefined;
+    const next = worker === undefined ? undefined : this.waiting.shift();
+    if (worker === undefined || next === undefined) return;
+    worker.once("error", next.reject);
+    worker.once("message", (sample: CellSample) => {
+      worker.off("error", next.reject);
+      this.idle.push(worker);
+      next.resolve(sample);
+      this.goOn();
+    });
+    worker.postMessage(next.job);
+  }
+}
+
+/** What each thread does: it plays one run after the other. */
+export function playForParent(): void {
+  parentPort?.on("message", ({ cell, seed }: Job) => parentPort?.postMessage(runCell(cell, seed)));
+}

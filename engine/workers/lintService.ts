@@ -1,0 +1,342 @@
+/**
+ * The linter of one editor: reads the workspace, keeps a session of it, and tells what changed. Texts of open documents
+ * count instead of their files. A round waits as long as the last one took, so that typing piles up no work.
+ */
+import path from "node:path";
+import { readFile } from "node:fs/promises";
+import { unreachable } from "../base/assert.ts";
+import { t } from "../base/sentence.ts";
+
+import { parseJournal } from "../io/files/runbookFolder.ts";
+import { reasonOf } from "../io/files/fileReason.ts";
+import { readBaseline, writeBaseline, type BaselineEntry } from "../lint/config/baseline.ts";
+import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../lint/config/config.ts";
+import { globs, ignores, judge, refiner, type Judgement } from "../lint/config/judge.ts";
+import { findingAt, SYNTAX } from "../lint/config/ruleNames.ts";
+import { fleetSummary } from "../lint/editor/fleetSummary.ts";
+import { joinLines } from "../lint/editor/joinLines.ts";
+import type {
+  FindingStart,
+  LintCommand,
+  LintReply,
+  LintRoot,
+  LintStart,
+} from "../lint/editor/lintProtocol.ts";
+import { settingHover } from "../lint/editor/settingHover.ts";
+import { isErrorOrWarning, type LintFinding } from "../lint/finding.ts";
+import { rosterOfLanes } from "../lint/laneCut.ts";
+import { liveFindings, liveLane, liveMarkdown, type LivePool } from "../lint/live/comparison.ts";
+import type { Fleet } from "../lint/model/fleet.ts";
+import { Source } from "../lint/model/source.ts";
+import { parseYaml } from "../lint/parse/yaml.ts";
+import { alternativesOf, FixProof } from "../lint/proof.ts";
+import { byPath } from "../lint/report/report.ts";
+import { RULES } from "../lint/rules/index.ts";
+import { FleetSession, mayMatter } from "../lint/session.ts";
+import { rehearseWithFixes } from "../simulate/rehearse/rehearse.ts";
+import { rehearsalMarkdown, verdict } from "../simulate/rehearse/report.ts";
+import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
+import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
+import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
+import { discover } from "../io/files/workspaceFiles.ts";
+import { RULE_NAMES } from "../io/files/rulePages.ts";
+
+/** Longest pause between an edit and its findings, ms. */
+const PAUSE_MS_MAX = 250;
+const NOTHING: LintStart = { roots: [], configFile: "", baseline: "", files: [] };
+
+export class LintService {
+  private readonly texts = new Map<string, string>();
+  /** Versions of open documents; a file on disk has none. */
+  private readonly versions = new Map<string, number | undefined>();
+  private start = NOTHING;
+  private config: LintConfig = DEFAULT_CONFIG;
+  private refine = refiner(DEFAULT_CONFIG, RULE_NAMES);
+  private isIgnored = ignores(DEFAULT_CONFIG);
+  private isChosen: (name: string) => boolean = () => true;
+  private configFindings: readonly LintFinding[] = [];
+  private baseline: readonly BaselineEntry[] = [];
+  private session = this.openSession();
+  private livePools: readonly LivePool[] = [];
+  private shown = new Map<string, string>();
+  private timer: NodeJS.Timeout | undefined;
+  private lastRoundMs = 0;
+  /** Commands run one after another, even if one waits for the disk. */
+  private queue: Promise<void> = Promise.resolve();
+
+  constructor(private readonly reply: (reply: LintReply) => void) {}
+
+  /** Never throws: an error becomes a `trouble` reply. */
+  handle(command: LintCommand): Promise<void> {
+    return this.inTurn(() => this.do(command));
+  }
+
+  private inTurn(work: () => Promise<void> | void): Promise<void> {
+    this.queue = this.queue
+      .then(work)
+      .catch((cause: unknown) =>
+        this.reply({ kind: "trouble", message: t`Linting failed: ${reasonOf(cause)}` }),
+      );
+    return this.queue;
+  }
+
+  private async do(command: LintCommand): Promise<void> {
+    switch (command.kind) {
+      case "start":
+        return this.begin(command.start);
+      case "text":
+        return this.take(command.path, command.text, command.version);
+      case "read":
+        return this.take(command.path, await this.textOnDisk(command.path), undefined);
+      case "gone":
+        return this.take(command.path, undefined, undefined);
+      case "hover":
+        return this.hover(command.id, command.path, command.line, command.column);
+      case "fixes":
+        return this.fixes(command.id, command.path, command.findings);
+      case "baseline":
+        return this.newBaseline(command.id, command.add);
+      case "live":
+        this.livePools = command.pools;
+        return this.soon();
+      case "compare":
+        return this.compare(command.id, command.pools);
+      case "cut":
+        return this.cut(command.id, command.lanes);
+      case "joinLines": {
+        this.session.update();
+        const found = joinLines(this.session.fleet, command.pool, this.session.sourceOf);
+        return this.reply({ kind: "joinLines", id: command.id, found });
+      }
+      case "rehearse":
+        return this.rehearse(command.id);
+      case "rehearseUnmix":
+        return this.rehearseUnmix(command.id, command.journal);
+      default:
+        return unreachable(command);
+    }
+  }
+
+  private async begin(start: LintStart): Promise<void> {
+    this.start = start;
+    this.isChosen = start.files.length === 0 ? () => true : globs(start.files);
+    const open = new Map([...this.texts].filter(([name]) => this.versions.has(name)));
+    this.texts.clear();
+    this.readConfig(open.get(start.configFile) ?? (await this.textOnDisk(start.configFile)) ?? "");
+    await this.readBaseline();
+    for (const root of start.roots) this.readRoot(root);
+    for (const [name, text] of open) this.texts.set(name, text);
+    this.restart();
+  }
+
+  private readRoot({ folder, prefix }: LintRoot): void {
+    if (folder === undefined) return;
+    const isLeftOut = (name: string): boolean =>
+      name.endsWith("/") ? this.isIgnored(prefix + name) : !this.isWanted(prefix + name);
+    const { texts } = discover([folder], isLeftOut);
+    for (const [name, text] of texts) this.texts.set(prefix + name, text);
+  }
+
+  private isWanted(name: string): boolean {
+    return mayMatter(name) && !this.isIgnored(name) && this.isChosen(name);
+  }
+
+  private take(name: string, text: string | undefined, version: number | undefined): void {
+    if (version === undefined) this.versions.delete(name);
+    else this.versions.set(name, version);
+    if (name === this.start.configFile) {
+      this.readConfig(text ?? "");
+      return this.restart();
+    }
+    if (name === this.start.baseline) {
+      this.takeBaseline(text);
+      return this.soon();
+    }
+    if (!this.isWanted(name)) return;
+    if (text === undefined) {
+      this.texts.delete(name);
+      this.session.close(name);
+    } else {
+      this.texts.set(name, text);
+      this.session.open(name, text);
+    }
+    this.soon();
+  }
+
+  /** A new session with the present settings and texts. */
+  private restart(): void {
+    this.session = this.openSession();
+    for (const [name, text] of this.texts) if (this.isWanted(name)) this.session.open(name, text);
+    this.soon();
+  }
+
+  private openSession(): FleetSession {
+    return new FleetSession({ rules: RULES, settings: this.config.settings });
+  }
+
+  private soon(): void {
+    const run = (): void => {
+      this.timer = undefined;
+      void this.inTurn(() => this.round());
+    };
+    this.timer ??= setTimeout(run, Math.min(PAUSE_MS_MAX, this.lastRoundMs));
+  }
+
+  private round(): void {
+    const started = performance.now();
+    const { all, fresh } = this.judge();
+    const { fleet, sourceOf } = this.session;
+    const findings = [...fresh, ...this.configFindings];
+    this.tell(findings);
+    const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
+    const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length);
+    this.reply({ kind: "fleet", fleet: summary });
+    this.lastRoundMs = performance.now() - started;
+  }
+
+  private judge(): Judgement {
+    this.session.update();
+    const live = liveFindings(this.session.fleet, this.livePools, this.session.sourceOf, Date.now());
+    return judge(this.session, live, { refine: this.refine, baseline: this.baseline });
+  }
+
+  /** Sends only files whose findings changed, or the document version that they are for. */
+  private tell(findings: readonly LintFinding[]): void {
+    const found = new Map(byPath(findings));
+    const before = this.shown;
+    this.shown = new Map();
+    const files = [...new Set([...before.keys(), ...found.keys()])].flatMap((name) => {
+      const list = (found.get(name) ?? []).map(withoutFixes);
+      const file = { path: name, version: this.versions.get(name), findings: list };
+      const printed = JSON.stringify(file);
+      if (list.length > 0) this.shown.set(name, printed);
+      return before.get(name) === printed ? [] : [file];
+    });
+    if (files.length > 0) this.reply({ kind: "findings", files });
+  }
+
+  private hover(id: number, name: string, line: number, column: number): void {
+    const { fleet, sourceOf } = this.session;
+    const source = sourceOf(name);
+    const offset = source?.offset(line + 1, column + 1) ?? 0;
+    const hover = source === undefined ? undefined : settingHover(fleet, name, offset, sourceOf);
+    this.reply({ kind: "hover", id, hover });
+  }
+
+  /** Tries them only now, so that an edit costs nothing. */
+  private fixes(
+    id: number,
+    name: string,
+    wanted: readonly Pick<LintFinding, "rule" | "line" | "column">[] | undefined,
+  ): void {
+    const here = this.judge().fresh.filter((finding) => finding.path === name);
+    const proof = new FixProof(this.session, this.refine);
+    const isWanted = (finding: LintFinding): boolean =>
+      wanted?.some(
+        ({ rule, line, column }) =>
+          rule === finding.rule && line === finding.line && column === finding.column,
+      ) === true;
+    const isOwn = ({ fix }: LintFinding): boolean =>
+      fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
+    const proven =
+      wanted === undefined
+        ? proof.together(here.filter(isOwn))
+        : [...proof.each(here.filter(isWanted).flatMap(alternativesOf))];
+    this.reply({ kind: "fixes", id, fixes: proven });
+  }
+
+  private newBaseline(id: number, add: FindingStart | undefined): void {
+    const { all, fresh, fingerprints } = this.judge();
+    const loud = all.filter(isErrorOrWarning);
+    const here = fresh
+      .filter(isErrorOrWarning)
+      .filter(
+        ({ path: name, line, column }) => name === add?.path && line === add.line && column === add.column,
+      );
+    const text =
+      add === undefined
+        ? writeBaseline(loud, fingerprints)
+        : writeBaseline(here, fingerprints, this.baseline);
+    this.reply({ kind: "baseline", id, text });
+  }
+
+  private compare(id: number, pools: readonly LivePool[]): void {
+    this.reply({ kind: "comparison", id, markdown: liveMarkdown(this.session.fleet, pools, Date.now()) });
+  }
+
+  private cut(id: number, [a, b]: readonly [string, string]): void {
+    const { fleet } = this.session;
+    const [one, other] = [a, b].map((lane) => fleet.lanes.find((each) => each.id === lane));
+    const cut = one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
+    this.reply({ kind: "cut", id, cut });
+  }
+
+  private rehearse(id: number): void {
+    const texts = new Map([...this.texts].filter(([name]) => this.isWanted(name)));
+    const twice = rehearseWithFixes(texts, { rules: RULES, settings: this.config.settings }, this.refine);
+    this.reply({ kind: "rehearsal", id, markdown: rehearsalMarkdown(twice), verdict: verdict(twice.asIs) });
+  }
+
+  private rehearseUnmix(id: number, text: string): void {
+    this.reply({ kind: "rehearsal", id, ...rehearsedRunbook(text, this.session.fleet) });
+  }
+
+  private readConfig(text: string): void {
+    const source = new Source(this.start.configFile, text);
+    const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
+    this.texts.set(source.path, text);
+    this.config = config;
+    this.refine = refiner(config, RULE_NAMES);
+    this.isIgnored = ignores(config);
+    const rule = { ...SYNTAX, severity: "warning" } as const;
+    this.configFindings = problems.map(({ message, span }) => findingAt(source, rule, span, message));
+  }
+
+  private async readBaseline(): Promise<void> {
+    const { baseline } = this.start;
+    this.takeBaseline(baseline === "" ? undefined : await this.textOnDisk(baseline));
+    if (baseline !== "" && this.baseline.length === 0) {
+      this.reply({
+        kind: "trouble",
+        message: t`The baseline ${baseline} is not there, empty, or not readable.`,
+      });
+    }
+  }
+
+  private takeBaseline(text: string | undefined): void {
+    const entries = text === undefined ? undefined : readBaseline(text);
+    this.baseline = entries?.ok === true ? entries.value : [];
+  }
+
+  private async textOnDisk(name: string): Promise<string | undefined> {
+    const root = this.start.roots.find(({ prefix }) => name.startsWith(prefix));
+    if (name === "" || root?.folder === undefined) return undefined;
+    const file = path.resolve(root.folder, name.slice(root.prefix.length));
+    return await readFile(file, "utf8").catch(() => undefined);
+  }
+}
+
+/** The edits of a fix may hold a key, and go only to who asks for them. */
+function withoutFixes(finding: LintFinding): LintFinding {
+  const shown = { ...finding };
+  delete shown.fix;
+  delete shown.choices;
+  return shown;
+}
+
+/** Follows the runbook of a journal on a simulated copy, and returns a page for an editor. Never throws on bad text. */
+export function rehearsedRunbook(
+  text: string,
+  fleet: Fleet,
+): { readonly markdown: string; readonly verdict: string } {
+  const journal = parseJournal(text);
+  if (!journal.ok) return refused(t`The runbook can't be read: ${journal.error}.`);
+  const { loops: retryLoops } = retryLoopsOf(fleet, journal.value.case);
+  const rehearsed = rehearseUnmix(journal.value.case, { seed: 1, whatIf: { ...AS_ASKED, retryLoops } });
+  if (!rehearsed.ok) return refused(rehearsed.error);
+  return { markdown: unmixRehearsalMarkdown(rehearsed.value), verdict: rehearsed.value.verdict };
+}
+
+function refused(reason: string): { readonly markdown: string; readonly verdict: string } {
+  return { markdown: `# ${t`Unmix not rehearsed`}\n\n${reason}\n`, verdict: reason };
+}

@@ -1,0 +1,143 @@
+/** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
+import { formatAddress } from "../base/address.ts";
+import { unreachable } from "../base/assert.ts";
+import type { Result } from "../base/result.ts";
+import { t } from "../base/sentence.ts";
+import type { PoolSource } from "../observe/client/source.ts";
+import type { PoolProblem } from "../view/view.ts";
+import type { AttachRequest, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
+import {
+  attachMember,
+  attachPool,
+  planMember,
+  preflightReport,
+  type MemberPlan,
+} from "../io/network/attach.ts";
+import { NO_KEYRING } from "../view/keyring.ts";
+import { openParentPort } from "./parentPort.ts";
+
+const port = openParentPort();
+const reply = (message: WorkerReply): void => port.postMessage(message);
+
+let pool: PoolSource | undefined;
+let flush: NodeJS.Timeout | undefined;
+/** The plan for joining that was shown to the user; kept until the user agrees. */
+let planned: { readonly request: AttachRequest; readonly plan: MemberPlan } | undefined;
+
+/** Resolves when the last command in the queue is done. */
+let turn = Promise.resolve();
+
+port.on("message", (command: WorkerCommand) => {
+  if (isQuestion(command)) void obey(command).catch(failed);
+  else turn = turn.then(() => obey(command)).catch(failed);
+});
+reply({ kind: "ready" });
+
+/** Questions are answered at once. Others run one by one: an attach that ended after a detach would leak the pool. */
+function isQuestion({ kind }: WorkerCommand): boolean {
+  return ["probe", "agentMetrics", "keyring", "wireMessages", "snapshot"].includes(kind);
+}
+
+function failed(error: unknown): void {
+  const message = t`The worker failed: ${error instanceof Error ? error.message : String(error)}.`;
+  reply({
+    kind: "problem",
+    problem: { kind: "internal", message, advice: t`See the log; then observe again.` },
+  });
+}
+
+async function obey(command: WorkerCommand): Promise<void> {
+  switch (command.kind) {
+    case "preflight":
+      return preflight(command.request);
+    case "attach":
+      return attach(command.request);
+    case "planJoin":
+      return planJoin(command.request, command.name);
+    case "join":
+      return join();
+    case "probe": {
+      const { probeId, probe } = command;
+      const reason =
+        pool === undefined ? t`the pool isn't observed` : t`an agent's API is read, no member asked`;
+      const answer = (await pool?.probe?.(probe)) ?? ({ kind: "notAsked", reason } as const);
+      return reply({ kind: "probed", probeId, answer });
+    }
+    case "agentMetrics": {
+      const reason = t`Lanekeeper doesn't read an agent's API for this pool.`;
+      const answer = (await pool?.agentMetrics?.()) ?? ({ kind: "unknown", reason } as const);
+      return reply({ kind: "agentMetrics", id: command.id, answer });
+    }
+    case "keyring":
+      return reply({ kind: "keyring", id: command.id, answer: (await pool?.keyring?.()) ?? NO_KEYRING });
+    case "wireMessages": {
+      const reason = t`No packets of this pool pass through here.`;
+      const answer = pool?.wireMessages?.(command.wish) ?? ({ kind: "unknown", reason } as const);
+      return reply({ kind: "wireMessages", id: command.id, answer });
+    }
+    case "snapshot":
+      if (pool !== undefined) reply({ kind: "snapshot", view: pool.snapshot() });
+      return;
+    case "detach":
+      return detach();
+    default:
+      return unreachable(command);
+  }
+}
+
+async function preflight(request: AttachRequest): Promise<void> {
+  const attached = await attachPool({ ...request, confirmedCidrs: [] });
+  if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
+  reply({ kind: "preflight", report: preflightReport(attached.value.snapshot()) });
+  await attached.value.detach();
+}
+
+async function attach(request: AttachRequest): Promise<void> {
+  await pool?.detach();
+  const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
+  watch(await attachPool(request, trace), request);
+}
+
+async function planJoin(request: AttachRequest, name: string): Promise<void> {
+  const { bindIp } = request;
+  const made = await planMember(request, { name, ...(bindIp === undefined ? {} : { ip: bindIp }) });
+  if (!made.ok) return reply({ kind: "problem", problem: made.error });
+  planned = { request, plan: made.value };
+  const { wish, consequences } = made.value;
+  reply({ kind: "joinPlan", plan: { name, address: formatAddress(wish.address), consequences } });
+}
+
+async function join(): Promise<void> {
+  if (planned === undefined) throw new Error("nothing was planned");
+  const { request, plan } = planned;
+  planned = undefined;
+  watch(await attachMember(request, plan), request);
+}
+
+function watch(attached: Result<PoolSource, PoolProblem>, request: AttachRequest): void {
+  if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
+  pool = attached.value;
+  reply({ kind: "snapshot", view: pool.snapshot() });
+  tell(pool);
+  pool.onChange(() => {
+    flush ??= setTimeout(() => {
+      flush = undefined;
+      if (pool !== undefined) tell(pool);
+    }, 1_000 / request.updatesPerSecondMax);
+  });
+}
+
+function tell(source: PoolSource): void {
+  const delta = source.takeDelta();
+  if (delta !== undefined) reply({ kind: "delta", delta });
+  const events = source.takeEvents();
+  if (events.length > 0) reply({ kind: "events", events });
+}
+
+async function detach(): Promise<void> {
+  clearTimeout(flush);
+  await pool?.detach();
+  pool = undefined;
+  reply({ kind: "detached" });
+  port.close();
+}

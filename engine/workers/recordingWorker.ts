@@ -1,0 +1,78 @@
+/** The thread of one recording: it writes one, shows one, or copies one without names. */
+import { unreachable } from "../base/assert.ts";
+import type { RecordingCommand, RecordingReply } from "../observe/recording/recordingProtocol.ts";
+import { openLines, redactRecording, startRecording, type RunningRecording } from "../io/files/recordings.ts";
+import { PlayedRecording } from "../io/files/playedRecording.ts";
+import { openParentPort } from "./parentPort.ts";
+
+/** Time between two messages about the length of a recording, ms. */
+const PROGRESS_MS = 1_000;
+
+const port = openParentPort();
+const reply = (message: RecordingReply): void => port.postMessage(message);
+
+let running: RunningRecording | undefined;
+let progress: NodeJS.Timeout | undefined;
+let shown: PlayedRecording | undefined;
+
+port.on("message", (command: RecordingCommand) => {
+  try {
+    obey(command);
+  } catch (error) {
+    reply({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
+  }
+});
+
+function obey(command: RecordingCommand): void {
+  switch (command.kind) {
+    case "record":
+      return record(command.wish);
+    case "hear":
+      return running?.tape.hear(command.entry);
+    case "stop":
+      running?.stop(command.reason);
+      return end(undefined);
+    case "open":
+      return open(command.path, command.updatesPerSecondMax);
+    case "moveTo":
+      return shown?.moveTo(command.atMs);
+    case "step":
+      return shown?.step(command.by);
+    case "play":
+      return shown?.play(command.speed);
+    case "snapshot":
+      return shown?.tellView();
+    case "redact": {
+      const copied = redactRecording(command.from, command.to);
+      if (!copied.ok) return reply({ kind: "failed", message: `${copied.error}.` });
+      return reply({ kind: "copied", report: copied.value });
+    }
+    default:
+      return unreachable(command);
+  }
+}
+
+function record(wish: Extract<RecordingCommand, { kind: "record" }>["wish"]): void {
+  const begun = startRecording(wish, end);
+  if (!begun.ok) return reply({ kind: "failed", message: `${begun.error}.` });
+  running = begun.value;
+  const tell = (): void => reply({ kind: "recording", length: running?.length() ?? 0 });
+  tell();
+  progress = setInterval(tell, PROGRESS_MS);
+}
+
+/** Ends the recording once: because the disk refused, a limit was reached, or somebody stopped it. */
+function end(problem: string | undefined): void {
+  if (running === undefined) return;
+  const length = running.length();
+  running = undefined;
+  clearInterval(progress);
+  reply({ kind: "ended", length, problem });
+  port.close();
+}
+
+function open(path: string, updatesPerSecondMax: number): void {
+  const lines = openLines(path);
+  if (!lines.ok) return reply({ kind: "failed", message: `${lines.error}.` });
+  shown = new PlayedRecording(lines.value, path, 1_000 / updatesPerSecondMax, reply);
+}

@@ -1,0 +1,85 @@
+/** The built command line as a whole: help, examples, completion, and answers to wrong arguments. */
+import { spawnSync } from "node:child_process";
+import path from "node:path";
+import { expect, it } from "vitest";
+import { EXAMPLES } from "../../../engine/cli/examples.ts";
+
+interface Run {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+function run(...words: string[]): Run {
+  const { status, stdout, stderr } = spawnSync("node", ["dist/lanekeeper.mjs", ...words], {
+    encoding: "utf8",
+    input: "",
+  });
+  return { code: status, out: stdout, err: stderr };
+}
+
+it("every example names options that its command has, and stands below its help", () => {
+  const script = run("completion", "bash").out;
+  const options = new Map(
+    [...script.matchAll(/"([a-z -]+) "\*\) words="(.*)" ;;/g)].map(([, name, words]) => [name, words]),
+  );
+  for (const [command, lines] of Object.entries(EXAMPLES)) {
+    expect(options.has(command), command).toBe(true);
+    for (const line of lines) {
+      expect(line.startsWith(`lanekeeper ${command}`), line).toBe(true);
+      for (const [option] of line.matchAll(/(?<= )--[a-z-]+/g))
+        expect(options.get(command)?.split(" "), line).toContain(option);
+    }
+  }
+  expect(run("unmix", "next", "--help").out).toContain(EXAMPLES["unmix next"]?.[0]);
+});
+
+it("prints its version, and completes the words of each command", () => {
+  expect(run("--version").out).toMatch(/^\d+\.\d+\.\d+\n$/);
+  const script = run("completion", "bash").out;
+  const ask = (...words: string[]): string => {
+    const line = words.map((word) => `"${word}"`).join(" ");
+    const text = `${script}\nCOMP_WORDS=(lanekeeper ${line}); COMP_CWORD=${words.length}; _lanekeeper; echo "\${COMPREPLY[*]}"`;
+    return spawnSync("bash", ["-c", text], { encoding: "utf8" }).stdout.trim();
+  };
+  expect(ask("unm")).toBe("unmix");
+  expect(ask("unmix", "pl")).toBe("plan");
+  expect(ask("lint", ".", "--forma")).toBe("--format");
+  expect(run("completion", "csh")).toMatchObject({ code: 2, out: "" });
+});
+
+it("ends with 2 at wrong words, and says in one line what is wrong with which", () => {
+  const wrong: readonly (readonly [words: readonly string[], saying: string])[] = [
+    [["lnt"], "Did you mean lint?"],
+    [["observe"], "give the gossip address of one member"],
+    [["observe", "--cidr", "10.1.2.3/8", "10.1.0.4"], "did you mean 10.0.0.0/8?"],
+    [["lint", "--format", "xml"], "Allowed choices are stylish"],
+    [["dashboard", "10.1.0.4", "--port", "x"], "--port: x isn't a port number"],
+  ];
+  for (const [words, saying] of wrong) {
+    const { code, out, err } = run(...words);
+    expect([code, out], words.join(" ")).toEqual([2, ""]);
+    expect(err).toContain(saying);
+    expect(err.trim().split("\n").length).toBeLessThanOrEqual(3);
+  }
+});
+
+it("says in one sentence what the system refuses, and that Node is too old", () => {
+  const refused: readonly (readonly [line: string, saying: string])[] = [
+    ["$lanekeeper schema >/dev/full", "cannot print: the disk is full"],
+    ["cd $(mktemp -d) && rmdir $PWD && $lanekeeper lint .", "the working folder: there is no such folder"],
+    ["$lanekeeper firewall --a dc1 --b dc2 --from $list -o /dev/null/x", "/dev/null/x: "],
+    [
+      `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.2.0'})" $program`,
+      "lanekeeper needs Node 20 or newer; this is Node 18.2.0.",
+    ],
+  ];
+  const program = path.resolve("dist/lanekeeper.mjs");
+  const list = path.resolve("test/fixtures/stored/v1/members.txt");
+  const env = { ...process.env, program, list, lanekeeper: `node ${program}` };
+  for (const [line, saying] of refused) {
+    const { status, stderr } = spawnSync("sh", ["-c", line], { encoding: "utf8", env });
+    expect(stderr).toContain(saying);
+    expect([status, stderr.trim().split("\n").length], stderr).toEqual([2, 1]);
+  }
+});

@@ -1,0 +1,123 @@
+/** The printed script in real shells, with stand-ins for all programs that would ask an agent or this machine. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { hostname, tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { COLLECT_SCRIPT } from "../../../../engine/cli/commands/collect.ts";
+import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+
+const PROGRAMS = ["consul", "nomad", "serf", "journalctl", "systemctl", "curl", "wget"];
+const SHELLS = ["dash", "bash", "busybox"].filter(
+  (shell) => spawnSync(shell, ["-c", ":"]).error === undefined,
+);
+const FILE = `lanekeeper-${hostname()}.txt`;
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), "lk-collect-"));
+  for (const program of PROGRAMS) standIn(program, "echo 'connection refused' >&2; exit 1");
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function standIn(program: string, body: string): void {
+  writeFileSync(path.join(folder, program), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+}
+
+function collect(
+  words: readonly string[] = [],
+  shell = "sh",
+): { status: number | null; out: string; err: string } {
+  const sh = shell === "busybox" ? ["sh"] : [];
+  const run = spawnSync(shell, [...sh, "-s", "--", ...words], {
+    cwd: folder,
+    input: COLLECT_SCRIPT,
+    encoding: "utf8",
+    env: { PATH: `${folder}:${process.env["PATH"] ?? ""}` },
+  });
+  return { status: run.status, out: run.stdout, err: run.stderr };
+}
+
+const MEMBERS = `Node   Address         Status  Tags
+oak-1  10.1.0.4:8301   alive   dc=oak,id=6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,role=consul,expect=1
+elm-1  10.2.0.4:8301   alive   dc=elm,id=7c1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,role=consul,expect=1`;
+
+const SECRETS = ["nT2mB8Qe0yHq5o1rKX3uJA==", "6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d", "correct-horse"];
+/** `SECRET` stands where a secret does. */
+const PLACES = [
+  'encrypt = "SECRET"',
+  '  "encrypt": "SECRET",',
+  "consul agent -encrypt SECRET -node a",
+  "consul agent -encrypt=SECRET -node a",
+  'args: ["-encrypt", "SECRET"]',
+  "CONSUL_HTTP_TOKEN=SECRET consul members",
+  "provider=aws tag_key=a secret_access_key=SECRET region=eu",
+  "https://ops:SECRET@consul.example.net:8501/v1/agent/members",
+  "GET /v1/agent/members?token=SECRET&stale",
+  "curl -H 'X-Consul-Token: SECRET' http://127.0.0.1:8500/v1/agent/self",
+  "Authorization: Bearer SECRET",
+  "serf agent -rpc-auth=SECRET",
+  "SMTP_PASS=SECRET",
+  "Recovery Key: SECRET",
+  "curl -u ops:SECRET http://127.0.0.1:8500",
+];
+
+describe("the script of `lanekeeper collect`", () => {
+  it.each(SHELLS)(
+    "writes in %s what could be read, says what could not, and names the next command",
+    (shell) => {
+      standIn(
+        "consul",
+        `[ "$*" = "members -detailed" ] && cat <<'END' || { echo 'Permission denied' >&2; exit 1; }\n${MEMBERS}\nEND`,
+      );
+      const { status, out, err } = collect([], shell);
+      expect({ status, err }).toEqual({ status: 0, err: "" });
+      expect(out).toContain("Not read: consul operator raft list-peers -stale: Permission denied");
+      expect(out).toContain("Not read: serf members: connection refused");
+      expect(out.trimEnd().split("\n").at(-1)).toMatch(new RegExp(`&& lanekeeper diagnose ${FILE}$`));
+      const text = readFileSync(path.join(folder, FILE), "utf8");
+      expect(text).toContain(`[${hostname()}]$ consul members -detailed\n${MEMBERS}\n`);
+      const { verdict, unread } = diagnose([{ name: FILE, text }], []);
+      expect({ verdict, unread }).toEqual({ verdict: "mix", unread: [] });
+    },
+  );
+
+  it("says so where nothing can be read", () => {
+    expect(collect()).toMatchObject({
+      status: 1,
+      err: expect.stringContaining("Nothing could be read here") as string,
+    });
+  });
+
+  it("reads files and pages that are named, and prints all with `-`", () => {
+    const line =
+      "2026-11-23T01:38:28.257Z [INFO]  agent.server.serf.lan: serf: EventMemberJoin: oak-1 10.1.0.4";
+    writeFileSync(path.join(folder, "a log.txt"), line);
+    standIn("curl", "echo '{\"for\": \"'$2'\"}'");
+    const { out } = collect(["-", "a log.txt", "http://localhost:3100/memberlist"]);
+    expect(out).toContain(`a log.txt\n${line}\n`);
+    expect(out).toContain('{"for": "http://localhost:3100/memberlist"}');
+    expect(existsSync(path.join(folder, FILE))).toBe(false);
+  });
+
+  it("hides what stands as a secret in a log", () => {
+    const lines = PLACES.flatMap((place) => SECRETS.map((secret) => place.replace("SECRET", secret)));
+    writeFileSync(path.join(folder, "a.log"), lines.join("\n"));
+    const shown = collect(["-", "a.log"]).out.split("a.log\n")[1]?.split("\n").slice(0, lines.length) ?? [];
+    expect(shown).toHaveLength(lines.length);
+    expect(shown.filter((line) => !line.includes("•••"))).toEqual([]);
+    expect(shown.filter((line) => SECRETS.some((secret) => line.includes(secret.slice(0, 12))))).toEqual([]);
+  });
+
+  it("goes on after a command that hangs", () => {
+    standIn("timeout", 'shift; [ "$1" != consul ] || exit 124; "$@"');
+    standIn("serf", "echo 'fir-1  10.1.0.4:7946  alive'");
+    const { out } = collect(["-"]);
+    expect(out).toContain("# not read: consul members -detailed: no answer within 30 s");
+    expect(out).toContain("$ serf members\nfir-1 ");
+  });
+
+  it.skipIf(spawnSync("shellcheck", ["--version"]).error !== undefined)("is clean in shellcheck", () => {
+    const { stdout } = spawnSync("shellcheck", ["-"], { input: COLLECT_SCRIPT, encoding: "utf8" });
+    expect(stdout).toBe("");
+  });
+});

@@ -1,0 +1,87 @@
+import { PassThrough, Readable } from "node:stream";
+import { describe, expect, it } from "vitest";
+import { runExplain } from "../../../../engine/cli/commands/explain.ts";
+
+async function run(
+  words: readonly string[],
+  output: "json" | "text" = "text",
+  input = "",
+  all = false,
+): Promise<{ code: number; out: string; err: string }> {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const code = await runExplain(
+    words,
+    { output, all },
+    { stdin: Readable.from([Buffer.from(input)]), stdout, stderr },
+  );
+  return { code, out: String(stdout.read() ?? ""), err: String(stderr.read() ?? "") };
+}
+
+describe("exit codes", () => {
+  it("0 when every message is known, with its meaning", async () => {
+    const { code, out } = await run(["memberlist:", "Refuting", "a", "suspect", "message", "(from: web-1)"]);
+    expect(code).toBe(0);
+    expect(out).toContain("web-1 suspected this agent");
+  });
+
+  it("1 when something is not known", async () => {
+    const { code, out } = await run(["-"], "text", "2026/11/23 01:36:31 [INFO] kettle: the tea is ready\n");
+    expect(code).toBe(1);
+    expect(out).toContain("UNKNOWN: LANEKEEPER HAS NO EXPLANATION");
+  });
+
+  it("2 when there is nothing", async () => {
+    expect(await run([], "text", " \n")).toMatchObject({ code: 2, out: "" });
+  });
+});
+
+it("reads the log that is named", async () => {
+  const { code, out } = await run(["test/fixtures/logs/consul-1.8.7-encryption-mismatch.log"]);
+  expect(code).toBe(0);
+  expect(out).toMatch(/^\d+ messages: \d+ to look into/m);
+  expect(out).not.toContain("unknown");
+});
+
+it("takes a file that does not exist for a log line, and says so", async () => {
+  expect(await run(["mistyped.log"])).toMatchObject({
+    code: 1,
+    err: "lanekeeper explain: no file mistyped.log; treated as a log line\n",
+  });
+});
+
+it("puts first what matters, and lists routine lines only when asked to", async () => {
+  const [routine, failed] = ["serf: messageJoinType: b2", "serf: EventMemberFailed: web-3 10.1.0.3"];
+  const others = [
+    "serf: EventMemberReap: web-4",
+    "agent: Serf agent starting",
+    "serf: Shutdown without a Leave",
+  ];
+  const log = [routine, ...others, failed, "what is this"].join("\n");
+  const { out } = await run(["-"], "text", log);
+  expect(out).toMatch(
+    /^6 messages: 1 to look into, 1 to look into if they repeat, 1 unknown, 3 routine\.\n\nLOOK INTO\n\n> serf: EventMemberFailed/,
+  );
+  expect(out).not.toContain(routine);
+  expect(out).toContain("Not listed: 3 routine. To list them, add --all.");
+  const { out: whole } = await run(["-"], "text", log, true);
+  expect(whole).toContain(`> ${routine} (line 1)`);
+  expect(whole).toContain("Source  serf");
+  expect(whole).not.toContain("Not listed");
+});
+
+it("prints a versioned shape that says of each message whether it is known", async () => {
+  const { out } = await run(
+    ["-"],
+    "json",
+    "serf: messageJoinType: b2\nserf: messageJoinType: b3\nwhat is this\n",
+  );
+  expect(JSON.parse(out)).toMatchObject({
+    version: 1,
+    messages: 3,
+    unknown: 1,
+    explained: [
+      { id: "intent-join", count: 2, known: true, saidBy: "Serf" },
+      { known: false, message: "what is this" },
+    ],
+  });
+});

@@ -1,0 +1,335 @@
+/** A person follows a runbook from a shell: pasted lists go in, the step and the allowed commands come out. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { readBy } from "../../../../../engine/cli/input/accessArguments.ts";
+import type { ReadOptions } from "../../../../../engine/cli/commands/unmix/runbookSource.ts";
+import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import {
+  unmixNext,
+  unmixPlan,
+  unmixSay,
+  unmixStatus,
+  type PlanOptions,
+} from "../../../../../engine/cli/commands/unmix/runbook.ts";
+import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
+
+const NAMES = ["srv-1", "web-1", "srv-9", "edge-1"] as const;
+let root = "";
+let folder = "";
+let stdout = "";
+let stderr = "";
+
+beforeEach(() => {
+  root = mkdtempSync(path.join(tmpdir(), "lk-runbook-"));
+  folder = path.join(root, "case");
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.UTC(2026, 10, 25, 7) });
+  vi.spyOn(process.stdout, "write").mockImplementation((text) => {
+    stdout += String(text);
+    return true;
+  });
+  vi.spyOn(process.stderr, "write").mockImplementation((text) => {
+    stderr += String(text);
+    return true;
+  });
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+  rmSync(root, { recursive: true });
+});
+
+function pass(ms: number): void {
+  vi.setSystemTime(Date.now() + ms);
+}
+
+/** Writes what an agent would print now, with all members of the other side in the state `foreign`. */
+function pasted(agent: string, foreign: string): string {
+  const isA = (name: string): boolean => name === "srv-1" || name === "web-1";
+  const header = ["Node", "Address", "Status", "Type", "Build", "Protocol", "DC", "Segment"];
+  const rows = NAMES.map((name, at) => {
+    const state = isA(name) === isA(agent) ? "alive" : foreign;
+    const role = name.startsWith("srv") ? "server" : "client";
+    const address = `10.${isA(name) ? 1 : 2}.0.${10 + at}:8301`;
+    return [name, address, state, role, "1.8.7", "2", isA(name) ? "dc1" : "dc2", "<all>"];
+  });
+  const table = [header, ...rows].map((row) =>
+    row
+      .map((cell) => cell.padEnd(16))
+      .join("")
+      .trimEnd(),
+  );
+  const file = path.join(root, `${agent}.txt`);
+  save(file, `${table.join("\n")}\n`);
+  return file;
+}
+
+function save(file: string, text: string): void {
+  writeFileSync(file, text);
+  utimesSync(file, Date.now() / 1_000, Date.now() / 1_000);
+}
+
+/** All agents' lists, read a moment after the last action. */
+function lists(foreign: string): string[] {
+  pass(1_000);
+  return NAMES.map((agent) => `${agent}=${pasted(agent, foreign)}`);
+}
+
+const READ = { cidr: [], readFor: "1" };
+
+async function next(from: readonly string[]): Promise<string> {
+  stdout = "";
+  pass(1_000);
+  await unmixNext(folder, { ...READ, from });
+  return stdout;
+}
+
+async function sayDone(): Promise<void> {
+  pass(1_000);
+  expect(await unmixSay(folder, "done", {})).toBe(0);
+}
+
+async function plan(options: Partial<PlanOptions> = {}): Promise<number> {
+  [stdout, stderr] = ["", ""];
+  const from = pasted("srv-1", "alive");
+  return unmixPlan({
+    from,
+    a: "dc1",
+    b: "dc2",
+    assign: [],
+    dialect: "nftables",
+    kind: "P",
+    output: folder,
+    ...options,
+  });
+}
+
+/** Follows the runbook to the step Force-leave, and returns its output with the commands. */
+async function untilForceLeave(from = pasted("srv-1", "alive")): Promise<string> {
+  await plan({ from });
+  await sayDone();
+  await next(lists("alive"));
+  await sayDone();
+  await next(lists("failed"));
+  pass(31_000);
+  await next(lists("failed"));
+  pass(2_000);
+  return next(lists("failed"));
+}
+
+describe("unmix plan", () => {
+  it("writes the document, the journal and the rule set, and begins with the first step", async () => {
+    expect(await plan()).toBe(0);
+    expect(readdirSync(folder).sort()).toEqual([
+      "README.md",
+      "journal.json",
+      "rules.sh",
+      "runbook.md",
+      "undo.sh",
+    ]);
+    expect(stdout).toContain("Step 1 of 10: Remove what rejoins the pools");
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
+      "**Merged pools, Raft separate**",
+    );
+    expect(statSync(path.join(folder, "journal.json")).mode & 0o777).toBe(0o600);
+  });
+
+  it("never overwrites a record", async () => {
+    await plan();
+    expect(await plan()).toBe(2);
+    expect(stderr).toContain("already has a runbook");
+  });
+
+  it("refuses a side without members, and writes nothing", async () => {
+    expect(await plan({ b: "dc3" })).toBe(1);
+    expect(stderr).toContain('"dc3"');
+    expect(readdirSync(root)).not.toContain("case");
+  });
+});
+
+/** The list with a copy of each line below it, at the address that `other` makes of the first. */
+function doubled(other: (ip: string) => string): string {
+  const file = pasted("srv-1", "alive");
+  const lines = readFileSync(file, "utf8").split("\n");
+  const copies = lines.map((line) =>
+    line.replace(/10\.\S+:8301 */, (at) => `${other(at.split(":")[0] ?? "")}:8301`.padEnd(at.length)),
+  );
+  save(file, lines.flatMap((line, at) => (copies[at] === line ? [line] : [line, copies[at]])).join("\n"));
+  return file;
+}
+
+/** The list with one more member of each datacenter, who left. */
+function withLeft(): string {
+  const file = pasted("srv-1", "alive");
+  const rows = [1, 2].map((dc) =>
+    [`old-${dc}`, `10.${dc}.0.99:8301`, "left", "client", "1.8.7", "2", `dc${dc}`, "<all>"]
+      .map((cell) => cell.padEnd(16))
+      .join(""),
+  );
+  save(file, `${readFileSync(file, "utf8")}${rows.join("\n")}\n`);
+  return file;
+}
+
+describe("unmix next", () => {
+  it.each([
+    ["with members that left", withLeft],
+    ["as it is", (): string => pasted("srv-1", "alive")],
+    ["with both families", () => doubled((ip) => `[fd00::${ip.split(".").slice(1).join(":")}]`)],
+    ["of agents that moved", () => doubled((ip) => ip.replace(".0.", ".7."))],
+  ])("takes kind P through to its end, each step by what was read: a list %s", async (_, list) => {
+    const leaving = await untilForceLeave(list());
+    expect(leaving).toContain("Force-leave");
+    expect(leaving).toContain("sh force-leave-a.sh");
+    expect(leaving).toContain("sh force-leave-b.sh");
+    const script = readFileSync(path.join(folder, "force-leave-a.sh"), "utf8");
+    expect(script.match(/^leave '.*$/gm)).toEqual(["leave 'srv-9'", "leave 'edge-1'"]);
+    pass(2_000);
+    await next(lists("left"));
+    pass(2_000);
+    expect(await next(lists("left"))).toContain("Fix the cause");
+    await sayDone();
+    pass(21_000);
+    await next(lists("left"));
+    pass(21_000);
+    expect(await next(lists("left"))).toContain("sh undo.sh");
+    await sayDone();
+    pass(121_000);
+    expect(await next(lists("left"))).toContain("Done: all steps are done");
+  });
+
+  it("never shows a force-leave again by a file that was read before", async () => {
+    await untilForceLeave();
+    const same = NAMES.map((agent) => `${agent}=${path.join(root, `${agent}.txt`)}`);
+    expect(await next(same)).not.toContain("sh force-leave");
+    expect(await next([])).not.toContain("sh force-leave");
+    pass(1_000);
+    expect(await next(lists("failed"))).toContain("sh force-leave-a.sh");
+  });
+
+  it("refuses a list of an agent that the runbook does not know: it would count for nothing, without a word", async () => {
+    await plan();
+    await sayDone();
+    const [file = ""] = lists("alive").map((word) => word.slice(word.indexOf("=") + 1));
+    stderr = "";
+    expect(await unmixNext(folder, { ...READ, from: [`srv-2=${file}`] })).toBe(2);
+    expect(stderr).toContain('no member of this runbook is named "srv-2"');
+    expect(stderr).toContain("srv-1");
+  });
+
+  it("goes on after the clock was set back, by what was saved since then only", async () => {
+    await untilForceLeave();
+    const before = lists("left");
+    const hour = 3_600_000;
+    pass(-hour);
+    stderr = "";
+    expect(await next(before)).toContain("Force-leave");
+    expect(stderr).toContain("this computer's clock was set back");
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("clock was set back, by 59 min");
+    pass(hour);
+    expect(await next(before)).toContain("0 of 4 agents show every member of the other side as left or gone");
+    expect(await next(lists("left"))).toContain("Fix the cause");
+  });
+
+  it("says so when a file counts for nothing, as a list that was pasted twice", async () => {
+    await plan();
+    await sayDone();
+    const file = pasted("srv-1", "alive");
+    save(file, readFileSync(file, "utf8").repeat(2));
+    stderr = "";
+    expect(await next([`srv-1=${file}`])).toContain("0 of 4 agents were read");
+    expect(stderr).toContain(
+      "was not used: a runbook needs the complete output of one agent's members command, pasted only once",
+    );
+  });
+
+  it("reads one API at most, and says so", async () => {
+    await plan();
+    stderr = "";
+    expect(await unmixNext(folder, { ...READ, from: [], http: "127.107.1.1:8500", rpc: true })).toBe(2);
+    expect(stderr).toContain("--http and --rpc are two ways to ask");
+  });
+
+  it("names a member of each side to ask, once the rules may be in place", async () => {
+    await plan();
+    expect(stdout).toContain("--from 10.1.0.10:8301 --cidr 10.1.0.0/24,10.2.0.0/24");
+    rmSync(folder, { recursive: true });
+    await untilForceLeave();
+    expect(stdout).toContain("--from 10.1.0.10:8301 --from 10.2.0.12:8301 --cidr 10.1.0.0/24,10.2.0.0/24");
+  });
+
+  it("repeats in its commands the files that the pool was read with", async () => {
+    await plan();
+    const [key, ca] = ["my key.txt", "ca.pem"].map((name) => path.join(root, name));
+    const again = async (options: Partial<ReadOptions>): Promise<string> => {
+      stdout = "";
+      await unmixNext(folder, { ...READ, from: [], ...options });
+      return /To read again: .*/.exec(stdout)?.[0] ?? "";
+    };
+    const journal = JSON.parse(readFileSync(path.join(folder, "journal.json"), "utf8")) as Journal;
+    const gossip = readBy({ keyFile: key ?? "", label: "x" }, true);
+    save(path.join(folder, "journal.json"), JSON.stringify({ ...journal, readBy: gossip }));
+    expect(await again({})).toMatch(/--cidr \S+ --key-file '.*my key.txt' --label x$/);
+    const api = readBy({ http: "https://10.1.0.4:8501", caFile: ca ?? "" }, false);
+    save(path.join(folder, "journal.json"), JSON.stringify({ ...journal, readBy: api }));
+    expect(await again({})).toMatch(/unmix next \S+ --http https:\/\/10.1.0.4:8501 --ca-file \S+ca.pem$/);
+  });
+
+  it("goes back to the cut when a foreign member is heard again", async () => {
+    await untilForceLeave();
+    pass(1_000);
+    const text = await next(lists("alive"));
+    expect(text).toContain("Step 4 of 10: Isolate");
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
+      "The rules don't isolate the sides",
+    );
+  });
+
+  it("is quiet in status: nothing is offered by looking", async () => {
+    await untilForceLeave();
+    pass(2_000);
+    stdout = "";
+    pass(1_000);
+    await unmixStatus(folder, { ...READ, from: lists("failed") });
+    expect(stdout).not.toContain("sh force-leave");
+    expect(stdout).toContain("Force-leave");
+  });
+});
+
+describe("unmix say", () => {
+  it("is offered where only a person can tell that a step is done", async () => {
+    await plan();
+    await unmixNext(folder, { ...READ, from: lists("alive") });
+    expect(stdout).toContain(`lanekeeper unmix say ${folder} done`);
+  });
+
+  it("needs the name of the member that is down, and checks it", async () => {
+    await plan();
+    expect(await unmixSay(folder, "down", {})).toBe(2);
+    expect(await unmixSay(folder, "down", { member: "nobody" })).toBe(2);
+    expect(stderr).toContain('no member is called "nobody"');
+    expect(await unmixSay(folder, "down", { member: "edge-1" })).toBe(0);
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("down (edge-1)");
+  });
+});
+
+describe("a journal", () => {
+  it.each([
+    ["{", "isn't JSON"],
+    ['{"version":2}', "a newer Lanekeeper wrote it, in format 2, and this one reads format 1"],
+    ['{"version":1,"case":{"id":"../x"}}', "case."],
+    ["[]", ""],
+  ])("that is no journal, %s, is refused with the place", (text, reason) => {
+    const found = parseJournal(text);
+    expect(found.ok).toBe(false);
+    expect(found.ok ? "" : found.error).toContain(reason);
+  });
+
+  it("is read as it was written", async () => {
+    await untilForceLeave();
+    const text = readFileSync(path.join(folder, "journal.json"), "utf8");
+    const found = parseJournal(text);
+    expect(found.ok && `${JSON.stringify(found.value, null, 2)}\n`).toBe(text);
+  });
+});

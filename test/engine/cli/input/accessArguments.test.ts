@@ -1,0 +1,31 @@
+/** With which words a printed command reaches the pool that is watched. */
+import { expect, it } from "vitest";
+import { PoolWords } from "../../../../engine/cli/input/accessArguments.ts";
+import type { PoolView, Vantage } from "../../../../engine/view/view.ts";
+
+const listing = (address: string, names: number, isDown = false): Vantage => ({
+  address,
+  member: undefined,
+  answeredAtMs: 1,
+  problem: isDown ? { kind: "timeout", message: "", advice: "" } : undefined,
+  states: new Uint8Array(8).fill(1, 0, names),
+  incarnations: new Uint32Array(8),
+});
+const viewOf = (...vantages: Vantage[]): PoolView => ({ vantages }) as unknown as PoolView;
+const access = { plane: "lan", cidr: [], keyFile: "my key.txt" } as const;
+
+it("names the place that the user gave, unless another member lists more of two pools that have just met", () => {
+  const words = new PoolWords("consul.example", access);
+  const key = "--key-file 'my key.txt'";
+  const other = listing("10.1.0.3:8301", 8);
+  expect(words.reading(viewOf(listing("10.1.0.1:8301", 8), other))).toBe(`--from consul.example ${key}`);
+  for (const seed of [listing("10.1.0.1:8301", 4), listing("10.1.0.1:8301", 8, true)])
+    expect(words.reading(viewOf(seed, other))).toBe(`--from 10.1.0.3:8301 ${key}`);
+});
+
+it("asks the same API again, without the login in its address, and a gossip port where only that will do", () => {
+  const api = { plane: "lan", cidr: [], http: "https://ops:hush@c:8501", tokenFile: "t" } as const;
+  const words = new PoolWords(undefined, api);
+  expect(words.reading(viewOf())).toBe("--http https://c:8501 --token-file t");
+  expect(words.gossip(viewOf())).toBe("--from HOST:PORT");
+});

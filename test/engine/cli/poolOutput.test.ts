@@ -1,0 +1,83 @@
+/** A pool as `observe` prints it. */
+import { expect, it } from "vitest";
+import { eventText, findingLines, poolJson, poolText, verdictLines } from "../../../engine/cli/poolOutput.ts";
+import { samplePool } from "../../webview/samplePool.ts";
+
+it("says which members are servers, and what they run", () => {
+  expect(poolText(samplePool(5))).toMatchInlineSnapshot(`
+    "NAME    ADDRESS        STATE    ROLE    BUILD  DC   INC
+    edge-1  10.2.0.4:8301  alive    client  1.8.7  dc2  9
+    srv-1   10.1.0.0:8301  alive    server  1.8.7  dc1  12
+    srv-2   10.1.0.1:8301  suspect  server  1.8.7  dc1  5
+    srv-3   10.1.0.2:8301  alive    server  1.8.7  dc1  4
+    web-1   10.1.0.3:8301  alive    client  1.8.7  dc1  2"
+  `);
+});
+
+it("leaves out what no member tells, and an incarnation that nobody told", () => {
+  const pool = samplePool(2);
+  const columns = { ...pool.columns, incarnation: new Uint32Array(2) };
+  const view = { ...pool, columns, tagSets: pool.tagSets.map(() => []) };
+  expect(poolText(view)).toMatchInlineSnapshot(`
+    "NAME   ADDRESS        STATE  DC   INC
+    srv-1  10.1.0.0:8301  alive  dc1  -
+    srv-2  10.1.0.1:8301  alive  dc1  -"
+  `);
+  expect(poolJson(view)).toMatchObject({ members: [{ incarnation: null }, { incarnation: null }] });
+});
+
+it("tells what happened to the pool as a whole in a sentence", () => {
+  const event = { atMs: 0, member: "", by: "10.1.0.4:8301", incarnation: 0, detail: "it answers again." };
+  expect(eventText({ ...event, kind: "poolAnswers" }, "text")).toBe(
+    "1970-01-01T00:00:00.000Z  poolAnswers  it answers again.",
+  );
+});
+
+it("tells of a mix how certain it is, who came, since when, and the first safe step", () => {
+  const finding = {
+    id: "mix/P/",
+    kind: "P",
+    certainty: "certain",
+    sentence: "2 members of another pool joined this pool of 3: two pools merged.",
+    evidence: [],
+    toBeCertain: "",
+    firstStep: "Don't apply firewall rules yet.",
+    members: ["b1", "b2"],
+    sinceMs: 1_000,
+  } as const;
+  const event = { atMs: 9_000, kind: "mixFound", member: "b1", by: "", incarnation: 0 } as const;
+  const told = { ...event, detail: finding.sentence, finding: finding.id };
+  expect(eventText(told, "text", "", finding)).toBe(
+    `1970-01-01T00:00:09.000Z  mixFound  certain: ${finding.sentence} (b1 and b2, since 1970-01-01T00:00:01.000Z)  First safe step: Don't apply firewall rules yet.`,
+  );
+  expect(JSON.parse(eventText(told, "json", "", finding))).toMatchObject({
+    event: { kind: "mixFound", member: "b1", detail: finding.sentence },
+    finding: {
+      certainty: "certain",
+      members: ["b1", "b2"],
+      sinceMs: 1_000,
+      firstStep: "Don't apply firewall rules yet.",
+    },
+  });
+});
+
+it("gives an all-clear only for a whole list without a merge", () => {
+  const pool = { ...samplePool(4), findings: [], problems: [] };
+  expect(verdictLines(pool).join("")).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
+  const vantages = pool.vantages.map((vantage) => ({ ...vantage, partial: "ACLs hide members" }));
+  expect(verdictLines({ ...pool, vantages }).join("")).toMatch(/^Can't tell/);
+  const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
+  expect(verdictLines({ ...pool, problems }).join("")).toMatch(/^Can't tell/);
+});
+
+it("has the owners asked before the first step, where two sides may be meant as one pool", () => {
+  const finding = { kind: "P", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
+  expect(findingLines([{ ...finding, needsLanes: true }]).slice(2)).toEqual([
+    expect.stringMatching(/^ {2}Do first {2}Find out whether/),
+    "  If not    Cut.",
+  ]);
+  expect(findingLines([{ ...finding, toBeCertain: "look" }]).slice(2)).toEqual([
+    "  Do first  Cut.",
+    "  Confirm   Look.",
+  ]);
+});

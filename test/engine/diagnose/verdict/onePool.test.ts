@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/mix.ts";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
+import { worded } from "../../../support/worded.ts";
+
+function member(name: string, ip: string, status: ListedMember["status"] = "alive"): ListedMember {
+  return { name, ip, port: 8301, status, tags: [], versions: [1, 5, 2, 2, 5, 4] };
+}
+
+/** The pool as the member called `self` lists it. */
+function listOf(self: string, ...members: ListedMember[]): NamedPool {
+  const name = `${members.find((each) => each.name === self)?.ip ?? ""}:8301`;
+  const observer = new Observer({
+    id: name,
+    name,
+    kind: "consul",
+    plane: "lan",
+    environment: "unknown",
+    attach: "api",
+    encrypted: false,
+  });
+  observer.handleReading(1_000, {
+    vantage: name,
+    self,
+    members,
+    partial: undefined,
+    isEncrypted: false,
+    problems: [],
+    raft: undefined,
+    coordinates: [],
+  });
+  return { name, view: observer.ledger.snapshot(1_000) };
+}
+
+const [A, B] = [member("a", "10.1.0.4"), member("b", "10.2.0.4")];
+
+it("two pools whose named members list each other are one, for certain", () => {
+  expect(worded(onePool(listOf("a", A, B), listOf("b", B, A)))).toMatchObject({
+    certainty: "certain",
+    sentence: "10.1.0.4:8301 and 10.2.0.4:8301 are one pool: each lists the other as alive.",
+  });
+});
+
+it.each([
+  ["know nothing of each other", listOf("a", A), listOf("b", B)],
+  ["are known on one side only", listOf("a", A, B), listOf("b", B)],
+  ["have failed to each other", listOf("a", A, member("b", B.ip, "failed")), listOf("b", B, A)],
+  ["only share a name", listOf("a", A, member("b", "10.1.0.9")), listOf("b", B, A)],
+])("pools whose named members %s are not called one", (_, a, b) => {
+  expect(onePool(a, b)).toBeUndefined();
+});

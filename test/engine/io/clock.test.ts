@@ -1,0 +1,19 @@
+import { expect, it } from "vitest";
+import { WallClock } from "../../../engine/io/clock.ts";
+
+it("knows the hour after a sleep in which the counting clock stood still, and never goes back", () => {
+  let [counted, calendar] = [10, 1_000_000];
+  const clock = new WallClock(
+    () => counted,
+    () => calendar,
+  );
+  const after = (countedMs: number, calendarMs: number): number => {
+    [counted, calendar] = [counted + countedMs, calendar + calendarMs];
+    return clock.ms;
+  };
+  expect(after(0.25, 0)).toBe(1_000_000.25);
+  expect(after(5_000, 5_003)).toBe(1_005_000.25);
+  const woken = after(5, 3_600_000);
+  expect(woken).toBe(calendar);
+  expect(after(1_000, -60_000)).toBe(woken + 1_000);
+});

@@ -1,0 +1,52 @@
+/** Which changes of a member make an event, and which happened before we heard of it. */
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/sentence.ts";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
+import type { PoolInfo } from "../../../../engine/view/view.ts";
+
+const INFO: PoolInfo = {
+  id: "p",
+  name: "p",
+  kind: "serf",
+  plane: "lan",
+  environment: "unknown",
+  attach: "api",
+  encrypted: false,
+};
+
+function news(observer: Observer, atMs: number, members: Readonly<Record<string, SerfStatus>>): string[] {
+  const listed = Object.entries(members).map(([name, status]): ListedMember => {
+    return { name, ip: "10.0.0.1", port: 7946, status, tags: [], versions: [1, 5, 2, 2, 5, 4] };
+  });
+  observer.handleReading(atMs, {
+    vantage: "10.0.0.1:7373",
+    self: "a",
+    members: listed,
+    partial: undefined,
+    isEncrypted: false,
+    problems: [],
+    raft: undefined,
+    coordinates: [],
+  });
+  return observer.ledger
+    .takeEvents()
+    .map(({ kind, member, detail }) => `${kind} ${member}${detail === "" ? "" : `, ${textOf(detail)}`}`);
+}
+
+it("reports no leave of a member that had left before we heard of it", () => {
+  const observer = new Observer(INFO);
+  expect(news(observer, 1_000, { a: "alive" })).toEqual(["memberJoined a"]);
+  expect(news(observer, 2_000, { a: "alive", web: "left", db: "failed" })).toEqual([
+    "memberFailed db, had failed before it first appeared",
+  ]);
+  expect(news(observer, 3_000, { a: "alive", web: "alive", db: "failed" })).toEqual(["memberJoined web"]);
+  expect(news(observer, 4_000, { a: "alive", web: "left", db: "failed" })).toEqual(["memberLeft web"]);
+});
+
+it("reports no second leave of a reaped member when another pool still remembers it", () => {
+  const observer = new Observer(INFO);
+  news(observer, 1_000, { a: "alive", web: "left" });
+  expect(news(observer, 2_000, { a: "alive" })).toEqual(["memberReaped web"]);
+  expect(news(observer, 3_000, { a: "alive", web: "left" })).toEqual([]);
+});

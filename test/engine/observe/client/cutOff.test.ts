@@ -1,0 +1,99 @@
+/** A guest that still reaches both sides of a cut shows one side, and keeps apart what the other one says. */
+import { expect, it } from "vitest";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { memberRow, stateOf, type PoolInfo } from "../../../../engine/view/view.ts";
+import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
+import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
+import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
+
+const INFO: PoolInfo = {
+  id: "p",
+  name: "p",
+  kind: "serf",
+  plane: "lan",
+  environment: "unknown",
+  attach: "shadow",
+  encrypted: false,
+};
+const NAMES = ["a1", "a2", "b1", "b2"];
+const addressOf = (name: string): string => `10.${name.startsWith("a") ? 1 : 2}.0.${name.slice(1)}`;
+
+class Pool {
+  readonly observer = new Observer(INFO);
+  private nowMs = 0;
+
+  /** The member's whole list; those in `dead` are dead in it. */
+  answers(from: string, dead: readonly string[]): this {
+    const nodes = NAMES.map((name): PushPullNode => {
+      const state = dead.includes(name) ? "dead" : "alive";
+      const place = { ip: addressOf(name), port: 7946, meta: new Uint8Array(0) };
+      return { name, ...place, incarnation: 1, state, versions: [1, 5, 2, 2, 5, 4] };
+    });
+    const rows = decodePushPullColumns(
+      encodePushPull({ kind: "pushPull", join: false, nodes, userState: new Uint8Array(0) }),
+    );
+    if (!rows.ok) throw new Error(rows.error.message);
+    this.observer.handleState((this.nowMs += 1_000), `${addressOf(from)}:7946`, rows.value, undefined);
+    return this;
+  }
+
+  /** `a1 alive, …`. */
+  get shown(): string {
+    const view = this.observer.ledger.snapshot(this.nowMs);
+    return NAMES.map((_, id) => memberRow(view, id))
+      .map(({ name, state }) => `${name} ${state}`)
+      .join(", ");
+  }
+
+  /** What one member's own list says about another member. */
+  said(by: string, of: string): string {
+    const view = this.observer.ledger.snapshot(this.nowMs);
+    const vantage = view.vantages.find(({ address }) => address === `${addressOf(by)}:7946`);
+    return stateOf(vantage?.states[NAMES.indexOf(of)]);
+  }
+}
+
+const CUT = "a1 alive, a2 alive, b1 failed, b2 failed";
+
+it("shows the side of the first member that answered, whoever speaks last", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", []);
+  pool.answers("a1", ["b1", "b2"]).answers("b1", ["a1", "a2"]);
+  expect(pool.shown).toBe(CUT);
+  expect([pool.said("a2", "b1"), pool.said("a1", "b1"), pool.said("b1", "a1")]).toEqual([
+    "unknown",
+    "failed",
+    "failed",
+  ]);
+});
+
+it("takes back what the other side said before the cut was noticed", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]);
+  expect(pool.shown).toBe("a1 alive, a2 failed, b1 alive, b2 alive");
+  pool.answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
+  expect(pool.shown).toBe(CUT);
+});
+
+it("takes back a suspicion too, but not one of its own side", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", []);
+  for (const [from, node] of [
+    ["b1", "a2"],
+    ["a1", "b2"],
+  ] as const)
+    pool.observer.handleGossip(2_000, `${addressOf("a1")}:7946`, {
+      kind: "suspect",
+      from,
+      node,
+      incarnation: 1,
+    });
+  expect(pool.shown).toBe("a1 alive, a2 suspect, b1 alive, b2 suspect");
+  expect(pool.answers("b1", ["a1"]).answers("a1", ["b1"]).shown).toBe(
+    "a1 alive, a2 alive, b1 failed, b2 suspect",
+  );
+});
+
+it("goes on with another member's view when the first one no longer answers", () => {
+  const pool = new Pool().answers("a1", []).answers("a2", []);
+  const problem = { kind: "noListener", message: "gone", advice: "" } as const;
+  pool.observer.vantageFailed(1, `${addressOf("a1")}:7946`, problem);
+  expect(pool.answers("a2", ["a1"]).shown).toBe("a1 failed, a2 alive, b1 alive, b2 alive");
+});

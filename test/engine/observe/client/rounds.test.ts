@@ -1,0 +1,63 @@
+/** Which members a guest goes on asking although others list them as dead. */
+import { expect, it } from "vitest";
+import { SeededRandom } from "../../../../engine/base/random.ts";
+import { GuestDoor } from "../../../../engine/observe/client/door.ts";
+import { Rounds } from "../../../../engine/observe/client/rounds.ts";
+import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
+import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
+import {
+  decodePushPullColumns,
+  type PushPullColumns,
+} from "../../../../engine/protocol/wire/pushPullColumns.ts";
+
+const SEED = { ip: "10.1.0.1", port: 7946 };
+const OTHER = { ip: "10.2.0.1", port: 7946 };
+
+function answer(states: Readonly<Record<string, PushPullNode["state"]>>): PushPullColumns {
+  const nodes = Object.entries(states).map(([name, state]): PushPullNode => {
+    const place = name === "a" ? SEED : OTHER;
+    return { name, ...place, state, meta: new Uint8Array(0), incarnation: 1, versions: [1, 5, 2, 2, 5, 4] };
+  });
+  const rows = decodePushPullColumns(
+    encodePushPull({ kind: "pushPull", join: false, nodes, userState: new Uint8Array(0) }),
+  );
+  if (!rows.ok) throw new Error(rows.error.message);
+  return rows.value;
+}
+
+/** Addresses in the order in which they are asked, one a minute. */
+function asked(rounds: Rounds, fromMinute: number): string[] {
+  return [0, 1].flatMap((i) => rounds.nextToRead((fromMinute + i) * 60_000, 5_000)?.text ?? []);
+}
+
+it("a member that answers from behind a cut is asked and found until it is silent", () => {
+  const door = new GuestDoor({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const rounds = new Rounds(door, SEED, new SeededRandom(1));
+  rounds.learn(answer({ a: "alive", b: "alive" }));
+  const other = door.admit(OTHER);
+  if (typeof other === "string") throw new Error(other);
+  rounds.answered(other);
+  rounds.learn(answer({ a: "alive", b: "dead" }));
+  rounds.learn(answer({ a: "alive" }));
+  expect(asked(rounds, 1).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
+  expect(typeof rounds.find("b")).toBe("object");
+  for (let silence = 0; silence < 4; silence += 1) rounds.failed(other, 0, false);
+  rounds.learn(answer({ a: "alive" }));
+  expect(asked(rounds, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
+  expect(rounds.find("b")).toContain("no member is called");
+});
+
+it("a member that left in order is not asked again while others answer", () => {
+  const door = new GuestDoor({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const rounds = new Rounds(door, SEED, new SeededRandom(1));
+  const [seed, other] = [door.admit(SEED), door.admit(OTHER)];
+  if (typeof seed === "string" || typeof other === "string") throw new Error("not admitted");
+  rounds.learn(answer({ a: "alive", b: "alive" }));
+  rounds.answered(seed);
+  rounds.answered(other);
+  rounds.learn(answer({ a: "left", b: "alive" }));
+  rounds.failed(seed, 0, false);
+  expect(asked(rounds, 10)).toEqual(["10.2.0.1:7946", "10.2.0.1:7946"]);
+  rounds.failed(other, 0, false);
+  expect(asked(rounds, 20).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
+});

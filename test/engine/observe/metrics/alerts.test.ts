@@ -1,0 +1,45 @@
+/** Our alerts and our dashboard use only metrics that are served. What they say is tried in `test/platforms`. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
+import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
+import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
+import { samplePool } from "../../../webview/samplePool.ts";
+import { readOpenMetrics } from "./readOpenMetrics.ts";
+
+interface AlertFile {
+  readonly groups: readonly {
+    readonly rules: readonly { readonly alert: string; readonly expr: string }[];
+  }[];
+}
+
+const { groups } = parse(readFileSync("engine/observe/metrics/alerts.yml", "utf8")) as AlertFile;
+const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {
+  readonly panels: readonly {
+    readonly title: string;
+    readonly targets: readonly { readonly expr: string }[];
+  }[];
+};
+const panelQueries = panels.flatMap(({ title, targets }) =>
+  targets.map(({ expr }) => ({ alert: title, expr })),
+);
+const peer = { id: "a", node: "a", address: "10.1.0.1:8300", voter: true, leader: true };
+const view = { ...samplePool(500), raft: [{ vantage: "a", readAtMs: 0, peers: [peer] }] };
+const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
+const served = [...readOpenMetrics(expositionText(poolFamilies([reading]))).values()].flatMap(
+  ({ samples }) => samples,
+);
+
+it.each([...groups.flatMap(({ rules }) => rules), ...panelQueries])(
+  "$alert asks for what is served",
+  ({ expr }) => {
+    const asked = [...expr.matchAll(/\b(lanekeeper_\w+)(?:\{([^}]*)\})?/g)];
+    expect(asked.length).toBeGreaterThan(0);
+    for (const [, name = "", matchers = ""] of asked) {
+      const found = served.find((sample) => sample.name === name);
+      expect(found, name).toBeDefined();
+      for (const [, label = ""] of matchers.matchAll(/(\w+)=/g)) expect(found?.labels).toHaveProperty(label);
+    }
+  },
+);

@@ -1,0 +1,280 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { formatCidr } from "../../../../engine/base/address.ts";
+import { textOf } from "../../../../engine/base/sentence.ts";
+import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
+import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
+import { GOSSIP_ONLY, trafficText } from "../../../../engine/remediate/firewall/ports.ts";
+import { assign, datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { droppedBy, type Policy, type PolicyOptions } from "../../../../engine/remediate/firewall/policy.ts";
+import { roster, member, mixedRoster, someRoster, someIp } from "./rosters.ts";
+
+const SIDES = datacenterSides("dc1", "dc2");
+
+function policyOf(of: Roster, options: Partial<PolicyOptions> = {}, sides = SIDES): Policy {
+  const policy = buildPolicy(of, sides, { ...CAREFUL, ...options });
+  if (!policy.ok) throw new Error(textOf(policy.error.message));
+  return policy.value;
+}
+
+function refusal(of: Roster, sides = SIDES): unknown {
+  const policy = buildPolicy(of, sides, CAREFUL);
+  return policy.ok
+    ? undefined
+    : { kind: policy.error.kind, members: policy.error.members.map(({ name }) => name) };
+}
+
+describe("a cut between two datacenters", () => {
+  it("drops on each side what the other side's addresses send to this side's own gossip ports", () => {
+    const shown = policyOf(mixedRoster()).statements.map(({ on, from, traffic }) => ({
+      on,
+      from: from.map(formatCidr).join(" "),
+      to: trafficText(traffic),
+    }));
+    expect(shown).toEqual([
+      { on: "a", from: "10.2.0.10/31", to: "tcp+udp to port 8301" },
+      { on: "a", from: "fd00:2::6/128", to: "tcp+udp to port 8301" },
+      { on: "b", from: "10.1.0.10/31 10.1.0.12/32", to: "tcp+udp to port 8301, 8311" },
+      { on: "b", from: "fd00:1::6/128", to: "tcp+udp to port 8301, 8311" },
+    ]);
+  });
+
+  it("leaves the WAN edge between the servers open, and their RPC, unless more was chosen", () => {
+    const wan = { at: "a", from: "10.2.0.10", protocol: "udp", port: 8302 } as const;
+    const rpc = { at: "a", from: "10.2.0.10", protocol: "tcp", port: 8300 } as const;
+    const careful = policyOf(mixedRoster());
+    expect([droppedBy(careful, wan), droppedBy(careful, rpc)]).toEqual([undefined, undefined]);
+    const wide = policyOf(mixedRoster(), { ports: { wan: true, serverRpc: true, everything: false } });
+    expect(droppedBy(wide, wan)?.reason).toBe("WAN gossip of dc2 must not reach dc1.");
+    expect(droppedBy(wide, rpc)?.reason).toBe("Server RPC of dc2 must not reach dc1.");
+    expect(droppedBy(wide, { ...rpc, protocol: "udp" })).toBeUndefined();
+  });
+
+  it("drops everything between the two sides only when whole addresses were chosen, and says what that costs", () => {
+    const ports = { ...GOSSIP_ONLY, everything: true };
+    const ssh = { at: "a", from: "10.2.0.10", protocol: "tcp", port: 22 } as const;
+    expect(droppedBy(policyOf(mixedRoster()), ssh)).toBeUndefined();
+    const whole = policyOf(mixedRoster(), { ports, observerIps: ["10.2.0.11"] });
+    expect(droppedBy(whole, ssh)?.reason).toBe("No packet of dc2 may reach dc1.");
+    expect(droppedBy(whole, { ...ssh, from: "10.2.0.99" })).toBeUndefined();
+    const warnings = whole.warnings.join("\n");
+    expect(warnings).toMatch(/lose every connection to each other, including SSH.*WAN federation/);
+    expect(warnings).toContain(
+      "The address of your machine, 10.2.0.11, is in dc2: you lose SSH to the hosts of dc1",
+    );
+  });
+
+  it("never drops what a side sends to itself, and always what crosses to a member's own port", () => {
+    fc.assert(
+      fc.property(someRoster, (random) => {
+        const policy = policyOf(random);
+        const side = (datacenter: string) => (datacenter === "dc1" ? "a" : "b");
+        for (const to of random.members) {
+          for (const from of random.members) {
+            const packet = {
+              at: side(to.datacenter),
+              from: from.ip,
+              protocol: "udp",
+              port: to.port,
+            } as const;
+            const isOwn = from.datacenter === to.datacenter;
+            const isSameFamily = from.ip.includes(":") === to.ip.includes(":");
+            if (isOwn) expect(droppedBy(policy, packet)).toBeUndefined();
+            else if (isSameFamily) expect(droppedBy(policy, packet)).toBeDefined();
+          }
+        }
+      }),
+    );
+  });
+
+  it("never drops what comes from an address of nobody in the pool", () => {
+    fc.assert(
+      fc.property(someRoster, someIp, fc.constantFrom("a" as const, "b" as const), (random, from, at) => {
+        fc.pre(!random.members.some(({ ip }) => ip === from));
+        for (const port of [8301, 7946]) {
+          expect(droppedBy(policyOf(random), { at, from, protocol: "tcp", port })).toBeUndefined();
+        }
+      }),
+    );
+  });
+
+  it("keeps its name when members come and go, and tells the versions apart", () => {
+    const before = policyOf(mixedRoster());
+    const after = policyOf({ ...mixedRoster(), members: mixedRoster().members.slice(0, 6) });
+    expect(after.id).toBe(before.id);
+    expect(after.revision).not.toBe(before.revision);
+    expect(before.id).toMatch(/^[a-z][a-z0-9_]{0,16}$/);
+  });
+
+  it("is one version in whatever order a pool lists its members", () => {
+    fc.assert(
+      fc.property(someRoster, (random) => {
+        const turned = { ...random, members: [...random.members].reverse() };
+        expect(policyOf(turned).revision).toBe(policyOf(random).revision);
+      }),
+    );
+  });
+});
+
+describe("a cut is refused, and nothing guessed,", () => {
+  it("while a member has no side", () => {
+    const odd = member({ id: 7, name: "odd", ip: "10.3.0.1" });
+    const third = member({ id: 8, name: "third", ip: "10.3.0.2", datacenter: "dc3" });
+    const all = roster([...mixedRoster().members, odd, third]);
+    expect(refusal(all)).toEqual({ kind: "unassigned", members: ["odd", "third"] });
+    expect(refusal(all, assign(assign(SIDES, [7], "b"), [8], "apart"))).toBeUndefined();
+    expect(policyOf(all, {}, assign(assign(SIDES, [7], "b"), [8], "apart")).warnings.join()).toContain(
+      "third is on neither side, as you chose",
+    );
+  });
+
+  it("when one address is on both sides", () => {
+    const twin = member({ id: 7, name: "old-web", ip: "10.1.0.11", datacenter: "dc2", state: "left" });
+    expect(refusal(roster([...mixedRoster().members, twin]))).toEqual({
+      kind: "sharedAddress",
+      members: ["old-web"],
+    });
+  });
+
+  it("when LAN and WAN of one datacenter are mingled, since that would take servers out of Raft", () => {
+    const mingled = member({
+      id: 7,
+      name: "srv-1.dc1",
+      ip: "10.1.0.10",
+      datacenter: "dc1",
+      port: 8302,
+      isServer: true,
+    });
+    expect(refusal(roster([...mixedRoster().members, mingled]))).toEqual({
+      kind: "mingled",
+      members: ["srv-1.dc1"],
+    });
+  });
+
+  it("when a side is empty", () => {
+    expect(refusal(mixedRoster(), datacenterSides("dc1", "dc9"))).toEqual({
+      kind: "unassigned",
+      members: ["srv-9", "edge-1", "edge-6"],
+    });
+    expect(refusal(mixedRoster(), { ...datacenterSides("dc1", "dc9"), rest: "a" })).toEqual({
+      kind: "emptySide",
+      members: [],
+    });
+  });
+
+  it("when the sides have no address family in common", () => {
+    const apart = [
+      member({ id: 0, name: "four", ip: "10.1.0.1", datacenter: "dc1" }),
+      member({ id: 1, name: "six", ip: "fd00::1", datacenter: "dc2" }),
+    ];
+    expect(refusal(roster(apart))).toEqual({ kind: "noCommonFamily", members: [] });
+  });
+
+  it("when somebody put members on both sides, until they are assigned again", () => {
+    const both = { ...SIDES, a: { ...SIDES.a, members: [1] }, b: { ...SIDES.b, members: [1] } };
+    expect(refusal(mixedRoster(), both)).toEqual({ kind: "contested", members: ["web-1"] });
+    expect(refusal(mixedRoster(), assign(both, [1], "a"))).toBeUndefined();
+  });
+});
+
+describe("a warning is given", () => {
+  it("when members of the sides advertise different families, until both addresses of each are known", () => {
+    const [four, six, own] = [
+      member({ id: 0, name: "four", ip: "10.1.0.1", datacenter: "dc1" }),
+      member({ id: 1, name: "six", ip: "fd00:2::1", datacenter: "dc2" }),
+      member({ id: 2, name: "four-2", ip: "10.2.0.1", datacenter: "dc2" }),
+    ];
+    const warnings = (...more: RosterMember[]): string =>
+      policyOf(roster([four, six, own, ...more])).warnings.join();
+    expect(warnings()).toContain("advertise only IPv6 (four, six)");
+    const others = [
+      { ...four, id: 3, ip: "fd00:1::1" },
+      { ...six, id: 4, ip: "10.2.0.9" },
+    ];
+    expect(warnings(...others)).toBe("");
+  });
+
+  it("when a name stands at two addresses of one family, which may be two machines", () => {
+    const moved = member({ id: 9, name: "web-1", ip: "10.1.0.99", datacenter: "dc1" });
+    const { warnings } = policyOf(roster([...mixedRoster().members, moved]));
+    expect(warnings.join()).toContain("web-1 of dc1 is listed at 10.1.0.11 and 10.1.0.99");
+  });
+
+  it("when the asking machine stands in a side", () => {
+    const { warnings } = policyOf(mixedRoster(), { observerIps: ["10.2.0.11", "10.9.0.1"] });
+    expect(warnings).toContain(
+      "The address of your machine, 10.2.0.11, is in dc2: what you send to the gossip ports of dc1 is dropped too. SSH still works.",
+    );
+  });
+
+  it("when the list of members was filtered, before all others", () => {
+    const { warnings } = policyOf({ ...mixedRoster(), isPartial: true });
+    expect(warnings[0]).toContain("A single missing member keeps the pools connected");
+  });
+
+  it("when members of one side share an address", () => {
+    const shared = ["x", "y"].map((name, index) =>
+      member({ id: 7 + index, name, ip: "10.2.0.99", datacenter: "dc2" }),
+    );
+    expect(policyOf(roster([...mixedRoster().members, ...shared])).warnings.join()).toContain(
+      "2 members of dc2 share 10.2.0.99 (x, y)",
+    );
+  });
+
+  it("when both sides have servers of one datacenter name: Raft may be merged", () => {
+    const servers = [1, 2].map((subnet) =>
+      member({
+        id: subnet,
+        name: `s${subnet}`,
+        ip: `10.${subnet}.0.1`,
+        datacenter: "dc1",
+        isServer: true,
+        rpcPort: 8300,
+      }),
+    );
+    const sides = membersAgainstRest("these", [2]);
+    expect(policyOf(roster(servers), {}, sides).warnings[0]).toContain("Raft may be merged");
+    for (const more of [{ serverRpc: true }, { everything: true }]) {
+      const ports = { ...GOSSIP_ONLY, ...more };
+      expect(buildPolicy(roster(servers), sides, { ...CAREFUL, ports })).toMatchObject({
+        ok: false,
+        error: { kind: "raftMerged" },
+      });
+    }
+    const ports = { ...GOSSIP_ONLY, serverRpc: true };
+    expect(policyOf(roster(servers), { ports, raftIsApart: true }, sides).warnings).toEqual([]);
+  });
+
+  it("when a WAN pool is cut: that un-federates", () => {
+    expect(policyOf({ ...mixedRoster(), plane: "wan" }).warnings[0]).toContain(
+      "end the federation of the two datacenters",
+    );
+  });
+
+  it("in Nomad's words for its servers", () => {
+    const server = { isServer: true, port: 4648, rpcPort: 4647 };
+    const regions = (...names: readonly string[]): Roster =>
+      roster(
+        names.map((datacenter, id) =>
+          member({ ...server, id, name: `s${id}.${datacenter}`, ip: `10.${id}.0.1`, datacenter }),
+        ),
+        { kind: "nomad", plane: "wan" },
+      );
+    const sides = membersAgainstRest("these", [1]);
+    expect(policyOf(regions("eu", "us"), {}, sides).warnings).toEqual([
+      expect.stringContaining("end the federation of the two regions"),
+    ]);
+    expect(policyOf(regions("global", "global"), {}, sides).warnings).toEqual([
+      expect.stringMatching(
+        /one region, so Raft may be merged. First run `nomad operator raft list-peers -stale`/,
+      ),
+    ]);
+  });
+
+  it("when a LAN port of some is the WAN port of others", () => {
+    const odd = member({ id: 7, name: "odd", ip: "10.1.0.77", datacenter: "dc1", port: 8302 });
+    expect(policyOf(roster([...mixedRoster().members, odd])).warnings.join()).toContain(
+      "block WAN gossip to srv-1",
+    );
+  });
+});

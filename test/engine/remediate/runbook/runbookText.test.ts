@@ -1,0 +1,59 @@
+/** The record that people read: what is to be done now, what was seen, and no markup from foreign names. */
+import { describe, expect, it } from "vitest";
+import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { openCase } from "../../../../engine/remediate/runbook/case.ts";
+import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
+import type { Observation } from "../../../../engine/remediate/runbook/observation.ts";
+import { boardOf, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookMarkdown, stepText } from "../../../../engine/remediate/runbook/runbookText.ts";
+import { roster, member, mixedRoster } from "../firewall/rosters.ts";
+
+const NOW = Date.UTC(2026, 10, 25, 7);
+
+function opened(of = mixedRoster()): Journal {
+  const found = openCase(of, datacenterSides("dc1", "dc2"), {
+    dialect: "nftables",
+    findings: [{ kind: "P", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
+    nowMs: NOW,
+  });
+  if (!found.ok) throw new Error(found.error);
+  return openJournal(found.value, NOW);
+}
+
+function seenBy({ case: { members } }: Journal, atMs: number): Observation {
+  const lists = members.map(({ id }) => ({ agent: id, atMs, stateOf: () => "alive" as const }));
+  return { atMs, lists, raft: [], newcomers: [], returns: [] };
+}
+
+describe("the record", () => {
+  it("says the kind, the findings, every step and what is to be run now", () => {
+    const frozen = stated(opened(), { step: "freeze", what: "done" }, NOW);
+    const seen = seenBy(frozen, NOW + 1_000);
+    const journal = observe(frozen, seen, NOW + 2_000);
+    const board = boardOf(journal, seen, NOW + 2_000);
+    const commands = board.actions.flatMap((action) => {
+      const made = commandsOf({ journal, seen, nowMs: NOW + 2_000 }, action);
+      return made.ok ? [made.value] : [];
+    });
+    const text = runbookMarkdown(journal, board, commands, NOW + 2_000);
+    expect(text).toContain("**Merged pools, Raft separate** (certain)");
+    expect(text).toContain("- dc2 is alive in the list of dc1");
+    expect(text).toContain("- [x] **1. Remove what rejoins the pools**, done 2026-11-25 07:00:02Z");
+    expect(text).toContain("- [ ] **4. Isolate**, now");
+    expect(text).toContain("- [ ] **5. Wait until failed**\n");
+    expect(text).toContain("  - Takes: 35 s to 1 min 28 s");
+    expect(text).toContain("~~~sh\nsh rules.sh check\n");
+    expect(stepText(journal, board, commands, NOW + 2_000)).toContain("Step 4 of 10: Isolate");
+  });
+
+  it("shows foreign names as they are, not as markup", () => {
+    const odd = roster([
+      ...mixedRoster().members,
+      member({ id: 7, name: "`x` | **b** <img>\n# h", ip: "10.2.0.99", datacenter: "dc2" }),
+    ]);
+    const journal = opened(odd);
+    const text = runbookMarkdown(journal, boardOf(journal, seenBy(journal, NOW), NOW), [], NOW);
+    expect(text).toContain("| \\`x\\` \\| \\*\\*b\\*\\* \\<img\\>\ufffd\\# h |");
+  });
+});

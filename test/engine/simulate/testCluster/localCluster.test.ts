@@ -1,0 +1,108 @@
+/** A cluster on real sockets: it is complete at once, can be watched as any pool, and recovers from faults. */
+import { afterEach, expect, it } from "vitest";
+import { attachCommands } from "../../../../engine/simulate/testCluster/status.ts";
+import {
+  startLocalCluster,
+  type LocalCluster,
+} from "../../../../engine/simulate/testCluster/socketRuntime.ts";
+import { beliefsOf } from "../../../../engine/view/beliefs.ts";
+import { memberRow } from "../../../../engine/view/view.ts";
+import { eventually } from "../../../support/agents/agents.ts";
+import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { specOf } from "./clusters.ts";
+
+const clusters: LocalCluster[] = [];
+afterEach(() => {
+  for (const cluster of clusters.splice(0)) cluster.end();
+});
+
+const OURS = { runs: "sockets", addressRange: `${LOOPBACK}.0.0/16` } as const;
+
+async function started(overrides = {}, options = {}): Promise<LocalCluster> {
+  const cluster = await startLocalCluster(specOf({ ...OURS, ...overrides }), options);
+  if (!cluster.ok) throw new Error(cluster.error);
+  clusters.push(cluster.value);
+  return cluster.value;
+}
+
+const THIRTY = {
+  datacenters: [
+    { name: "dc1", servers: 3, clients: 12 },
+    { name: "dc2", servers: 3, clients: 12 },
+  ],
+};
+
+it.each([
+  ["open", {}],
+  ["encrypted and labelled", { isEncrypted: true, label: "lab" }],
+])("30 members, %s, know each other when the start resolves", async (_, overrides) => {
+  const { cluster, isComplete } = await started({ ...THIRTY, ...overrides });
+  expect(isComplete).toBe(true);
+  const pools = [...cluster.pools.values()].map((pool) => pool.snapshot());
+  expect(pools.map(({ info, count, findings }) => [info.name, count, findings.length])).toEqual([
+    ["dc1 LAN", 15, 0],
+    ["dc2 LAN", 15, 0],
+    ["WAN", 6, 0],
+  ]);
+  const [dc1] = pools;
+  const viewed = dc1 === undefined ? [] : beliefsOf(dc1, 14);
+  expect(viewed).toHaveLength(15);
+  expect(new Set(viewed.map(({ state }) => state))).toEqual(new Set(["alive"]));
+});
+
+it("shows a killed member as suspected, then failed, and as alive again when that is undone", async () => {
+  const { cluster } = await started();
+  const pool = cluster.pools.get("lan/dc1");
+  cluster.inject({ fault: { kind: "kill", targets: ["dc1-client-2"] } });
+  const kinds = new Set<string>();
+  const stateOfIt = (): string | undefined => {
+    for (const { member, kind } of pool?.takeEvents() ?? []) if (member === "dc1-client-2") kinds.add(kind);
+    const view = pool?.snapshot();
+    if (view === undefined) return undefined;
+    return Array.from({ length: view.count }, (_, id) => memberRow(view, id)).find(
+      ({ name }) => name === "dc1-client-2",
+    )?.state;
+  };
+  await eventually("it to fail", () => Promise.resolve(stateOfIt() === "failed"));
+  expect([...kinds]).toEqual(expect.arrayContaining(["memberSuspected", "memberFailed"]));
+  cluster.faults.undoAll();
+  await eventually("it to come back", () => Promise.resolve(stateOfIt() === "alive"));
+});
+
+it("keeps two sides apart under a partition, datagrams and streams", async () => {
+  const datacenters = ["dc1", "dc2", "dc3"].map((name) => ({ name, servers: 1, clients: 0 }));
+  const { cluster } = await started({ product: "serf", datacenters });
+  const [a, b, c] = ["dc1-server-1", "dc2-server-1", "dc3-server-1"].map((name) => cluster.agent(name));
+  if (a === undefined || b === undefined || c === undefined) throw new Error("not all are there");
+  const knows = (name: string): boolean => a.nodes.get("lan")?.node.members.find(name) !== undefined;
+  cluster.inject({ fault: { kind: "partition", from: ["dc1"], to: ["dc2"], isOneWay: false } });
+  cluster.joinThrough(a, b);
+  // This join begins later; once it has worked, the first one would have worked too.
+  cluster.joinThrough(a, c);
+  await eventually("the one that is not cut off", () => Promise.resolve(knows("dc3-server-1")));
+  expect(knows("dc2-server-1")).toBe(false);
+  cluster.faults.undoAll();
+  cluster.joinThrough(a, b);
+  await eventually("the other one, once it may", () => Promise.resolve(knows("dc2-server-1")));
+});
+
+it("names the address that is taken", async () => {
+  await started();
+  const second = await startLocalCluster(specOf(OURS));
+  expect(second.ok ? "" : second.error).toContain(
+    `${LOOPBACK}.1.1:8301: another cluster or agent may be running there`,
+  );
+});
+
+it("runs on ports of 127.0.0.1 where there is no other address", async () => {
+  // They are the same for every cluster, so that this waits while another run has them.
+  const { cluster, isComplete } = await eventually("the ports to be free", () =>
+    started({}, { placing: "ports" }).catch(() => undefined),
+  );
+  expect(isComplete).toBe(true);
+  expect(cluster.agents[0]?.status.address).toBe("127.0.0.1:21000");
+  const [consul, serf] = attachCommands(cluster, "dc2", undefined).map(({ command }) => command);
+  expect(serf).toContain("-bind=127.0.0.1:20004 -rpc-addr=127.0.0.1:20005");
+  expect(consul).toContain("-bind=127.0.0.1 -client=127.0.0.1");
+  expect(consul).toContain("-serf-lan-port=20006 -http-port=20007");
+});

@@ -1,0 +1,203 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { LintService } from "../../../engine/workers/lintService.ts";
+import type { FileFindings, LintReply } from "../../../engine/lint/editor/lintProtocol.ts";
+import type { LivePool } from "../../../engine/lint/live/comparison.ts";
+import { eventually } from "../../support/agents/agents.ts";
+
+let folder: string;
+let replies: LintReply[];
+let service: LintService;
+
+beforeEach(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-service-"));
+  replies = [];
+  service = new LintService((reply) => replies.push(structuredClone(reply)));
+  write(
+    "dc1/a.hcl",
+    'datacenter = "dc1"\nserver = true\nbind_addr = "10.1.0.1"\nretry_join = ["10.1.0.2"]\n',
+  );
+  write(
+    "dc2/b.hcl",
+    'datacenter = "dc2"\nserver = true\nbind_addr = "10.2.0.1"\nretry_join = ["10.1.0.1"]\n',
+  );
+  await start();
+});
+
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function write(name: string, text: string): void {
+  mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+  writeFileSync(path.join(folder, name), text);
+}
+
+async function start(baseline = ""): Promise<void> {
+  const roots = [{ folder, prefix: "" }];
+  await service.handle({
+    kind: "start",
+    start: { roots, configFile: "lanekeeper.yaml", baseline, files: [] },
+  });
+  await nextRound();
+}
+
+async function nextRound(): Promise<void> {
+  const before = rounds();
+  await eventually("a round of linting", () => Promise.resolve(rounds() > before), 10_000);
+}
+
+function rounds(): number {
+  return replies.filter(({ kind }) => kind === "fleet").length;
+}
+
+/** What the editor has in the end: the last word on each file. */
+function shown(): Map<string, FileFindings> {
+  const files = new Map<string, FileFindings>();
+  for (const reply of replies)
+    if (reply.kind === "findings") for (const file of reply.files) files.set(file.path, file);
+  return files;
+}
+
+function rulesOf(name: string): string[] {
+  return (shown().get(name)?.findings ?? []).map(({ rule }) => rule);
+}
+
+it("reads the workspace and places each finding on its value", () => {
+  expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
+  const finding = shown()
+    .get("dc2/b.hcl")
+    ?.findings.find(({ rule }) => rule === "lan-join-other-datacenter");
+  expect(finding).toMatchObject({ line: 4, column: 16, endLine: 4, endColumn: 24 });
+  expect(finding?.related[0]).toMatchObject({ path: "dc1/a.hcl", line: 1 });
+});
+
+it("an edited document counts instead of its file, until it is closed", async () => {
+  const text = 'datacenter = "dc2"\nserver = true\nbind_addr = "10.2.0.1"\nretry_join = ["10.2.0.2"]\n';
+  void service.handle({ kind: "text", path: "dc2/b.hcl", text, version: 7 });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).not.toContain("lan-join-other-datacenter");
+  void service.handle({ kind: "read", path: "dc2/b.hcl" });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
+});
+
+it("findings carry the version of the document that they are about", async () => {
+  const text =
+    'datacenter = "dc2"\nserver = true\nbind_addr = "10.2.0.1"\nretry_join = ["10.1.0.1"]\n# more\n';
+  void service.handle({ kind: "text", path: "dc2/b.hcl", text, version: 8 });
+  await nextRound();
+  expect(shown().get("dc2/b.hcl")?.version).toBe(8);
+});
+
+it("a file that is gone takes its findings, and those about it, along", async () => {
+  void service.handle({ kind: "gone", path: "dc1/a.hcl" });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).not.toContain("lan-join-other-datacenter");
+});
+
+it("lanekeeper.yaml has the last word, also while it is edited", async () => {
+  const rules = "rules:\n  lan-join-other-datacenter: off\n";
+  void service.handle({ kind: "text", path: "lanekeeper.yaml", text: rules, version: 1 });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).not.toContain("lan-join-other-datacenter");
+  void service.handle({ kind: "text", path: "lanekeeper.yaml", text: "rule: x\n", version: 2 });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
+  expect(rulesOf("lanekeeper.yaml")).toEqual(["syntax"]);
+});
+
+it("a baseline hides what it knows, and nothing else", async () => {
+  await service.handle({ kind: "baseline", id: 1, add: undefined });
+  const reply = replies.find(({ kind }) => kind === "baseline");
+  write("known.json", reply?.kind === "baseline" ? reply.text : "");
+  await start("known.json");
+  expect(
+    [...shown().values()].flatMap(({ findings }) => findings.filter(({ severity }) => severity === "error")),
+  ).toEqual([]);
+  write("dc2/c.hcl", 'datacenter = "dc2"\nbind_addr = "10.2.0.9"\nretry_join = ["10.2.0.7:8302"]\n');
+  void service.handle({ kind: "read", path: "dc2/c.hcl" });
+  await nextRound();
+  expect(rulesOf("dc2/c.hcl")).toContain("lan-join-wan-port");
+});
+
+it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml and the baseline", async () => {
+  const rule = "differs-from-live-pool";
+  const seed = {
+    name: "t1",
+    ip: "10.1.0.2",
+    port: 8301,
+    state: "alive",
+    datacenter: "dc2",
+    lastSeenMs: 0,
+  } as const;
+  const pool: LivePool = {
+    id: "1",
+    name: "dc2 LAN",
+    plane: "lan",
+    atMs: 0,
+    isWhole: true,
+    askedOf: ["10.2.0.1:8301"],
+    keyFingerprints: [],
+    members: [seed],
+  };
+  await service.handle({ kind: "live", pools: [pool] });
+  await nextRound();
+  expect(rulesOf("dc1/a.hcl")).toContain(rule);
+  const text = readFileSync(path.join(folder, "dc1/a.hcl"), "utf8");
+  const excused = text.replace("retry_join", `# lanekeeper-disable-next-line ${rule}\nretry_join`);
+  void service.handle({ kind: "text", path: "dc1/a.hcl", text: excused, version: 1 });
+  await nextRound();
+  expect(rulesOf("dc1/a.hcl")).toEqual([]);
+  await service.handle({ kind: "live", pools: [] });
+  await nextRound();
+  expect(rulesOf("dc1/a.hcl")).toEqual([]);
+
+  void service.handle({ kind: "read", path: "dc1/a.hcl" });
+  void service.handle({ kind: "live", pools: [pool] });
+  void service.handle({ kind: "text", path: "lanekeeper.yaml", text: `rules: { ${rule}: off }`, version: 1 });
+  await nextRound();
+  expect(rulesOf("dc1/a.hcl")).toEqual([]);
+  void service.handle({ kind: "read", path: "lanekeeper.yaml" });
+  await nextRound();
+  const [finding] = shown().get("dc1/a.hcl")?.findings ?? [];
+  expect(finding?.rule).toBe(rule);
+  await service.handle({ kind: "baseline", id: 2, add: finding });
+  const reply = replies.find(({ kind }) => kind === "baseline");
+  write("known.json", reply?.kind === "baseline" ? reply.text : "");
+  await start("known.json");
+  expect(rulesOf("dc1/a.hcl")).toEqual([]);
+  expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
+});
+
+it("the choices of a finding are tried when they are asked for, and come with the places of their edits", async () => {
+  write("dc2/c.hcl", 'datacenter = "dc2"\nbind_addr = "10.2.0.9"\nretry_join = ["10.2.0.7:8302"]\n');
+  void service.handle({ kind: "read", path: "dc2/c.hcl" });
+  await nextRound();
+  const finding = shown()
+    .get("dc2/c.hcl")
+    ?.findings.find(({ rule }) => rule === "lan-join-wan-port");
+  expect(finding).not.toHaveProperty("choices");
+  await service.handle({
+    kind: "fixes",
+    id: 3,
+    path: "dc2/c.hcl",
+    findings: finding === undefined ? [] : [finding],
+  });
+  const reply = replies.find(({ kind }) => kind === "fixes");
+  const fixes = reply?.kind === "fixes" ? reply.fixes : [];
+  expect(fixes.map(({ fix }) => fix.title)).toEqual([
+    "It is an agent of this datacenter: use the LAN port 8301",
+  ]);
+  expect(fixes.flatMap(({ fix }) => fix.edits.map(({ path: file, line }) => [file, line - 1]))).toEqual([
+    ["dc2/c.hcl", 2],
+  ]);
+});
+
+it("answers what is known about a setting", async () => {
+  await service.handle({ kind: "hover", id: 4, path: "dc2/b.hcl", line: 0, column: 2 });
+  expect(replies.find(({ kind }) => kind === "hover")).toMatchObject({
+    id: 4,
+    hover: { title: "datacenter" },
+  });
+});
