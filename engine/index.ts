@@ -3,17 +3,17 @@ export { formatAddress, parseCidr, parseHostPort } from "./base/address.ts";
 export { unreachable } from "./base/assert.ts";
 export { keyFingerprint } from "./base/secret.ts";
 export { fail, ok, type Result } from "./base/result.ts";
-export { visible } from "./base/visible.ts";
+export { escapeControlChars } from "./base/controlChars.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
 export { parseApiUrl } from "./protocol/products/apiUrl.ts";
 export { NOMAD_PORTS } from "./protocol/products/agentFacts.ts";
-export type { Dialect, RuleFile } from "./remediate/firewall/dialect.ts";
+export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";
 export { rosterOfView, type Roster, type RosterMember } from "./remediate/firewall/roster.ts";
 export {
   assign,
   datacenterSides,
   membersAgainstRest,
-  metSides,
+  originSides,
   splitMembers,
   type SideKey,
   type SideRule,
@@ -27,7 +27,7 @@ export { endsIn, FOLDERS_IGNORED, LINTED_BEGINNINGS, LINTED_ENDINGS } from "./li
 export { livePool } from "./lint/live/comparison.ts";
 export { MeteredPool } from "./observe/metrics/poolMeter.ts";
 export { History } from "./observe/recording/history.ts";
-export type { TapeEntry } from "./observe/recording/tape.ts";
+export type { RecordedUpdate } from "./observe/recording/updateSink.ts";
 export type {
   RecordingCommand,
   RecordingReply,
@@ -36,12 +36,12 @@ export type {
 export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observe/client/admission.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { Confirmation } from "./diagnose/verdict/steps.ts";
-export { areOnePool } from "./diagnose/verdict/mix.ts";
+export { areOnePool } from "./diagnose/verdict/findMerges.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
 export type { Journal } from "./remediate/runbook/journal.ts";
 export type { IsolationRow, Observation } from "./remediate/runbook/observation.ts";
-export type { Board } from "./remediate/runbook/runbook.ts";
+export type { RunbookStatus } from "./remediate/runbook/runbook.ts";
 export type { PoolsRead } from "./remediate/runbook/runbookPools.ts";
 export type { ShownCommands } from "./remediate/runbook/commands.ts";
 export type { Action } from "./remediate/runbook/step.ts";

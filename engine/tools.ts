@@ -4,11 +4,11 @@
  */
 export { utcText } from "./base/time.ts";
 export { markdownSentence, markdownText } from "./base/markdown.ts";
-export { speak } from "./base/sentence.ts";
+export { setBundle } from "./base/message.ts";
 export { SCENARIO_CHOICES } from "./simulate/testCluster/scenarios/index.ts";
 export { explain } from "./diagnose/explain/explain.ts";
 export { explainMarkdown } from "./diagnose/explain/explainText.ts";
-export { dialectOf, DIALECTS } from "./remediate/firewall/formats/index.ts";
+export { firewallFormatOf, FIREWALL_FORMATS } from "./remediate/firewall/formats/index.ts";
 export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";
 export { setReadme } from "./remediate/runbook/ruleSet.ts";
 export { diagnose } from "./diagnose/verdict/diagnosis.ts";
@@ -38,7 +38,7 @@ export { listsSay } from "./remediate/runbook/isolationReport.ts";
 export { NOTHING_SEEN } from "./remediate/runbook/observation.ts";
 export { isCutStep, needsPerson, wordsThatCount } from "./remediate/runbook/runbook.ts";
 export { runIsolation } from "./remediate/runbook/isolation.ts";
-export { boardOf, isolated, observe, offer, resume, stated } from "./remediate/runbook/runbook.ts";
+export { runbookStatus, isolated, observe, offer, resume, stated } from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { casePlan, runbookView } from "./remediate/runbook/runbookView.ts";

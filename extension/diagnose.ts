@@ -2,7 +2,7 @@
 import path from "node:path";
 import * as vscode from "vscode";
 import type { Confirmation, Diagnosis } from "../engine/index.ts";
-import { say, t } from "../webview/l10n.ts";
+import { msg, t } from "../webview/l10n.ts";
 import { countText } from "../webview/words.ts";
 import { runCommandLine } from "./commandLine.ts";
 import { COMMANDS } from "./contributions.ts";
@@ -84,7 +84,7 @@ async function diagnoseText(
   const declared = lanes.map(parseLane).flatMap((lane) => (lane.ok ? [lane.value] : []));
   const { findings, unknowns, ...rest } = lanes.length === 0 ? plain : diagnose([source], declared);
   const here = (check: Confirmation): Confirmation =>
-    check === "lanes" ? say`run “Lanekeeper: Name the Pools and Diagnose Again…”` : check;
+    check === "lanes" ? msg`run “Lanekeeper: Name the Pools and Diagnose Again…”` : check;
   const page = diagnosisMarkdown({
     ...rest,
     findings: findings.map((finding) => ({ ...finding, checks: finding.checks.map(here) })),

@@ -1,6 +1,6 @@
 /** *Explain Log Line or Message*: what is selected in an editor or a terminal, explained on a page of its own. */
 import * as vscode from "vscode";
-import { joined, t, textOf } from "../webview/l10n.ts";
+import { joinMessages, t, textOf } from "../webview/l10n.ts";
 import { COMMANDS } from "./contributions.ts";
 import type { ReportPages } from "./documents.ts";
 import { onCommand } from "./log.ts";
@@ -75,7 +75,7 @@ async function provideHover(
   const [line] = explain(text).explained;
   if (line?.answer.kind !== "known") return undefined;
   const { means, todo } = line.answer.explanation;
-  const reasons = line.causes.map((cause) => joined([cause.means, cause.todo]));
+  const reasons = line.causes.map((cause) => joinMessages([cause.means, cause.todo]));
   const paragraphs = [means, ...reasons, t`What to do: ${todo}`];
   return new vscode.Hover(new vscode.MarkdownString(paragraphs.map(markdownSentence).join("\n\n")), range);
 }

@@ -4,7 +4,7 @@ import { edgeOfFinding, isCutNext, isTest, type FindingRow, type PoolView } from
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { isSameMix, urgentMixes } from "./mixes.ts";
+import { isSameMerge, urgentMerges } from "./mergeNotices.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import type { Clicked } from "./unmix/click.ts";
@@ -21,15 +21,15 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
     const { view } = session;
     if (view === undefined || isTest(view) || readSettings().mixNotices !== "notify") return;
     if (memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id)) return;
-    for (const mix of urgentMixes(view)) {
+    for (const mix of urgentMerges(view)) {
       const key = `${view.info.id}\n${mix.id}`;
       if (told.has(key)) continue;
       told.add(key);
       const others = sessions.list().flatMap((other) => (other === session ? [] : (other.view ?? [])));
-      if (others.some((other) => urgentMixes(other).length > 0 && isSameMix(view, mix, other))) continue;
+      if (others.some((other) => urgentMerges(other).length > 0 && isSameMerge(view, mix, other))) continue;
       setTimeout(() => {
         const now = sessions.list().includes(session) ? session.view : undefined;
-        const settled = now && urgentMixes(now).find(({ id }) => id === mix.id);
+        const settled = now && urgentMerges(now).find(({ id }) => id === mix.id);
         if (now !== undefined && settled !== undefined) void tell(now, settled, services, dashboards);
         else told.delete(key);
       }, SETTLE_MS);

@@ -1,7 +1,7 @@
 /** The URI handler. `links.ts` reads and follows links; this file lets it show pools, open files and ask the user. */
 import { isAbsolute } from "node:path";
 import * as vscode from "vscode";
-import { visible } from "../engine/index.ts";
+import { escapeControlChars } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
 import { followLink, readLink, type LinkGround } from "./links.ts";
@@ -37,13 +37,14 @@ function ground(sessions: Sessions, secrets: PoolSecrets, dashboards: Dashboards
     pools: [...attached, ...detached.map(({ id, name }) => ({ id, name, isAttached: false }))],
     showPool: (id) => void dashboards.open(id),
     mayObserve: (name) =>
-      agrees(t`A link points to ${visible(name)}, which isn't being observed.`, t`Observe…`),
+      agrees(t`A link points to ${escapeControlChars(name)}, which isn't being observed.`, t`Observe…`),
     observe: async (id) => {
       const known = detached.find((pool) => pool.id === id);
       const { observePool } = await import("./commands.ts");
       if (known !== undefined) await observePool(sessions, secrets, [], known);
     },
-    mayOpen: (file) => agrees(t`Open the recording ${visible(file)}? A link asks for it.`, t`Open`),
+    mayOpen: (file) =>
+      agrees(t`Open the recording ${escapeControlChars(file)}? A link asks for it.`, t`Open`),
     openFile: async (file) => {
       await vscode.commands.executeCommand("vscode.open", inWorkspace(file));
     },

@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import path from "node:path";
 import type * as threads from "node:worker_threads";
-import { t, spoken } from "../webview/l10n.ts";
+import { t, getBundle } from "../webview/l10n.ts";
 
 export class Thread<Command, Reply> {
   private readonly worker: threads.Worker;
@@ -18,7 +18,7 @@ export class Thread<Command, Reply> {
   ) {
     // Not imported: loading it would be a tenth of the activation.
     const { Worker } = createRequire(path.resolve(script))("node:worker_threads") as typeof threads;
-    this.worker = new Worker(script, { ...options, workerData: spoken() });
+    this.worker = new Worker(script, { ...options, workerData: getBundle() });
     let failure: string | undefined;
     this.worker.on("message", onReply);
     this.worker.on("error", (error) => (failure = error.message));

@@ -1,5 +1,5 @@
 /** Reads the translation that the extension wrote into the page's HTML. If there is none, all texts are English. */
-import { speak, type Bundle } from "./l10n.ts";
+import { setBundle, type Bundle } from "./l10n.ts";
 
 const words = document.getElementById("app")?.dataset["words"];
-if (words !== undefined) speak(JSON.parse(words) as Bundle);
+if (words !== undefined) setBundle(JSON.parse(words) as Bundle);

@@ -1,6 +1,6 @@
 /** Words that the pages share with VS Code's own views: states, how sure something is, counts, times, how a pool is. */
 import { edgeOfFinding } from "../engine/view/remediation.ts";
-import type { PoolMix, PoolStatus } from "../engine/view/poolStatus.ts";
+import type { PoolMerge, PoolStatus } from "../engine/view/poolStatus.ts";
 import { isRingView } from "../engine/view/ring.ts";
 import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";
 import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
@@ -54,11 +54,11 @@ export function countText(count: number, noun: Noun): string {
 export function statusText({ mix, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
   const silence = answeredAtMs === 0 ? t`no answer` : t`no answer for ${durationText(nowMs - answeredAtMs)}`;
   const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : [];
-  return [...(mix === undefined ? [] : [mixText(mix)]), ...answers].join(" · ");
+  return [...(mix === undefined ? [] : [mergeText(mix)]), ...answers].join(" · ");
 }
 
 /** `merged with dc2`, as seen from the pool. */
-function mixText({ certainty, isOver, sides }: PoolMix): string {
+function mergeText({ certainty, isOver, sides }: PoolMerge): string {
   const others = sides.slice(1).join(", ");
   if (isOver) return others === "" ? t`was merged` : t`was merged with ${others}`;
   switch (certainty) {

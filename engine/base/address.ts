@@ -2,7 +2,7 @@
 import ipaddr from "ipaddr.js";
 import { HIDDEN } from "./hideSecrets.ts";
 import { fail, ok, type Result } from "./result.ts";
-import { t } from "./sentence.ts";
+import { t } from "./message.ts";
 
 /** Where a socket listens: a canonical IP literal (IPv6 without brackets, v4-mapped shown as IPv4) and a port. */
 export interface Address {

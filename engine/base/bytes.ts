@@ -1,6 +1,6 @@
 /** Byte arrays: joined, compared, and converted to text and back without loss. */
 import { fail, ok, type Result } from "./result.ts";
-import { t } from "./sentence.ts";
+import { t } from "./message.ts";
 
 export const EMPTY_BYTES = new Uint8Array(0);
 

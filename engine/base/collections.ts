@@ -15,7 +15,7 @@ export function flattened<T, Part>(items: readonly T[], partsOf: (item: T) => re
 }
 
 /** Works it out once for each thing, which must never change: an agent, a fleet, a file's text. */
-export function remembered<K extends object, T>(of: (key: K) => T): (key: K) => T {
+export function memoize<K extends object, T>(of: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, { readonly value: T }>();
   return (key) => {
     let entry = known.get(key);
@@ -25,7 +25,7 @@ export function remembered<K extends object, T>(of: (key: K) => T): (key: K) => 
 }
 
 /** Works it out once for each text, and forgets all when it has `most` of them. */
-export function rememberedByText<T>(most: number, of: (text: string) => T): (text: string) => T {
+export function memoizeByText<T>(most: number, of: (text: string) => T): (text: string) => T {
   const known = new Map<string, { readonly value: T }>();
   return (text) => {
     let entry = known.get(text);
@@ -38,7 +38,7 @@ export function rememberedByText<T>(most: number, of: (text: string) => T): (tex
 }
 
 /** Works it out again only if the lists have other items than the last time. */
-export function rememberedLast<Lists extends (readonly unknown[])[], T>(
+export function memoizeLast<Lists extends (readonly unknown[])[], T>(
   of: (...lists: Lists) => T,
 ): (...lists: Lists) => T {
   let last: { readonly lists: Lists; readonly value: T } | undefined;
@@ -108,7 +108,7 @@ export class UnionFind {
 }
 
 /** Groups of items that all lead to each other, in the order of their first items. Kosaraju's two passes. */
-export function circlesOf<T>(items: readonly T[], next: (item: T) => Iterable<T>): T[][] {
+export function stronglyConnectedComponents<T>(items: readonly T[], next: (item: T) => Iterable<T>): T[][] {
   const into = new Map<T, T[]>(items.map((item) => [item, []]));
   const outOf = new Map(items.map((item) => [item, [...next(item)].filter((other) => into.has(other))]));
   for (const [item, others] of outOf) for (const other of others) into.get(other)?.push(item);

@@ -1,5 +1,5 @@
 /** Any JSON value, and its text for terminals and files. */
-import { isSentence, textOf } from "./sentence.ts";
+import { isSentence, textOf } from "./message.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
 export interface JsonObject {

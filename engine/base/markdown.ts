@@ -1,16 +1,16 @@
 /** Escapes foreign text for Markdown: a name or a log line must not become a link, an image or HTML. */
-import { textOf, type Words } from "./sentence.ts";
-import { visible } from "./visible.ts";
+import { textOf, type Message } from "./message.ts";
+import { escapeControlChars } from "./controlChars.ts";
 
 /** Escapes text so that Markdown shows it literally, also inside a table. */
-export function markdownText(words: Words): string {
-  return visible(textOf(words)).replace(/[\\`*_{}[\]<>#|~$&!]/g, "\\$&");
+export function markdownText(words: Message): string {
+  return escapeControlChars(textOf(words)).replace(/[\\`*_{}[\]<>#|~$&!]/g, "\\$&");
 }
 
 /** For our own sentences: keeps code spans, where escapes would be visible, and escapes everything else. */
-export function markdownSentence(words: Words): string {
+export function markdownSentence(words: Message): string {
   const parts = textOf(words).split(/((?<!`)`[^`]+`(?!`))/);
-  return parts.map((part, i) => (i % 2 === 1 ? visible(part) : markdownText(part))).join("");
+  return parts.map((part, i) => (i % 2 === 1 ? escapeControlChars(part) : markdownText(part))).join("");
 }
 
 /** Makes a code span. Escapes would be visible in it, so a longer fence protects the backticks of the text. */
@@ -18,5 +18,5 @@ export function markdownCode(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   const fence = "`".repeat(1 + Math.max(0, ...runs.map((run) => run.length)));
   const gap = runs.length === 0 ? "" : " ";
-  return `${fence}${gap}${visible(text)}${gap}${fence}`;
+  return `${fence}${gap}${escapeControlChars(text)}${gap}${fence}`;
 }

@@ -1,5 +1,5 @@
 /** What every reader of stored files says about one of a newer format, which it neither reads nor changes. */
-import { t } from "./sentence.ts";
+import { t } from "./message.ts";
 
 /** Undefined if this release, whose format is `known`, can read it. */
 export function newerFormat(version: unknown, known: number): string | undefined {

@@ -1,9 +1,9 @@
 /** Words for a shell. Names come from the network and may hold quotes, newlines or `$()`. */
 import { bytesFromText } from "./bytes.ts";
-import { visible } from "./visible.ts";
+import { escapeControlChars } from "./controlChars.ts";
 
 /** For a command that is printed to be copied: quoted only if the shell needs it. */
-export function typedWord(text: string): string {
+export function quoteIfNeeded(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : shellWord(text);
 }
 
@@ -14,11 +14,11 @@ export function typedWord(text: string): string {
 export function shellWord(text: string): string {
   const word = text.replaceAll("\0", "");
   // `$(…)` takes line ends away.
-  if (visible(word) === word || word.endsWith("\n")) return `'${word.replaceAll("'", "'\\''")}'`;
+  if (escapeControlChars(word) === word || word.endsWith("\n")) return `'${word.replaceAll("'", "'\\''")}'`;
   const written = Array.from(word, (character) => {
     if (character === "'") return "'\\''";
     if (character === "%" || character === "\\") return character + character;
-    return visible(character) === character ? character : octal(character);
+    return escapeControlChars(character) === character ? character : octal(character);
   });
   return `"$(printf '${written.join("")}')"`;
 }

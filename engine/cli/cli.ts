@@ -1,7 +1,7 @@
 /** The command line: reads argv and picks a command. Data goes to stdout, messages for people to stderr. */
 import { Command, Help, Option } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
-import { talk } from "./terminal.ts";
+import { exitWith } from "./terminal.ts";
 import { addExamples } from "./examples.ts";
 import { VERSION } from "../base/version.ts";
 
@@ -33,7 +33,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<{ addCommand(program: Comm
 export async function lanekeeper(): Promise<void> {
   // Readers of our output may stop early, as `head` does.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    process.exit(error.code === "EPIPE" ? undefined : talk(2, `cannot print: ${reasonOf(error)}`));
+    process.exit(error.code === "EPIPE" ? undefined : exitWith(2, `cannot print: ${reasonOf(error)}`));
   });
   const command = new Command("lanekeeper")
     .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
@@ -54,7 +54,7 @@ function codeOf(error: unknown): number {
   if (exitCode !== undefined) return exitCode === 0 ? 0 : 2;
   if (syscall === undefined) throw error;
   const where = syscall === "uv_cwd" ? "the working folder" : (path ?? "the system");
-  return talk(2, `${where}: ${reasonOf(error)}`);
+  return exitWith(2, `${where}: ${reasonOf(error)}`);
 }
 
 /** These commands describe all the others. */

@@ -20,7 +20,7 @@ export function labelOption(): Option {
   return new Option("--label <label>", "memberlist label of the pool");
 }
 
-export function planeOption(description = "which gossip pool uses that address"): Option {
+export function poolTypeOption(description = "which gossip pool uses that address"): Option {
   return new Option("--plane <plane>", description).choices(["lan", "wan"]).default("lan");
 }
 
@@ -29,7 +29,7 @@ export function poolOptions(command: Command): Command {
   return apiOptions(command)
     .addOption(keyFileOption())
     .addOption(labelOption())
-    .addOption(planeOption())
+    .addOption(poolTypeOption())
     .addOption(ringOption())
     .addOption(
       cidrOption("IP ranges of members that may be contacted too; without it, only the given member is"),

@@ -1,10 +1,10 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
 import { jsonText } from "../base/json.ts";
-import { listed, t, textOf, type Words } from "../base/sentence.ts";
+import { listed, t, textOf, type Message } from "../base/message.ts";
 import { headline, PIPE, wrapped } from "../base/terminal.ts";
-import { visible } from "../base/visible.ts";
+import { escapeControlChars } from "../base/controlChars.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
-import { sidesOfMet } from "../diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../diagnose/evidence/evidence.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../diagnose/verdict/words.ts";
@@ -14,7 +14,7 @@ import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";
 import {
-  isMix,
+  isMerge,
   memberRow,
   type FindingRow,
   type MemberId,
@@ -27,7 +27,7 @@ const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as co
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
 
 type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
-  readonly toBeCertain?: Words;
+  readonly toBeCertain?: Message;
   readonly needsLanes?: true;
 };
 
@@ -76,7 +76,7 @@ export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding 
   const { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
   const members = namesOf(view, finding.members);
   const named = { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, members, sinceMs };
-  const met = sidesOfMet(rosterOfView(view).members);
+  const met = sidesByOrigin(rosterOfView(view).members);
   const names = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name);
   return met?.came.some(({ id }) => finding.members.includes(id)) === true
     ? { ...named, sides: { here: names(met.own), came: names(met.came), unknown: names(met.either) } }
@@ -92,8 +92,10 @@ function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
 export function findingLines(findings: readonly ToldFinding[], terminal = PIPE): string[] {
   return findings.flatMap((finding) => [
     "",
-    headline(visible(textOf(findingTitle(finding))), terminal),
-    ...stepsOf(finding).map(([name, text]) => wrapped(`  ${name.padEnd(8)}  `, visible(text), terminal)),
+    headline(escapeControlChars(textOf(findingTitle(finding))), terminal),
+    ...stepsOf(finding).map(([name, text]) =>
+      wrapped(`  ${name.padEnd(8)}  `, escapeControlChars(text), terminal),
+    ),
   ]);
 }
 
@@ -113,7 +115,7 @@ function stepsOf(finding: ToldFinding): (readonly [name: string, text: string])[
 
 /** The answer for a pool in which no merge was found; no lines if one was. */
 export function verdictLines(view: PoolView, terminal = PIPE): string[] {
-  if (view.findings.some(isMix)) return [];
+  if (view.findings.some(isMerge)) return [];
   const states = shownMembers(view).map(({ state }) => state);
   const counts = [...new Set(states)]
     .sort()
@@ -141,7 +143,10 @@ export function poolText(view: PoolView): string {
   // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
   const group = isRingView(view) ? "PRODUCT" : preflightReport(view).kind === "nomad" ? "REGION" : "DC";
   const heads = columns.map((column) => (column === "DC" ? group : column));
-  const table = [heads, ...rows.map((row) => columns.map((column) => visible(row[column]) || "-"))];
+  const table = [
+    heads,
+    ...rows.map((row) => columns.map((column) => escapeControlChars(row[column]) || "-")),
+  ];
   const widths = columns.map((_, at) => Math.max(...table.map((cells) => cells[at]?.length ?? 0)));
   return table
     .map((cells) =>
@@ -170,15 +175,19 @@ export function eventText(
 ): string {
   const time = new Date(event.atMs).toISOString();
   const { kind } = event;
-  const [member, by, detail] = [visible(event.member), visible(event.by), visible(textOf(event.detail))];
+  const [member, by, detail] = [
+    escapeControlChars(event.member),
+    escapeControlChars(event.by),
+    escapeControlChars(textOf(event.detail)),
+  ];
   if (output === "json")
     return jsonText({
       version: 1,
-      ...(pool === "" ? {} : { pool: visible(pool) }),
+      ...(pool === "" ? {} : { pool: escapeControlChars(pool) }),
       event: { time, kind, member, by, incarnation: toldIncarnation(event), detail },
       ...(finding === undefined ? {} : { finding }),
     });
-  const where = pool === "" ? "" : `${visible(pool)}  `;
+  const where = pool === "" ? "" : `${escapeControlChars(pool)}  `;
   if (finding !== undefined) return `${time}  ${where}${kind}  ${findingText(finding)}`;
   // Without a member or a witness, the detail is a whole sentence.
   if (member === "" || by === "")
@@ -189,7 +198,7 @@ export function eventText(
 function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {
   const since = new Date(sinceMs).toISOString();
   const who = members.length === 0 ? "" : ` (${textOf(listed(members))}, since ${since})`;
-  return visible(t`${certainty}: ${sentence}${who}  First safe step: ${firstStep}`);
+  return escapeControlChars(t`${certainty}: ${sentence}${who}  First safe step: ${firstStep}`);
 }
 
 /** An agent's API does not tell incarnations and gives 0; living members begin with 1. Source: memberlist, setAlive. */

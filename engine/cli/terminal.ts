@@ -1,14 +1,19 @@
 /** How commands address people, and how they end. */
 import type { Writable } from "node:stream";
 import { hideSecrets } from "../base/hideSecrets.ts";
-import { say, t, textOf, type Words } from "../base/sentence.ts";
+import { msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
-import { visible } from "../base/visible.ts";
+import { escapeControlChars } from "../base/controlChars.ts";
 import type { PoolProblem } from "../view/view.ts";
 
-/** Prints to stderr, without secrets and with control characters made visible, and returns the exit code. */
-export function talk(code: number, message: Words): number {
-  process.stderr.write(`lanekeeper: ${visible(hideSecrets(textOf(message)))}\n`);
+/** Prints to stderr, with secrets hidden and control characters escaped. */
+export function warn(message: Message): void {
+  process.stderr.write(`lanekeeper: ${escapeControlChars(hideSecrets(textOf(message)))}\n`);
+}
+
+/** Prints the message and returns the exit code, for a command to return. */
+export function exitWith(code: number, message: Message): number {
+  warn(message);
   return code;
 }
 
@@ -66,5 +71,5 @@ export function problemWords({
   advice,
 }: PoolProblem): Pick<PoolProblem, "message" | "advice"> {
   const option = OPTIONS[kind];
-  return { message, advice: option === undefined ? advice : say`${advice} The option is ${option}.` };
+  return { message, advice: option === undefined ? advice : msg`${advice} The option is ${option}.` };
 }

@@ -8,7 +8,7 @@ import type { Fix, SettingChange, TextEdit } from "./finding.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { ipOfHost } from "./model/host.ts";
 import type { Join } from "./model/join.ts";
-import type { Scalar, SettingPlace, Where } from "./model/source.ts";
+import type { Scalar, SettingPlace, Location } from "./model/source.ts";
 import type { Texts } from "./rule.ts";
 
 interface Range {
@@ -111,7 +111,7 @@ export function addBefore(
 
 /** Inserts settings before the one at that place, each on a line of its own; none if that one doesn't begin a line. */
 export function addYamlSettings(
-  { path, span }: Where,
+  { path, span }: Location,
   settings: readonly (readonly [key: string, value: string])[],
   texts: Texts,
 ): TextEdit[] {
@@ -197,7 +197,7 @@ export function replaceJoin(join: Join, addresses: readonly string[], texts: Tex
 }
 
 /** The name of the setting or flag, without quotes and dashes. */
-function nameOf({ entry: { path, span } }: SettingPlace, texts: Texts): Where {
+function nameOf({ entry: { path, span } }: SettingPlace, texts: Texts): Location {
   const raw = texts.text(path).slice(span.start, span.end);
   const [before = "", name = ""] = /^(\\?["']?-{0,2})([\w-]+)/.exec(raw)?.slice(1) ?? [];
   const start = span.start + before.length;
@@ -210,7 +210,7 @@ function isPlain(value: string): boolean {
 }
 
 /** The value as it has to be written at this place: in quotes, if there are none and it needs some. */
-function inPlace(value: string, { path, span }: Where, texts: Texts): string {
+function inPlace(value: string, { path, span }: Location, texts: Texts): string {
   if (isPlain(value)) return value;
   const text = texts.text(path);
   const before = text.slice(text.lastIndexOf("\n", span.start - 1) + 1, span.start);

@@ -1,15 +1,15 @@
 /** What a rule is: a few facts and one function. The page beside it tells people the rest, and has its first tests. */
-import type { Words } from "../base/sentence.ts";
+import type { Message } from "../base/message.ts";
 import type { FindingTag, Fix, Severity } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
 import type { Fleet } from "./model/fleet.ts";
 import type { ConfigLane } from "./model/lane.ts";
 import type { Relation } from "./model/relation.ts";
-import type { Where } from "./model/source.ts";
+import type { Location } from "./model/source.ts";
 
 /** What a rule yields: a place and a sentence. The session adds the rule's name, line and column. */
 export interface Report {
-  readonly at: Where;
+  readonly at: Location;
   readonly message: string;
   /** What it takes the agents to have to do with each other. It is an error only if all of that is certain. */
   readonly restsOn?: readonly Relation[];
@@ -23,7 +23,7 @@ export interface Report {
 }
 
 export interface RelatedReport {
-  readonly at: Where;
+  readonly at: Location;
   readonly message: string;
 }
 
@@ -39,7 +39,7 @@ interface RuleFacts {
   /** `lan-join-other-datacenter`; the file's name too. */
   readonly id: string;
   /** One line without a full stop. */
-  readonly summary: Words;
+  readonly summary: Message;
   readonly severity: Severity;
 }
 

@@ -3,13 +3,13 @@
  * change touches is read and checked again. Knows no disk, no network and no editor.
  */
 import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./sources/ansible.ts";
-import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./sources/around.ts";
+import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./sources/fileContext.ts";
 import { readAgent } from "./sources/readAgent.ts";
 import { fileKind, readFacts, type ReadFile } from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { byPlace, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
-import { areSame, rememberedLast } from "../base/collections.ts";
+import { areSame, memoizeLast } from "../base/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
@@ -84,9 +84,9 @@ export class FleetSession {
   /** Those of `openFiles` in order, until a file is added or closed. */
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
-  private readonly sitesOf = rememberedLast(sitesOf);
-  private readonly neighbourhoodOf = rememberedLast((files: readonly OpenFile[]) => new Neighbourhood(files));
-  private readonly inventoriesOf = rememberedLast((sources: readonly Source[]) => inventoriesOf(sources));
+  private readonly sitesOf = memoizeLast(sitesOf);
+  private readonly neighbourhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighbourhood(files));
+  private readonly inventoriesOf = memoizeLast((sources: readonly Source[]) => inventoriesOf(sources));
   private facts = new ListIndex<FileFacts>([]);
   private last: Understood;
   private isDue = false;

@@ -3,7 +3,7 @@
  * command line, worker and extension; structured-clone safe.
  */
 import { unreachable } from "../base/assert.ts";
-import { say, series, type Words } from "../base/sentence.ts";
+import { msg, series, type Message } from "../base/message.ts";
 import type { MemberProbe, WorkerReply } from "./poolProtocol.ts";
 import type { WireWish } from "./wireMessages.ts";
 
@@ -195,55 +195,63 @@ export type ClusterWorkerReply =
 /** A guided scenario, for a list to choose from. */
 export interface ScenarioChoice {
   readonly id: string;
-  readonly title: Words;
-  readonly teaches: Words;
+  readonly title: Message;
+  readonly teaches: Message;
   readonly rules: readonly string[];
 }
 
 // A fault in a few words, the same on every surface.
 
 /** Such as `partition dc1 | dc2, one way` or `30 % loss dc1 ⇄ dc2`. */
-export function faultText(fault: Fault): Words {
+export function faultText(fault: Fault): Message {
   switch (fault.kind) {
     case "kill":
-      return say`kill ${list(fault.targets)}`;
+      return msg`kill ${list(fault.targets)}`;
     case "pause":
-      return say`pause ${list(fault.targets)}`;
+      return msg`pause ${list(fault.targets)}`;
     case "leave":
-      return say`leave ${list(fault.targets)}`;
+      return msg`leave ${list(fault.targets)}`;
     case "slow":
-      return say`slow ${list(fault.targets)}: stopped ${fault.stoppedMs} ms, running ${fault.runningMs} ms`;
+      return msg`slow ${list(fault.targets)}: stopped ${fault.stoppedMs} ms, running ${fault.runningMs} ms`;
     case "clockSlow":
-      return say`slow clock at ${list(fault.targets)}: ${fault.rate} s a second`;
+      return msg`slow clock at ${list(fault.targets)}: ${fault.rate} s a second`;
     case "wrongKey":
-      return say`wrong key at ${list(fault.targets)}`;
+      return msg`wrong key at ${list(fault.targets)}`;
     case "rogueJoin":
-      return say`rogue joins ${list(fault.targets)}`;
+      return msg`rogue joins ${list(fault.targets)}`;
     case "partition":
       return fault.isOneWay
-        ? say`partition: ${list(fault.from)} not heard by ${list(fault.to)}`
-        : say`partition ${list(fault.from)} | ${list(fault.to)}`;
+        ? msg`partition: ${list(fault.from)} not heard by ${list(fault.to)}`
+        : msg`partition ${list(fault.from)} | ${list(fault.to)}`;
     case "loss":
-      return say`${percent(fault.probability)} loss ${between(fault)}`;
+      return msg`${percent(fault.probability)} loss ${between(fault)}`;
     case "delay":
       return fault.jitterMs > 0
-        ? say`delay ${fault.delayMs} to ${fault.delayMs + fault.jitterMs} ms ${between(fault)}`
-        : say`delay ${fault.delayMs} ms ${between(fault)}`;
+        ? msg`delay ${fault.delayMs} to ${fault.delayMs + fault.jitterMs} ms ${between(fault)}`
+        : msg`delay ${fault.delayMs} ms ${between(fault)}`;
     case "duplicate":
-      return say`${percent(fault.probability)} duplicated ${between(fault)}`;
+      return msg`${percent(fault.probability)} duplicated ${between(fault)}`;
     case "reorder":
-      return say`${percent(fault.probability)} held back by ${fault.byMs} ms ${between(fault)}`;
+      return msg`${percent(fault.probability)} held back by ${fault.byMs} ms ${between(fault)}`;
     default:
       return unreachable(fault);
   }
 }
 
-function between({ from, to, isOneWay }: { from: FaultTargets; to: FaultTargets; isOneWay: boolean }): Words {
-  return say`${list(from)} ${isOneWay ? "→" : "⇄"} ${list(to)}`;
+function between({
+  from,
+  to,
+  isOneWay,
+}: {
+  from: FaultTargets;
+  to: FaultTargets;
+  isOneWay: boolean;
+}): Message {
+  return msg`${list(from)} ${isOneWay ? "→" : "⇄"} ${list(to)}`;
 }
 
-function list(targets: FaultTargets): Words {
-  return targets.length > 3 ? say`${targets.length} members` : series(targets);
+function list(targets: FaultTargets): Message {
+  return targets.length > 3 ? msg`${targets.length} members` : series(targets);
 }
 
 function percent(probability: number): string {

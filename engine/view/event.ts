@@ -1,6 +1,6 @@
 /** What happened in a pool, as plain data that worker, extension and webview share. */
 import { unreachable } from "../base/assert.ts";
-import type { Words } from "../base/sentence.ts";
+import type { Message } from "../base/message.ts";
 import { stateOf, type MemberState, type PoolView } from "./view.ts";
 
 /**
@@ -36,7 +36,7 @@ export interface PoolEvent {
   readonly by: string;
   readonly incarnation: number;
   /** The other details, in plain words. */
-  readonly detail: Words;
+  readonly detail: Message;
   /** With `mixFound`, the id of the finding in the view; a recording leaves it out. */
   readonly finding?: string;
   /** With `fault`: its number, which the event that ends it has too. */

@@ -6,7 +6,7 @@
  * `name:=db` is the whole name, `"=db 1"` one with a space.
  */
 import { cidrContains, parseCidr } from "../base/address.ts";
-import { t } from "../base/sentence.ts";
+import { t } from "../base/message.ts";
 import { isDisputed, isForeign, isFound, raftRoleOf, roleOf } from "./role.ts";
 import { MEMBER_STATES, stateOf, tagRecord, type MemberId, type PoolView } from "./view.ts";
 

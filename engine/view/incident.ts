@@ -1,7 +1,7 @@
 /** What is known of a merge, as a text to paste: during the incident it is the status update, afterwards the report. */
 import { utcText } from "../base/time.ts";
 import { markdownSentence, markdownText } from "../base/markdown.ts";
-import { t, type Words } from "../base/sentence.ts";
+import { t, type Message } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import type { JoinLine, RunbookView } from "./remediation.ts";
 import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
@@ -86,7 +86,7 @@ export function incidentSummary(incident: Incident, response: Response): string 
   ].join("");
 }
 
-function section(heading: string, lines: readonly Words[]): string {
+function section(heading: string, lines: readonly Message[]): string {
   return lines.length === 0
     ? ""
     : `${heading}\n\n${lines.map((line) => `- ${markdownSentence(line)}\n`).join("")}\n`;

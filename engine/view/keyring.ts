@@ -1,5 +1,5 @@
 /** Which gossip keys the members of a pool have, by fingerprint, and how far a rotation has come. */
-import { say, type Words } from "../base/sentence.ts";
+import { msg, type Message } from "../base/message.ts";
 
 export interface KeyringReport {
   /** Datacenter, with its partition or segment; or `WAN`. */
@@ -15,11 +15,11 @@ export interface KeyringReport {
 
 export type KeyringAnswer =
   | { readonly kind: "told"; readonly keyrings: readonly KeyringReport[] }
-  | { readonly kind: "unknown"; readonly reason: Words };
+  | { readonly kind: "unknown"; readonly reason: Message };
 
 export const NO_KEYRING: KeyringAnswer = {
   kind: "unknown",
-  reason: say`Gossip keys are read only through Consul's HTTP API.`,
+  reason: msg`Gossip keys are read only through Consul's HTTP API.`,
 };
 
 /** A rotation installs a key on all members, makes it the primary one on all, and then removes the old one. */

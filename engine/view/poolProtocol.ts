@@ -6,7 +6,7 @@ import type { Address } from "../base/address.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
-import type { Plane, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
+import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
 import type { AgentMetricsAnswer } from "./vitals.ts";
 import type { WireAnswer, WireWish } from "./wireMessages.ts";
 
@@ -52,7 +52,7 @@ export interface AttachRequest {
   /** Shown name, such as "dc1 LAN". */
   readonly poolName: string;
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly environment: PoolInfo["environment"];
   /** The one address that the user named; the host may be a host name. */
   readonly seed: { readonly host: string; readonly port: number };
@@ -95,7 +95,7 @@ export interface PreflightReport {
   readonly datacenters: readonly { readonly name: string; readonly members: number }[];
   /** Guessed from the answer; the user's choice wins. */
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly encrypted: boolean;
   /** Ranges that cover the members of the answer; the user must confirm them. */
   readonly cidrs: readonly string[];

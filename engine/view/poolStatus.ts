@@ -2,12 +2,12 @@
  * What there is to say of a pool at first sight. Status bar, trees, tabs and pages all show this one status, so that none of
  * them calls a pool well that another one shows as merged.
  */
-import { textOf } from "../base/sentence.ts";
+import { textOf } from "../base/message.ts";
 import { edgeOfFinding, isPartialView } from "./remediation.ts";
 import { compareNames } from "./nameOrder.ts";
 import {
   countStates,
-  isMix,
+  isMerge,
   stateOf,
   type FindingRow,
   type MemberId,
@@ -25,7 +25,7 @@ export interface PoolStatus {
   readonly environment: PoolInfo["environment"];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
-  readonly mix: PoolMix | undefined;
+  readonly mix: PoolMerge | undefined;
   /** None of the asked members answers any more, or none ever did. What is known of the pool is old. */
   readonly isSilent: boolean;
   /** Members that count as failed still answer, and take the others for failed: the network is cut between them. */
@@ -53,7 +53,7 @@ export interface MeantPool {
 }
 
 /** The most certain mix that the pool shows. */
-export interface PoolMix {
+export interface PoolMerge {
   readonly certainty: FindingRow["certainty"];
   /** The two sides no longer reach each other, but still list each other's members. */
   readonly isOver: boolean;
@@ -97,7 +97,7 @@ export function poolStatus(
     ...title,
     isTest: isTest(view),
     isEncrypted: view.info.encrypted,
-    mix: mixOf(view),
+    mix: mergeOf(view),
     isSilent: isFailing || isSilent(view, answeredAtMs, nowMs),
     isSplit: isSplit(view, nowMs),
     answeredAtMs,
@@ -116,7 +116,7 @@ export function isTest({ info }: PoolView): boolean {
 
 /** Whether a finding means that pools are merged. A federation that only began while it was watched may be wanted. */
 export function isAlarm(finding: FindingRow): boolean {
-  return isMix(finding) && !(finding.kind === "W" && finding.certainty === "possible");
+  return isMerge(finding) && !(finding.kind === "W" && finding.certainty === "possible");
 }
 
 /** Whether all that is left of a mix are members that no longer answer the other side. One Raft is never over by that. */
@@ -139,7 +139,7 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
   const meant = view.findings.filter((finding) => mayBeOnePool(finding) && ids.includes(finding.id));
   const findings = view.findings.filter((finding) => !meant.includes(finding));
   const edges = new Set(meant.map((finding) => edgeOfFinding(view, finding)));
-  for (const finding of findings.filter(isMix)) edges.delete(edgeOfFinding(view, finding));
+  for (const finding of findings.filter(isMerge)) edges.delete(edgeOfFinding(view, finding));
   return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
 }
 
@@ -157,7 +157,7 @@ function urgencyOf({ mix, isSilent, failed, suspect, findings }: PoolStatus): nu
   return findings > 0 ? 5 : failed + suspect > 0 ? 6 : 7;
 }
 
-function mixOf(view: PoolView): PoolMix | undefined {
+function mergeOf(view: PoolView): PoolMerge | undefined {
   const alarms = view.findings.filter(isAlarm);
   const finding = alarms.find((each) => !isOver(view, each)) ?? alarms[0];
   if (finding === undefined) return undefined;

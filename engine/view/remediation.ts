@@ -3,7 +3,7 @@
  * so that the page does not depend on the runbook's state machine. All texts are printable, also the foreign names in
  * them.
  */
-import { t } from "../base/sentence.ts";
+import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";

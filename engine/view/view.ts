@@ -3,7 +3,7 @@
  * source is attached, each string stored once. Structured-clone safe, so worker, extension and webview hold the same
  * data. Rows are never removed: a member that is gone for good has state `reaped`.
  */
-import type { Words } from "../base/sentence.ts";
+import type { Message } from "../base/message.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Vitals } from "./vitals.ts";
 
@@ -29,7 +29,7 @@ export type StringId = number;
 /** `ring` is the memberlist of Loki, Tempo and Mimir, which uses only TCP. */
 export const POOL_KINDS = ["consul", "nomad", "serf", "memberlist", "ring"] as const;
 export type PoolKind = (typeof POOL_KINDS)[number];
-export type Plane = "lan" | "wan";
+export type PoolType = "lan" | "wan";
 export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
 /** What the pool is and how it is watched. */
@@ -39,7 +39,7 @@ export interface PoolInfo {
   /** Shown name, such as "dc1 LAN". */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly attach: Attach;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
@@ -60,7 +60,7 @@ export interface Vantage {
   /** The incarnation that it gave for each member. */
   readonly incarnations: Uint32Array;
   /** Why its list may be incomplete, such as an ACL filter: members that are not in it may still be there. */
-  readonly partial?: Words;
+  readonly partial?: Message;
   /** Absent unless its answer had the store of a ring. Recordings leave both out. */
   readonly strays?: readonly StrayInstance[];
   readonly partitions?: readonly OwnedPartition[];
@@ -125,7 +125,7 @@ export interface Accusation {
 /** A contact between two datacenters: members of one in the LAN pool of the other, or a WAN link between servers. */
 export interface EdgeRow {
   readonly id: string;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** Datacenter names of both ends: one and the same where two pools of one name have met. */
   readonly from: string;
   readonly to: string;
@@ -163,22 +163,22 @@ export interface PoolProblem {
     | "partial"
     | "internal";
   /** One or two sentences: what happened and where. */
-  readonly message: Words;
+  readonly message: Message;
   /** What to do about it. */
-  readonly advice: Words;
+  readonly advice: Message;
 }
 
 /**
  * The kinds of mix, each with its own runbook: plain pools (P), Raft merged (R), federation that should not be (W),
  * LAN and WAN of one datacenter mingled (M), half-mixed (H), a bridge that belongs to neither (B).
  */
-export const MIX_KINDS = ["P", "R", "W", "M", "H", "B"] as const;
-export type MixKind = (typeof MIX_KINDS)[number];
+export const MERGE_KINDS = ["P", "R", "W", "M", "H", "B"] as const;
+export type MergeKind = (typeof MERGE_KINDS)[number];
 
-export function isMix<Found extends { readonly kind: string }>(
+export function isMerge<Found extends { readonly kind: string }>(
   finding: Found,
-): finding is Found & { readonly kind: MixKind } {
-  return MIX_KINDS.some((mix) => mix === finding.kind);
+): finding is Found & { readonly kind: MergeKind } {
+  return MERGE_KINDS.some((mix) => mix === finding.kind);
 }
 
 /** A finding about the pool, and how certain it is. Made by `lanes/` and `observer/`. */
@@ -187,14 +187,14 @@ export interface FindingRow {
   /** Kind of mix (P R W M H B) or another finding's id. */
   readonly kind: string;
   readonly certainty: "certain" | "likely" | "possible";
-  readonly sentence: Words;
-  readonly evidence: readonly Words[];
+  readonly sentence: Message;
+  readonly evidence: readonly Message[];
   /** What would make it certain, "" when it is. */
-  readonly toBeCertain: Words;
+  readonly toBeCertain: Message;
   /** Set if only the pool's owners can make it certain, by saying which members are meant to be one pool. */
   readonly needsLanes?: true;
   /** The first safe step. */
-  readonly firstStep: Words;
+  readonly firstStep: Message;
   readonly members: readonly MemberId[];
   readonly sinceMs: number;
 }

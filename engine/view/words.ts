@@ -1,14 +1,14 @@
 /** Writes counts, durations, times and sizes as short text, the same on every surface. */
-import { say } from "../base/sentence.ts";
+import { msg } from "../base/message.ts";
 
 export { jsonText } from "../base/json.ts";
-export * from "../base/sentence.ts";
-export { visible } from "../base/visible.ts";
+export * from "../base/message.ts";
+export { escapeControlChars } from "../base/controlChars.ts";
 
 export const CERTAINTY_WORDS = {
-  certain: say`certain`,
-  likely: say`likely`,
-  possible: say`possible`,
+  certain: msg`certain`,
+  likely: msg`likely`,
+  possible: msg`possible`,
 } as const;
 
 /** `12`, `1,412`. */

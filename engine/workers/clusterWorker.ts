@@ -1,6 +1,6 @@
 /** The worker thread of one test cluster. Its members run here, so that the editor stays responsive. */
 import { unreachable } from "../base/assert.ts";
-import { t } from "../base/sentence.ts";
+import { t } from "../base/message.ts";
 import type { ClusterPool } from "../simulate/testCluster/clusterPool.ts";
 import { SCENARIOS } from "../simulate/testCluster/scenarios/index.ts";
 import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { readFile } from "node:fs/promises";
 import { unreachable } from "../base/assert.ts";
-import { t } from "../base/sentence.ts";
+import { t } from "../base/message.ts";
 
 import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
@@ -24,7 +24,7 @@ import type {
 } from "../lint/editor/lintProtocol.ts";
 import { settingHover } from "../lint/editor/settingHover.ts";
 import { isErrorOrWarning, type LintFinding } from "../lint/finding.ts";
-import { rosterOfLanes } from "../lint/laneCut.ts";
+import { rosterOfLanes } from "../lint/laneIsolation.ts";
 import { liveFindings, liveLane, liveMarkdown, type LivePool } from "../lint/live/comparison.ts";
 import type { Fleet } from "../lint/model/fleet.ts";
 import { Source } from "../lint/model/source.ts";

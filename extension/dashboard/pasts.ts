@@ -1,5 +1,5 @@
 /** The history of attached pools, so that a dashboard can go back in time. In memory, with a limit per pool. */
-import { History, type PoolView, type TapeEntry } from "../../engine/index.ts";
+import { History, type PoolView, type RecordedUpdate } from "../../engine/index.ts";
 import type { PoolSession, SessionNews } from "../pools/poolSession.ts";
 
 export class Pasts {
@@ -17,7 +17,7 @@ export class Pasts {
     history.hear(news);
   }
 
-  entries(session: PoolSession): readonly TapeEntry[] {
+  entries(session: PoolSession): readonly RecordedUpdate[] {
     return this.histories.get(session.observation)?.entries() ?? [];
   }
 

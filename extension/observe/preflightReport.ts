@@ -1,6 +1,6 @@
 /** The result of *Check Pool Before Observing*, as a page to read or to share. No VS Code here. */
-import { visible } from "../../engine/index.ts";
-import { t, textOf, type Words } from "../../webview/l10n.ts";
+import { escapeControlChars } from "../../engine/index.ts";
+import { t, textOf, type Message } from "../../webview/l10n.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import type { PreflightAnswer } from "../pools/sessions.ts";
 
@@ -45,10 +45,10 @@ function kindProblem(pool: KnownPool, kind: string, plane: string): string[] {
   ];
 }
 
-function plain(text: Words): string {
-  return visible(textOf(text)).replace(/[\\`*_[\]<>|#]/g, "\\$&");
+function plain(text: Message): string {
+  return escapeControlChars(textOf(text)).replace(/[\\`*_[\]<>|#]/g, "\\$&");
 }
 
 function code(text: string): string {
-  return `\`${visible(text).replaceAll("`", "'").replaceAll("|", "¦")}\``;
+  return `\`${escapeControlChars(text).replaceAll("`", "'").replaceAll("|", "¦")}\``;
 }

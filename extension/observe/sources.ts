@@ -7,7 +7,7 @@ import {
   parseCidr,
   parseHostPort,
   type FleetSummary,
-  type Plane,
+  type PoolType,
   type PoolKind,
   type PreflightReport,
 } from "../../engine/index.ts";
@@ -16,7 +16,7 @@ import { seedText } from "../pools/pool.ts";
 
 export interface PoolChoice {
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly label: string;
   readonly detail: string;
   /** Upstream's default gossip port. */

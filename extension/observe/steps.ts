@@ -1,7 +1,7 @@
 /** The steps of *Observe Pool…* after the address: for a gossip port, and for the API of an agent. */
 import * as vscode from "vscode";
 import { keyFingerprint, missingRanges, type PoolProblem, type PreflightReport } from "../../engine/index.ts";
-import { joined, t, textOf, type Words } from "../../webview/l10n.ts";
+import { joinMessages, t, textOf, type Message } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { seedText, type AttachSecrets, type KnownPool } from "../pools/pool.ts";
 import { keyProblem } from "../pools/secrets.ts";
@@ -49,7 +49,7 @@ export const askKey: ObserveStep = async (frame, draft, { secrets }) => {
   return typeKey(frame, draft, prompt);
 };
 
-function askKeyBecause(reason: Words): ObserveStep {
+function askKeyBecause(reason: Message): ObserveStep {
   return (frame, draft) => typeKey(frame, draft, t`${reason} Enter its gossip key in base64`, true);
 }
 
@@ -147,7 +147,7 @@ async function askCidrs(frame: StepFrame, draft: ObserveDraft, report: Preflight
 /** One sentence: who answered, what watching costs at most, and what the ranges are for. */
 function budgetText(report: PreflightReport): string {
   const answered = t`${report.answeredBy} answered with ${countText(report.members, "member")}. Observing sends at most ${report.budgetPacketsPerSecond} packets and ${report.budgetBytesPerSecond} bytes per second, only to the IP ranges above.`;
-  return textOf(joined([answered, ...report.warnings.map(({ message }) => message)]));
+  return textOf(joinMessages([answered, ...report.warnings.map(({ message }) => message)]));
 }
 
 export const chooseApiPool: ObserveStep = async (frame, draft) => {

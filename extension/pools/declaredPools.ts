@@ -1,11 +1,11 @@
 /** Reads the pools in `lanekeeper.pools`. Checks them all, since a stranger may have written them. No VS Code here. */
 import * as v from "valibot";
-import { parseCidr, POOL_KINDS, type Plane } from "../../engine/index.ts";
+import { parseCidr, POOL_KINDS, type PoolType } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
 import { readSource, type PoolAddress } from "../observe/sources.ts";
 
-const PLANES = ["lan", "wan"] as const satisfies readonly Plane[];
+const POOL_TYPES = ["lan", "wan"] as const satisfies readonly PoolType[];
 /** What the people who run a pool say it is for. */
 export const ENVIRONMENTS = ["production", "staging", "development"] as const;
 
@@ -14,7 +14,7 @@ const declaredPool = () =>
   v.strictObject({
     name: v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(128)),
     kind: v.picklist(POOL_KINDS),
-    plane: v.optional(v.picklist(PLANES), "lan"),
+    plane: v.optional(v.picklist(POOL_TYPES), "lan"),
     seed: v.optional(v.string()),
     apiAddress: v.optional(v.string()),
     label: v.optional(v.pipe(v.string(), v.maxLength(255)), ""),

@@ -2,7 +2,7 @@
 import {
   formatAddress,
   type AttachRequest,
-  type Plane,
+  type PoolType,
   type PoolInfo,
   type PoolKind,
   type TlsIdentity,
@@ -25,7 +25,7 @@ export interface KnownPool {
   readonly id: string;
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly host: string;
   readonly port: number;
   readonly label: string;

@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import {
   edgeOfFinding,
   mayBeOnePool,
-  visible,
+  escapeControlChars,
   type MeantPool,
   type PoolEvent,
   type PoolProblem,
@@ -146,7 +146,7 @@ export class Sessions implements vscode.Disposable {
       (reason) => session.ended(reason),
     );
     const session = new PoolSession(pool, "guest", worker, continued?.observation);
-    session.onTrace = (line) => this.log.info(`${pool.name}: ${visible(line)}`);
+    session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
     worker.send({ kind: "attach", request: requestOfPool(pool, secrets, readSettings()) });
     this.adopt(session);
     if (this.originOf(pool.id) === undefined) await this.remember(pool);
@@ -300,9 +300,9 @@ export class Sessions implements vscode.Disposable {
 
 /** For the log, so it stays English. Names come from the network, so unprintable characters are replaced. */
 function eventText({ name }: KnownPool, { kind, member, by, incarnation, detail }: PoolEvent): string {
-  const about = member === "" ? "" : ` ${visible(member)} ${incarnation}`;
-  const whose = by === "" ? "" : ` by ${visible(by)}`;
-  return `${name}: ${kind}${about}${whose}${detail === "" ? "" : ` (${visible(textOf(detail))})`}`;
+  const about = member === "" ? "" : ` ${escapeControlChars(member)} ${incarnation}`;
+  const whose = by === "" ? "" : ` by ${escapeControlChars(by)}`;
+  return `${name}: ${kind}${about}${whose}${detail === "" ? "" : ` (${escapeControlChars(textOf(detail))})`}`;
 }
 
 /** Throws in Restricted Mode, in which nothing is sent. */

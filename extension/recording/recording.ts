@@ -6,7 +6,7 @@ import {
   type RecordingCommand,
   type RecordingReply,
   type RecordingWish,
-  type TapeEntry,
+  type RecordedUpdate,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
@@ -72,7 +72,7 @@ export class SessionRecording {
     else if (news.kind !== "problem") this.write(news);
   }
 
-  private write(entry: TapeEntry): void {
+  private write(entry: RecordedUpdate): void {
     this.thread.send({ kind: "hear", entry });
   }
 

@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import path from "node:path";
 import * as vscode from "vscode";
-import { isTest, sizeText, type TapeEntry } from "../../engine/index.ts";
+import { isTest, sizeText, type RecordedUpdate } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS, RECORDING_EDITOR } from "../contributions.ts";
 import { onCommand, type Log } from "../log.ts";
@@ -214,7 +214,7 @@ async function askRedaction(folder: vscode.Uri): Promise<boolean | undefined> {
   return (await pickOne(items, { title, placeHolder: t`Creates ${folder.fsPath}` }))?.isRedacted;
 }
 
-async function replay(entries: readonly TapeEntry[], fromMs: number, isRedacted: boolean) {
+async function replay(entries: readonly RecordedUpdate[], fromMs: number, isRedacted: boolean) {
   const { IncidentReport, RECORDING_LENGTH_MAX, RecordingWriter, Redactor } = await loadTools();
   // One salt, so that summary and recording have the same pseudonyms.
   const salt = crypto.getRandomValues(new Uint8Array(32));

@@ -21,7 +21,7 @@ import {
   type PoolStatus,
   type PoolView,
 } from "../../engine/index.ts";
-import { t, textOf, type Words } from "../../webview/l10n.ts";
+import { t, textOf, type Message } from "../../webview/l10n.ts";
 import { countText, datacenterText, raftText, STATE_WORDS, statusText } from "../../webview/words.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { edgeItems, edgesGroup, FINDING_ROWS_MAX, findingItem } from "./edgeRows.ts";
@@ -39,7 +39,7 @@ const BUCKET_SIZE = 100;
 export interface PoolFacts {
   readonly pool: KnownPool;
   readonly view: PoolView | undefined;
-  readonly problem: { readonly message: Words; readonly advice: Words } | undefined;
+  readonly problem: { readonly message: Message; readonly advice: Message } | undefined;
   readonly isAttached: boolean;
   /** Absent until it is known, and for a detached pool. */
   readonly status?: PoolStatus | undefined;

@@ -1,7 +1,7 @@
 /** Rows of recordings: one being written is below its pool; open ones are below a row of their own. */
 import { basename } from "node:path";
 import { clockText, durationText, sizeText, type Playback } from "../../engine/index.ts";
-import { t, textOf, type Words } from "../../webview/l10n.ts";
+import { t, textOf, type Message } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import type { TreeRow } from "./treeRow.ts";
 
@@ -19,7 +19,7 @@ export interface OpenFacts {
   /** Undefined while the file is being read. */
   readonly playback: Playback | undefined;
   readonly part: number;
-  readonly session: { readonly problem: { readonly message: Words } | undefined };
+  readonly session: { readonly problem: { readonly message: Message } | undefined };
 }
 
 export function runningRow({ id }: KnownPool, { length, wish }: RunningFacts): TreeRow {

@@ -2,7 +2,7 @@
  * The rows of the *Remediation* view: runbooks with their steps, rule sets with their documents and members. No VS Code
  * here.
  */
-import type { Board, Journal } from "../../engine/index.ts";
+import type { RunbookStatus, Journal } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, countText } from "../../webview/words.ts";
 import type { RuleSetRecord } from "../unmix/ruleSets.ts";
@@ -12,7 +12,7 @@ import type { BaseRow } from "./treeRow.ts";
 /** What the row of a runbook is made from. */
 export interface RunbookRowFacts {
   readonly journal: Journal;
-  readonly board: Board;
+  readonly board: RunbookStatus;
   readonly isAttached: boolean;
 }
 
@@ -54,7 +54,7 @@ export function runbookRow({ journal, board, isAttached }: RunbookRowFacts): Rem
   };
 }
 
-function stepRow(runbookId: string, { steps, check, alarm }: Board, index: number): RemediationRow {
+function stepRow(runbookId: string, { steps, check, alarm }: RunbookStatus, index: number): RemediationRow {
   const found = steps[index];
   const state = found?.state ?? "ahead";
   const isCurrent = state === "current";

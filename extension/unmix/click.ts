@@ -4,7 +4,7 @@ import {
   memberDatacenter,
   memberName,
   membersAgainstRest,
-  metSides,
+  originSides,
   rosterOfView,
   stateOf,
   type EdgeRow,
@@ -125,7 +125,7 @@ function datacentersOf(view: PoolView): string[] {
 /** If both ends have the same datacenter name, only the pool's clock or the members of the edge tell the sides apart. */
 function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
   if (from !== to) return datacenterSides(from, to);
-  return metSides(rosterOfView(view).members) ?? membersAgainstRest(membersName(view, members), members);
+  return originSides(rosterOfView(view).members) ?? membersAgainstRest(membersName(view, members), members);
 }
 
 /** One datacenter against all others. Members without a datacenter get no side, so the user is asked. */

@@ -8,7 +8,7 @@ import {
   assign,
   rosterOfView,
   splitMembers,
-  type Dialect,
+  type FirewallFormat,
   type Policy,
   type PolicyOptions,
   type PortChoice,
@@ -29,7 +29,7 @@ import { parseClick, type Click, type Clicked } from "./click.ts";
 import { chooseSides, onClick, withAllAssigned } from "./sides.ts";
 
 /** Global state entry with the dialect that was used last. */
-const LAST_DIALECT = "lanekeeper.lastDialect";
+const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
 const README = "README.md";
 
 export function registerFirewall(services: Services): void {
@@ -37,7 +37,7 @@ export function registerFirewall(services: Services): void {
   onClick(REMEDY_COMMANDS.generateFirewall, (click) => writeRules(services, click, "document"));
   onClick(REMEDY_COMMANDS.generateFirewallAs, async (click) => {
     const placeHolder = t`Which firewall format?`;
-    const dialect = await chooseDialect(globalState, (items) =>
+    const dialect = await chooseFirewallFormat(globalState, (items) =>
       pickOne(items, { placeHolder, matchOnDetail: true }),
     );
     const ports = dialect && (await choosePorts());
@@ -49,30 +49,32 @@ export function registerFirewall(services: Services): void {
   onClick(REMEDY_COMMANDS.generateForceLeave, (click) => generateForceLeave(sessions, click));
 }
 
-interface DialectChoice extends vscode.QuickPickItem {
+interface FirewallFormatChoice extends vscode.QuickPickItem {
   /** Undefined for the row that leads to the other dialects. */
-  readonly dialect: Dialect | undefined;
+  readonly dialect: FirewallFormat | undefined;
 }
 
 /** The firewall format that the user works with: the last choice, or else the setting. */
-export async function usualDialect(memento: vscode.Memento): Promise<Dialect> {
-  const { dialectOf, DIALECTS } = await loadTools();
-  return dialectOf(memento.get(LAST_DIALECT, readSettings().defaultDialect)) ?? DIALECTS[0];
+export async function usualFirewallFormat(memento: vscode.Memento): Promise<FirewallFormat> {
+  const { firewallFormatOf, FIREWALL_FORMATS } = await loadTools();
+  return (
+    firewallFormatOf(memento.get(LAST_FIREWALL_FORMAT, readSettings().defaultDialect)) ?? FIREWALL_FORMATS[0]
+  );
 }
 
 /** Offers the usual dialect and the tested ones; the others are one step further. Remembers the choice. */
-export async function chooseDialect(
+export async function chooseFirewallFormat(
   memento: vscode.Memento,
-  pick: (items: readonly DialectChoice[]) => PromiseLike<DialectChoice | undefined>,
-): Promise<Dialect | undefined> {
-  const [{ DIALECTS }, usual] = await Promise.all([loadTools(), usualDialect(memento)]);
-  const item = (dialect: Dialect) => ({
+  pick: (items: readonly FirewallFormatChoice[]) => PromiseLike<FirewallFormatChoice | undefined>,
+): Promise<FirewallFormat | undefined> {
+  const [{ FIREWALL_FORMATS }, usual] = await Promise.all([loadTools(), usualFirewallFormat(memento)]);
+  const item = (dialect: FirewallFormat) => ({
     label: textOf(dialect.title),
     description: dialect.group,
     detail: textOf(dialect.card),
     dialect,
   });
-  const others = DIALECTS.filter((dialect) => dialect !== usual);
+  const others = FIREWALL_FORMATS.filter((dialect) => dialect !== usual);
   const untested = others.filter(({ isMeasured }) => !isMeasured);
   const more = {
     label: t`More…`,
@@ -81,7 +83,7 @@ export async function chooseDialect(
   };
   const first = await pick([...[usual, ...others.filter(({ isMeasured }) => isMeasured)].map(item), more]);
   const dialect = first && (first.dialect ?? (await pick(untested.map(item)))?.dialect);
-  if (dialect !== undefined) await memento.update(LAST_DIALECT, dialect.id);
+  if (dialect !== undefined) await memento.update(LAST_FIREWALL_FORMAT, dialect.id);
   return dialect;
 }
 
@@ -95,7 +97,7 @@ async function writeRules(
   const cut = await cutOf(services, click);
   const policy = cut && (await policyWithQuestions(cut, ports));
   if (cut === undefined || policy === undefined) return;
-  const dialect = await usualDialect(services.globalState);
+  const dialect = await usualFirewallFormat(services.globalState);
   const readme: RuleFile = {
     name: README,
     languageId: "markdown",

@@ -3,7 +3,7 @@
  * or removed one, so a set is a draft, exported, or verified by asking members.
  */
 import * as vscode from "vscode";
-import type { Dialect, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";
+import type { FirewallFormat, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 
@@ -64,7 +64,7 @@ export class RuleSets implements vscode.Disposable {
   async note(
     poolId: string,
     policy: Policy,
-    dialect: Dialect,
+    dialect: FirewallFormat,
     files: readonly RuleFile[],
     folder = "",
   ): Promise<void> {

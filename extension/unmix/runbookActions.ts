@@ -22,7 +22,7 @@ export class RunbookActions {
    * `key` names an action that is allowed now.
    */
   async showCommands(id: string, key: string, isOnPage = false): Promise<ShownCommands> {
-    const { actionKey, boardOf, commandsOf, offer } = await loadTools();
+    const { actionKey, runbookStatus, commandsOf, offer } = await loadTools();
     const { journal, seen, board } = await this.find(id);
     const action = board.actions.find((each) => actionKey(each) === key);
     if (action === undefined) throw new Error(movedOn());
@@ -30,7 +30,7 @@ export class RunbookActions {
     if (!commands.ok) throw new Error(commands.error);
     await this.runbooks.change(id, (now, seenNow) => {
       const nowMs = Date.now();
-      const isAllowed = boardOf(now, seenNow, nowMs).actions.some((each) => actionKey(each) === key);
+      const isAllowed = runbookStatus(now, seenNow, nowMs).actions.some((each) => actionKey(each) === key);
       if (!isAllowed) throw new Error(movedOn());
       return offer(now, seenNow, action, nowMs);
     });

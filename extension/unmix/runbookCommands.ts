@@ -1,7 +1,7 @@
 /** The commands of runbooks: start one, take its next step, open, rehearse or remove it. */
 import * as vscode from "vscode";
 import type { Action, Journal } from "../../engine/index.ts";
-import { joined, t, textOf } from "../../webview/l10n.ts";
+import { joinMessages, t, textOf } from "../../webview/l10n.ts";
 import { UNMIX_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst } from "../log.ts";
@@ -109,7 +109,7 @@ async function nextStep(actions: RunbookActions, runbook: OpenRunbook): Promise<
   ];
   const title = `${textOf(current.title)}: ${textOf(alarm === "" ? check.progress : alarm)}`;
   const placeHolder = isAttached
-    ? textOf(joined([...check.missing, current.doneWhen]))
+    ? textOf(joinMessages([...check.missing, current.doneWhen]))
     : t`This pool isn't being observed, so Lanekeeper can't see finished steps. Observe it first.`;
   const chosen = await pickOne(choices, { title, placeHolder });
   await chosen?.run?.();

@@ -3,12 +3,12 @@
  * here.
  */
 import type * as vscode from "vscode";
-import type { Board, Journal, MixKind } from "../../engine/index.ts";
+import type { RunbookStatus, Journal, MergeKind } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
 export interface TurnFacts {
   readonly journal: Journal;
-  readonly board: Board;
+  readonly board: RunbookStatus;
   readonly isAttached: boolean;
   readonly needsPerson: boolean;
 }
@@ -79,11 +79,11 @@ export function turnOf({ journal, board, needsPerson }: TurnFacts): Turn | undef
 }
 
 export interface KindChoice extends vscode.QuickPickItem {
-  readonly mix: MixKind;
+  readonly mix: MergeKind;
 }
 
 /** What users read instead of the letters. */
-export const KIND_LABELS: Readonly<Record<MixKind, string>> = {
+export const KIND_LABELS: Readonly<Record<MergeKind, string>> = {
   P: t`Merged pools, Raft separate`,
   R: t`Merged pools and Raft`,
   W: t`Unwanted federation`,
@@ -92,7 +92,7 @@ export const KIND_LABELS: Readonly<Record<MixKind, string>> = {
   B: t`Bridging agent`,
 };
 
-const DETAILS: Readonly<Record<MixKind, string>> = {
+const DETAILS: Readonly<Record<MergeKind, string>> = {
   P: t`Two pools have become one. Each side still has its own Raft cluster.`,
   R: t`Servers of both sides use one datacenter name and share one Raft cluster.`,
   W: t`Datacenters that should be separate have joined over the WAN pool.`,
@@ -101,13 +101,13 @@ const DETAILS: Readonly<Record<MixKind, string>> = {
   B: t`One agent is in both pools.`,
 };
 
-const KINDS: readonly MixKind[] = ["P", "R", "W", "M", "H", "B"];
+const KINDS: readonly MergeKind[] = ["P", "R", "W", "M", "H", "B"];
 
 /** The kinds that are possible in pools without Raft, which have no WAN pool either. */
-const WITHOUT_RAFT: ReadonlySet<MixKind> = new Set(["P", "H", "B"]);
+const WITHOUT_RAFT: ReadonlySet<MergeKind> = new Set(["P", "H", "B"]);
 
 /** The possible kinds, the likeliest first. */
-export function kindChoices(likeliest: MixKind, hasRaft: boolean): readonly KindChoice[] {
+export function kindChoices(likeliest: MergeKind, hasRaft: boolean): readonly KindChoice[] {
   return KINDS.filter((mix) => hasRaft || WITHOUT_RAFT.has(mix))
     .sort((x, y) => Number(y === likeliest) - Number(x === likeliest))
     .map((mix) => ({ mix, label: KIND_LABELS[mix], detail: DETAILS[mix] }));

@@ -5,7 +5,7 @@
 import * as vscode from "vscode";
 import type {
   ShownCommands,
-  Board,
+  RunbookStatus,
   IsolationRow,
   Journal,
   Observation,
@@ -35,7 +35,7 @@ export interface OpenRunbook extends Kept {
   readonly seen: Observation;
   /** The pools that were read, in a sentence. */
   readonly through: string;
-  readonly board: Board;
+  readonly board: RunbookStatus;
   /** What the user can confirm about the current step now. */
   readonly words: readonly ("done" | "kept")[];
   /** True if it waits for a person, not for the pool. */
@@ -194,7 +194,7 @@ export class Runbooks implements vscode.Disposable {
     const now = Date.now();
     const { seen: read, through } = this.seenBy(machine, each);
     const seen = read ?? machine.NOTHING_SEEN;
-    const board = machine.boardOf(journal, seen, now);
+    const board = machine.runbookStatus(journal, seen, now);
     const shown = this.shown.get(journal.case.id);
     return {
       poolId,

@@ -8,8 +8,8 @@ import {
   isCutNext,
   missingRanges,
   rosterOfView,
-  type Dialect,
-  type MixKind,
+  type FirewallFormat,
+  type MergeKind,
   type PoolView,
   type RosterMember,
   type RunbookCase,
@@ -22,7 +22,7 @@ import { pickOne, pickStep, runSteps, type StepFrame, type StepResult } from "..
 import type { Services } from "../services.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { onlyMerge, sidesOfClick, type Click } from "./click.ts";
-import { chooseDialect, usualDialect } from "./firewall.ts";
+import { chooseFirewallFormat, usualFirewallFormat } from "./firewall.ts";
 import { kindChoices } from "./runbookTexts.ts";
 import { chooseView, sideQuestion, sideSuggestions, undecided } from "./sides.ts";
 
@@ -36,8 +36,8 @@ interface Draft {
   /** Members without a side; there is one question per group. */
   groups: readonly (readonly RosterMember[])[];
   readonly places: Map<readonly RosterMember[], SideKey | "apart">;
-  dialect: Dialect;
-  kind?: MixKind | undefined;
+  dialect: FirewallFormat;
+  kind?: MergeKind | undefined;
 }
 
 type Step = (frame: StepFrame, draft: Draft) => Promise<StepResult<unknown>>;
@@ -49,7 +49,7 @@ export async function askForCase(
 ): Promise<{ readonly poolId: string; readonly runbookCase: RunbookCase } | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
-  const [{ openCase }, dialect] = await Promise.all([loadTools(), usualDialect(globalState)]);
+  const [{ openCase }, dialect] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
   const draft: Draft = { openCase, globalState, view, dialect, groups: [], places: new Map() };
   const clicked = sidesOfClick(view, click);
   const sides = clicked ?? onlyMerge(view);
@@ -57,7 +57,7 @@ export async function askForCase(
   const stepsNow = (): readonly Step[] => [
     ...(clicked === undefined ? [askSides] : []),
     ...draft.groups.map(askGroup),
-    ...(isRing(view) ? [] : [isKindInDoubt(draft) ? askKind : askDialect]),
+    ...(isRing(view) ? [] : [isKindInDoubt(draft) ? askKind : askFirewallFormat]),
   ];
   const steps = () => stepsNow().map((step) => (frame: StepFrame) => step(frame, draft));
   const first = clicked === undefined && sides !== undefined ? 1 : 0;
@@ -92,11 +92,11 @@ function askGroup(group: readonly RosterMember[]): Step {
   };
 }
 
-const askDialect: Step = async (frame, draft) => {
+const askFirewallFormat: Step = async (frame, draft) => {
   const { a, b } = draft.sides ?? {};
   const placeHolder = t`Which firewall format separates ${a?.name ?? ""} from ${b?.name ?? ""}?`;
   let last: StepResult<unknown> = { kind: "cancelled" };
-  const dialect = await chooseDialect(draft.globalState, async (items) => {
+  const dialect = await chooseFirewallFormat(draft.globalState, async (items) => {
     const result = await pickStep(frame, placeHolder, items);
     last = result;
     return result.kind === "next" ? result.value : undefined;
@@ -122,7 +122,7 @@ const askKind: Step = async (frame, draft) => {
   if (result.kind !== "next") return result;
   draft.kind = result.value.mix;
   if (draft.kind !== undefined) return result;
-  const changed = await askDialect(frame, draft);
+  const changed = await askFirewallFormat(frame, draft);
   return changed.kind === "cancelled" ? changed : askKind(frame, draft);
 };
 

@@ -5,8 +5,8 @@
  *   npm run bench:lag
  */
 import { performance } from "node:perf_hooks";
-import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/io/network/attach.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { attachGuest } from "../../engine/io/network/attach.ts";
 import { eventually, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { report } from "./rows.ts";
@@ -28,7 +28,7 @@ for (let index = 1; index <= SIZE; index += 1) {
 }
 await eventually("all to see all", async () => (await agents[0]?.members())?.length === SIZE);
 
-const attached = await attachShadow({
+const attached = await attachGuest({
   poolId: "bench",
   poolName: "bench",
   kind: "serf",

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import * as v from "valibot";
 import { parseAllDocuments } from "yaml";
 import { cidrContains, parseCidr } from "../../engine/base/address.ts";
-import { visible } from "../../engine/base/visible.ts";
-import { DIALECTS } from "../../engine/remediate/firewall/formats/index.ts";
+import { escapeControlChars } from "../../engine/base/controlChars.ts";
+import { FIREWALL_FORMATS } from "../../engine/remediate/firewall/formats/index.ts";
 import { shellWord } from "../../engine/base/shell.ts";
 import { Commands } from "./commands.ts";
 
@@ -52,7 +52,7 @@ function isNamed(rules: string, ip: string): boolean {
   });
 }
 
-it.each(DIALECTS.map(({ id }) => id))("rules for %s", async (id) => {
+it.each(FIREWALL_FORMATS.map(({ id }) => id))("rules for %s", async (id) => {
   const words = ["firewall", "--a", "dc1", "--b", "dc2", "--from", "members.json", "--dialect", id];
   const { exit, out } = await commands.run(folder, words);
   expect({ exit, out: exit === 0 ? "" : out }).toEqual({ exit: 0, out: "" });
@@ -118,7 +118,9 @@ it("each is forced out by its own name, or named as left out", async () => {
   const script = readFileSync(path.join(folder, "scripts/force-leave-a.sh"), "utf8");
   expect(script).not.toMatch(/[\u001b\u202e]/);
   const lost = NAMES.filter(
-    (name) => !script.includes(`\nleave ${shellWord(name)}`) && !out.includes(`left out: ${visible(name)}: `),
+    (name) =>
+      !script.includes(`\nleave ${shellWord(name)}`) &&
+      !out.includes(`left out: ${escapeControlChars(name)}: `),
   );
   expect(lost).toEqual([]);
 });
@@ -144,7 +146,7 @@ it("what files and datacenters are called is text in every report", async () => 
   const { findings } = v.parse(Printed, JSON.parse(await report("json")));
   expect(
     new Set(findings.flatMap(({ path, related }) => [path, ...related.map((other) => other.path)])),
-  ).toEqual(new Set(places.map(visible)));
+  ).toEqual(new Set(places.map(escapeControlChars)));
   JSON.parse(await report("sarif"));
   await report("stylish");
   const annotation = /^::(?:error|warning|notice) file=[^,:]*,line=\d+,[^:]*::/;

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
 import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
-import { boardOf } from "../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import { NO_EVENTS } from "../../engine/view/event.ts";
 import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
@@ -157,7 +157,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       verified: { freeze: OPENED_AT_MS, evidence: OPENED_AT_MS, lanes: OPENED_AT_MS },
     };
     const context = { journal, seen: NOTHING_SEEN, nowMs: OPENED_AT_MS };
-    const board = boardOf(journal, NOTHING_SEEN, OPENED_AT_MS);
+    const board = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
     const commands = board.actions.flatMap((action) => {
       const made = commandsOf(context, action);
       return made.ok ? [made.value] : [];

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { ENGLISH, textOf, speak } from "../../engine/base/sentence.ts";
+import { ENGLISH, textOf, setBundle } from "../../engine/base/message.ts";
 import { explain } from "../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../engine/diagnose/explain/explainText.ts";
-import { DIALECT_IDS } from "../../engine/remediate/firewall/dialect.ts";
+import { FIREWALL_FORMAT_IDS } from "../../engine/remediate/firewall/format.ts";
 import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisMarkdown } from "../../engine/diagnose/verdict/diagnosisText.ts";
@@ -16,18 +16,18 @@ import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
 import type { Action } from "../../engine/remediate/runbook/step.ts";
-import { mixedRoster } from "./remediate/firewall/rosters.ts";
+import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
 
 const patterns = Object.keys(JSON.parse(readFileSync("extension/l10n/bundle.l10n.json", "utf8")) as object);
 const FOREIGN = Object.fromEntries(patterns.map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
 
 function inForeign<Answer>(ask: () => Answer): Answer {
-  speak(FOREIGN);
+  setBundle(FOREIGN);
   try {
     return ask();
   } finally {
-    speak(ENGLISH);
+    setBundle(ENGLISH);
   }
 }
 
@@ -82,26 +82,29 @@ const ACTIONS: readonly Action[] = [
   { kind: "forget", on: "a", instances: ["b1"] },
 ];
 
-it.each(DIALECT_IDS)("writes the same commands and rules for %s, but for their comments", (dialect) => {
-  const withoutComments = (lines: readonly string[]) => lines.filter((line) => !/^\s*#/.test(line));
-  const commands = () => {
-    const opened = openCase(mixedRoster(), datacenterSides("dc1", "dc2"), {
-      dialect,
-      findings: [],
-      kind: "R",
-      nowMs: 1,
-    });
-    if (!opened.ok) throw new Error(opened.error);
-    const journal = withOffer(openJournal(opened.value, 1), "cut gossipAndRpc", 2);
-    return ACTIONS.map((action) => {
-      const made = commandsOf({ journal, seen: NOTHING_SEEN, nowMs: 3 }, action);
-      if (!made.ok) throw new Error(made.error);
-      const files = made.value.files.filter(({ languageId }) => languageId !== "markdown");
-      return [made.value.lines, ...files.map(({ text }) => text.split("\n"))].map(withoutComments);
-    });
-  };
-  expect(inForeign(commands)).toEqual(commands());
-});
+it.each(FIREWALL_FORMAT_IDS)(
+  "writes the same commands and rules for %s, but for their comments",
+  (dialect) => {
+    const withoutComments = (lines: readonly string[]) => lines.filter((line) => !/^\s*#/.test(line));
+    const commands = () => {
+      const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
+        dialect,
+        findings: [],
+        kind: "R",
+        nowMs: 1,
+      });
+      if (!opened.ok) throw new Error(opened.error);
+      const journal = withOffer(openJournal(opened.value, 1), "cut gossipAndRpc", 2);
+      return ACTIONS.map((action) => {
+        const made = commandsOf({ journal, seen: NOTHING_SEEN, nowMs: 3 }, action);
+        if (!made.ok) throw new Error(made.error);
+        const files = made.value.files.filter(({ languageId }) => languageId !== "markdown");
+        return [made.value.lines, ...files.map(({ text }) => text.split("\n"))].map(withoutComments);
+      });
+    };
+    expect(inForeign(commands)).toEqual(commands());
+  },
+);
 
 it("lints the same, and says all of it in that language", () => {
   const folders = ["test/fixtures/pools", "test/fixtures/scenarios"].flatMap((parent) =>

@@ -4,7 +4,7 @@ import path from "node:path";
 import picomatch from "picomatch";
 import * as v from "valibot";
 import { expect, it } from "vitest";
-import { DIALECTS } from "../../engine/remediate/firewall/formats/index.ts";
+import { FIREWALL_FORMATS } from "../../engine/remediate/firewall/formats/index.ts";
 import * as contributions from "../../extension/contributions.ts";
 import { PAGES } from "../../webview/protocol.ts";
 
@@ -208,6 +208,6 @@ it("packs every picture that the walkthrough shows", () => {
 });
 
 it("offers every firewall format in the settings", () => {
-  const choices = JSON.stringify(DIALECTS.map(({ id }) => id));
+  const choices = JSON.stringify(FIREWALL_FORMATS.map(({ id }) => id));
   expect(JSON.stringify(JSON.parse(readFileSync("package.json", "utf8")))).toContain(`"enum":${choices}`);
 });

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
 import type { PoolSource } from "../../engine/observe/client/source.ts";
-import { memberRow, type MemberRow, type Plane, type PoolProblem } from "../../engine/view/view.ts";
+import { memberRow, type MemberRow, type PoolType, type PoolProblem } from "../../engine/view/view.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
 import {
   eventually,
@@ -391,7 +391,7 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
 });
 
 interface HttpOptions {
-  readonly plane?: Plane;
+  readonly plane?: PoolType;
   readonly token?: string;
   readonly tls?: TlsIdentity;
 }
@@ -407,7 +407,7 @@ function rpcRequest(host: string, port: number, authKey: Uint8Array | undefined)
   return request("lan", { host, port }, { kind: "serfRpc", ...secret });
 }
 
-function request(plane: Plane, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
+function request(plane: PoolType, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
   return {
     poolId: "api",
     poolName: "api",

@@ -1,7 +1,7 @@
 /** A pool of ten real agents and forty members of ours, in which one agent is paused again and again. */
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually, type RunningAgent } from "../support/agents/agents.ts";
-import type { MixedPool } from "./memberPools.ts";
+import type { MergedPool } from "./memberPools.ts";
 
 export interface Verdict {
   /** The members that anybody declared failed, sorted by name. */
@@ -16,7 +16,7 @@ const AGENTS = 10;
 const OURS = 40;
 
 /** In each round, the agent is paused for 8 s and then runs for 6 s. */
-export async function flap(pool: MixedPool, rounds: number): Promise<Verdict> {
+export async function flap(pool: MergedPool, rounds: number): Promise<Verdict> {
   const first = await pool.agent(1);
   const agents = [first, ...(await Promise.all(range(2, AGENTS).map((index) => pool.agent(index))))];
   const failed = new Set<string>();

@@ -1,7 +1,7 @@
 /** Members that failed long before we observe the pool: memberlist has forgotten them, but Serf lists them for days. */
 import { afterAll, describe, expect, it } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/io/network/attach.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { attachGuest } from "../../engine/io/network/attach.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
@@ -12,7 +12,7 @@ afterAll(() => Promise.all(agents.map((agent) => agent.stop())));
 
 /** The first reading of a new guest. */
 async function firstReading(): Promise<Readonly<Record<string, { state: string; address: string }>>> {
-  const attached = await attachShadow({
+  const attached = await attachGuest({
     poolId: "p",
     poolName: "p",
     kind: "serf",

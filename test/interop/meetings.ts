@@ -9,7 +9,7 @@ import {
   type RunningAgent,
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Lab, type Watch } from "./mixLab.ts";
+import { Lab, type Watch } from "./mergeLab.ts";
 
 /** As `lanekeeper observe` asks. */
 const INTERVAL_MS = 5_000;

@@ -8,20 +8,20 @@ import type { SerfEvent } from "../../engine/protocol/serf/events.ts";
 import { estimatedRttSeconds } from "../../engine/protocol/serf/coordinate.ts";
 import { eventually, findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { MixedPool } from "./memberPools.ts";
+import { MergedPool } from "./memberPools.ts";
 
 /** These pools run side by side, and each test runs in all of them. */
 const pools = [
-  new MixedPool({ program: "serf", net: `${LOOPBACK}.1`, key: undefined, compress: true }),
-  new MixedPool({
+  new MergedPool({ program: "serf", net: `${LOOPBACK}.1`, key: undefined, compress: true }),
+  new MergedPool({
     program: "serf",
     net: `${LOOPBACK}.2`,
     key: randomBytes(16),
     compress: false,
     protocol: 4,
   }),
-  new MixedPool({ program: "serf-0.10", net: `${LOOPBACK}.3`, key: undefined, compress: false }),
-  new MixedPool({ program: "serf-0.10", net: `${LOOPBACK}.4`, key: randomBytes(32), compress: true }),
+  new MergedPool({ program: "serf-0.10", net: `${LOOPBACK}.3`, key: undefined, compress: false }),
+  new MergedPool({ program: "serf-0.10", net: `${LOOPBACK}.4`, key: randomBytes(32), compress: true }),
 ].filter(({ isPossible }) => isPossible);
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const heard = new Map<LiveMember, SerfEvent[]>();
@@ -218,7 +218,7 @@ it.skipIf(isSkipped)("sees a graceful leave, and leaves gracefully", async () =>
   });
 });
 
-async function inAll(story: (pool: MixedPool) => Promise<void>): Promise<void> {
+async function inAll(story: (pool: MergedPool) => Promise<void>): Promise<void> {
   await Promise.all(pools.map(story));
 }
 

@@ -1,6 +1,6 @@
 /** Attaching as a member: agents list us, the catalog does not, and we leave without failing. Or joining is refused. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
 import { attachMember, planMember, type MemberPlan } from "../../engine/io/network/attach.ts";
 import type { MemberPool } from "../../engine/io/network/memberPool.ts";

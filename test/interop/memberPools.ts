@@ -24,7 +24,7 @@ export type Listing = Readonly<
   Record<string, { address: string; status: string; tags: Record<string, string> }>
 >;
 
-export class MixedPool {
+export class MergedPool {
   private readonly agents = new Map<string, RunningAgent>();
   private readonly members = new Map<string, LiveMember>();
 

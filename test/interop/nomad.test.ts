@@ -1,7 +1,7 @@
 /** Nomad's servers: all regions in one pool, seen as a guest and through the HTTP API, and two clusters of one region. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";

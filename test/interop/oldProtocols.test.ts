@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { serfAgent, type SerfConfig } from "../../engine/protocol/serf/config.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { MixedPool } from "./memberPools.ts";
+import { MergedPool } from "./memberPools.ts";
 
 const KINDS = [
   ["serf", 2, `${LOOPBACK}.22`],
@@ -14,7 +14,7 @@ const KINDS = [
 
 describe.each(KINDS)("agents of %s that speak protocol %i", (program, protocol, net) => {
   const isSkipped = skip("interop", findAgent(program) !== undefined, `${program} is not installed`);
-  const pool = new MixedPool({ program, net, key: undefined, compress: true, protocol });
+  const pool = new MergedPool({ program, net, key: undefined, compress: true, protocol });
   const speaking = (protocolVersion: SerfConfig["protocolVersion"]): { config: SerfConfig } => ({
     config: serfAgent({ protocolVersion }),
   });

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { expectMerge, expectQuiet, MeetingLab } from "./meetings.ts";
-import { lists } from "./mixLab.ts";
+import { lists } from "./mergeLab.ts";
 
 const lab = new MeetingLab();
 const folder = mkdtempSync(path.join(tmpdir(), "lk-origins-"));

@@ -1,7 +1,7 @@
 /** When a real pool cannot be observed, each cause has its own kind of problem. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { attachShadow } from "../../engine/io/network/attach.ts";
+import { attachGuest } from "../../engine/io/network/attach.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attachRequest } from "./watching.ts";
@@ -27,7 +27,7 @@ it.skipIf(isSkipped).each([
   ["a name without addresses", "no-such-host.invalid", 7946, undefined, "unresolved"],
 ] as const)("%s", async (_, host, port, given, kind) => {
   const request = attachRequest({ host, port, plane: "lan", key: given, cidrs: [] });
-  expect(await attachShadow(request)).toMatchObject({ ok: false, error: { kind } });
+  expect(await attachGuest(request)).toMatchObject({ ok: false, error: { kind } });
 });
 
 it.skipIf(isSkipped)("a key that is refused is not tried again", async () => {
@@ -41,7 +41,7 @@ it.skipIf(isSkipped)("a key that is refused is not tried again", async () => {
     key: other,
     cidrs: [],
   });
-  expect(await attachShadow(request)).toMatchObject({ ok: false });
+  expect(await attachGuest(request)).toMatchObject({ ok: false });
   // The agent's log may arrive later than its answer.
   await eventually("the refusal in the agent's log", () => Promise.resolve(refusals() > before));
   expect(refusals() - before).toBe(1);

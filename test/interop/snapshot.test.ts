@@ -7,10 +7,10 @@ import { openSnapshot } from "./snapshotFile.ts";
 import { readSnapshot } from "../../engine/protocol/serf/snapshot.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { MixedPool, ourList } from "./memberPools.ts";
+import { MergedPool, ourList } from "./memberPools.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-snapshot-"));
-const pools: MixedPool[] = [];
+const pools: MergedPool[] = [];
 afterAll(async () => {
   await Promise.all(pools.map((pool) => pool.stop()));
   rmSync(folder, { recursive: true, force: true });
@@ -21,7 +21,7 @@ describe.each([
   { program: "serf-0.10", net: `${LOOPBACK}.32` },
 ] as const)("with $program", ({ program, net }) => {
   const isSkipped = skip("interop", findAgent(program) !== undefined, `${program} is not installed`);
-  const pool = new MixedPool({ program, net, key: undefined, compress: true });
+  const pool = new MergedPool({ program, net, key: undefined, compress: true });
   pools.push(pool);
   const file = path.join(folder, net);
   /** Events that the agent was told to send. */

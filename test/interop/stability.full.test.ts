@@ -3,11 +3,11 @@ import { afterAll, expect, it } from "vitest";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { flap } from "./flapping.ts";
-import { MixedPool } from "./memberPools.ts";
+import { MergedPool } from "./memberPools.ts";
 
 const program = findAgent("serf-0.10") === undefined ? "serf" : "serf-0.10";
 const isSkipped = skip("interop", findAgent(program) !== undefined, "serf is not installed");
-const pool = new MixedPool({ program, net: `${LOOPBACK}.41`, key: undefined, compress: true });
+const pool = new MergedPool({ program, net: `${LOOPBACK}.41`, key: undefined, compress: true });
 afterAll(() => pool.stop());
 
 it.skipIf(isSkipped)("a mixed pool of 50 stays stable for ten minutes", { timeout: 900_000 }, async () => {

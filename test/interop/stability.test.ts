@@ -4,10 +4,10 @@ import { afterAll, expect, it } from "vitest";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { flap } from "./flapping.ts";
-import { MixedPool } from "./memberPools.ts";
+import { MergedPool } from "./memberPools.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
-const pool = new MixedPool({ program: "serf", net: `${LOOPBACK}.40`, key: randomBytes(32), compress: true });
+const pool = new MergedPool({ program: "serf", net: `${LOOPBACK}.40`, key: randomBytes(32), compress: true });
 afterAll(() => pool.stop());
 
 it.skipIf(isSkipped)(

@@ -4,7 +4,7 @@ import { afterAll, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest, type GuestEvent } from "../../engine/observe/client/guest.ts";
 
 const servers: Server[] = [];
@@ -34,7 +34,7 @@ async function askedAt(port: number): Promise<GuestEvent> {
   const security = { label: "" };
   const times = { pingTimeoutMs: 500, streamTimeoutMs: 400 };
   const guest = new Guest(
-    new GuestDoor(security, [seed], []),
+    new GuestTransport(security, [seed], []),
     { seed, security, budget: guestBudget(5_000), ...times },
     new SeededRandom(1),
   );

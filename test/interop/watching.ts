@@ -1,17 +1,17 @@
 /** Watching real agents in a test: attach, compare what we show with what they list, kill and listen. */
 import { expect } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
-import { attachShadow } from "../../engine/io/network/attach.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { attachGuest } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
-import { memberRow, type MemberRow, type Plane } from "../../engine/view/view.ts";
+import { memberRow, type MemberRow, type PoolType } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
 import { eventually, type ListedMember, type RunningAgent } from "../support/agents/agents.ts";
 
 export interface Place {
   readonly host: string;
   readonly port: number;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly key: Uint8Array | undefined;
   /** Ranges whose members may be asked. */
   readonly cidrs: readonly string[];
@@ -35,7 +35,7 @@ export function attachRequest({ host, port, plane, key, cidrs }: Place): AttachR
 
 /** Attaches as a guest, or throws with the reason why that is not possible. */
 export async function attach(place: Place): Promise<GuestPool> {
-  const attached = await attachShadow(attachRequest(place));
+  const attached = await attachGuest(attachRequest(place));
   if (!attached.ok) throw new Error(textOf(attached.error.message));
   return attached.value;
 }

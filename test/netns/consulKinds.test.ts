@@ -1,8 +1,8 @@
 /** A bridge between Consul pools on real agents: runbook scenario B1. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseCidr } from "../../engine/base/address.ts";
-import { textOf } from "../../engine/base/sentence.ts";
-import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { firewallFormatOf } from "../../engine/remediate/firewall/formats/index.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
   it("is cut off, while the WAN edge between the servers of dc1 and dc2 stays", async () => {
     const policy = buildPolicy(await fleetSeenBy(consul, "a1"), sides, CAREFUL);
     if (!policy.ok) throw new Error(textOf(policy.error.message));
-    const [rules] = dialectOf("nftables")?.render(policy.value) ?? [];
+    const [rules] = firewallFormatOf("nftables")?.render(policy.value) ?? [];
     const outcomes = await Promise.all(
       cut.map((host) =>
         lab.exec(host, "sh", [

@@ -1,6 +1,6 @@
 /** Consul agents in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
 import { eventually, findAgent } from "../support/agents/agents.ts";
-import type { Plane } from "../../engine/view/view.ts";
+import type { PoolType } from "../../engine/view/view.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";
@@ -24,7 +24,7 @@ export class ConsulLab {
   /** For `Drive`: what each agent prints, and an environment in which commands can stop and start it. */
   async driven(
     hosts: readonly string[],
-    plane: Plane = "lan",
+    plane: PoolType = "lan",
     more: Readonly<Record<string, string>> = {},
   ): Promise<Driven> {
     const units = new Units(this.lab, {

@@ -1,6 +1,6 @@
 /** The cut that loses both quorums is refused. Made by hand, it is recognised and taken back: runbook scenario R3. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
 import { Drive } from "./drive.ts";

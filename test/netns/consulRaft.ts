@@ -1,6 +1,6 @@
 /** Two sites of three Consul servers with one datacenter name. A LAN join merged their pools and their Rafts. */
 import { parseCidr } from "../../engine/base/address.ts";
-import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
+import { firewallFormatOf } from "../../engine/remediate/firewall/formats/index.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
@@ -91,7 +91,7 @@ export class RaftLab extends ConsulLab {
   async cut(options: Partial<PolicyOptions>): Promise<PolicyRefusal | undefined> {
     const policy = buildPolicy(await this.roster("a1"), SITES, { ...CAREFUL, ...options });
     if (!policy.ok) return policy.error;
-    const [rules] = dialectOf("nftables")?.render(policy.value) ?? [];
+    const [rules] = firewallFormatOf("nftables")?.render(policy.value) ?? [];
     const outcomes = await Promise.all(
       SERVERS.map((host) => {
         const file = this.lab.write(host, "rules.sh", rules?.text ?? "");

@@ -3,7 +3,7 @@
  * printed, on the hosts that the text names. It says that a step is done only after the step's commands ended with 0.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import type { Roster } from "../../engine/remediate/firewall/roster.ts";
 import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
@@ -15,7 +15,13 @@ import {
   type Observation,
   type ToldEvidence,
 } from "../../engine/remediate/runbook/observation.ts";
-import { boardOf, observe, offer, stated, type Board } from "../../engine/remediate/runbook/runbook.ts";
+import {
+  runbookStatus,
+  observe,
+  offer,
+  stated,
+  type RunbookStatus,
+} from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
 import { complaints } from "./generated.ts";
 import type { Lab, Outcome } from "./lab.ts";
@@ -58,12 +64,12 @@ export class Drive {
     this.journal = openJournal(opened.value, Date.now());
   }
 
-  get board(): Board {
-    return boardOf(this.journal, this.seen, Date.now());
+  get board(): RunbookStatus {
+    return runbookStatus(this.journal, this.seen, Date.now());
   }
 
   /** Reads every agent that answers. All readings get the time of the first question. */
-  async look(): Promise<Board> {
+  async look(): Promise<RunbookStatus> {
     const { hosts, print, member } = this.driven;
     const atMs = Date.now();
     const told = await Promise.all(

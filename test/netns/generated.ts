@@ -1,13 +1,13 @@
 /** Generates rules and commands from what agents print, puts them on the hosts of a lab and runs them unchanged. */
-import { textOf } from "../../engine/base/sentence.ts";
-import { dialectOf } from "../../engine/remediate/firewall/formats/index.ts";
-import type { DialectId } from "../../engine/remediate/firewall/dialect.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { firewallFormatOf } from "../../engine/remediate/firewall/formats/index.ts";
+import type { FirewallFormatId } from "../../engine/remediate/firewall/format.ts";
 import { joinEvidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { datacenterSides, splitMembers } from "../../engine/remediate/firewall/sides.ts";
-import { toldLists } from "../../engine/remediate/runbook/observation.ts";
+import { reportedLists } from "../../engine/remediate/runbook/observation.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,
@@ -44,7 +44,7 @@ export async function fleetSeenBy(pools: SerfLab, ...hosts: string[]): Promise<R
 export async function writeRules(
   pools: SerfLab,
   hosts: readonly string[],
-  dialect: DialectId,
+  dialect: FirewallFormatId,
   forgotten: readonly string[] = [],
   tellers: readonly string[] = hosts.slice(0, 1),
 ): Promise<void> {
@@ -52,7 +52,7 @@ export async function writeRules(
   const roster = { ...seen, members: seen.members.filter(({ name }) => !forgotten.includes(name)) };
   const policy = buildPolicy(roster, SIDES, CAREFUL);
   if (!policy.ok) throw new Error(textOf(policy.error.message));
-  const files = dialectOf(dialect)?.render(policy.value) ?? [];
+  const files = firewallFormatOf(dialect)?.render(policy.value) ?? [];
   for (const host of hosts) for (const { name, text } of files) pools.lab.write(host, name, text);
 }
 
@@ -74,7 +74,7 @@ export async function leavePlan(pools: SerfLab, ...hosts: string[]): Promise<Lea
   const { roster, lists } = await seenBy(pools, hosts);
   const split = splitMembers(roster.members, SIDES);
   const names = { a: "dc1", b: "dc2" };
-  return planForceLeave(roster, split, names, { ...LEAVE_DEFAULTS, lists: toldLists(lists, split) });
+  return planForceLeave(roster, split, names, { ...LEAVE_DEFAULTS, lists: reportedLists(lists, split) });
 }
 
 /** Runs the scripts of a plan at the same time, each on the named agent of its side. */

@@ -1,4 +1,4 @@
-import { describeSerfCut, WATCHED } from "./serfCut.ts";
+import { describeSerfCut, WATCHED } from "./serfIsolation.ts";
 
 describeSerfCut({
   dialect: "nftables",

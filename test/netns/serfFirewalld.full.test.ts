@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { vi } from "vitest";
 import { firewalldObstacle, FIREWALLD_ENV, startFirewalld } from "./firewalld.ts";
-import { describeSerfCut } from "./serfCut.ts";
+import { describeSerfCut } from "./serfIsolation.ts";
 
 /** Each of its commands takes half a second, and longer on a busy machine. */
 vi.setConfig({ testTimeout: 180_000 });

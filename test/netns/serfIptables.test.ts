@@ -1,3 +1,3 @@
-import { describeSerfCut } from "./serfCut.ts";
+import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({ dialect: "iptables", prefix: "lkf2", tool: "iptables", rulesOnHost: 4 });

@@ -1,4 +1,4 @@
-import { describeSerfCut } from "./serfCut.ts";
+import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({
   dialect: "nftables",

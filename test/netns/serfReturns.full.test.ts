@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
-import { findMixes } from "../../engine/diagnose/verdict/mix.ts";
-import { boardOf } from "../../engine/remediate/runbook/runbook.ts";
+import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
+import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey } from "../../engine/remediate/runbook/step.ts";
 import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
@@ -60,7 +60,7 @@ describe.skipIf(isSkipped)("agents that reconnect every three seconds", () => {
     await drive.run("lift");
     // The board as it was just before the end of the wait, however long this machine took to come here.
     const { leftAtMs = 0 } = drive.journal;
-    const { actions, check } = boardOf(drive.journal, drive.seen, leftAtMs + HOLD_MS - 1);
+    const { actions, check } = runbookStatus(drive.journal, drive.seen, leftAtMs + HOLD_MS - 1);
     expect(actions.map(actionKey)).not.toContain("lift");
     expect(worded(check.missing).join()).toContain("a connection attempt may still be in progress");
   });
@@ -231,7 +231,7 @@ describe.skipIf(isSkipped)("one name on both sides", () => {
   afterAll(() => lab.remove());
 
   it("is told from the lists of both sides, and the agents say it themselves (P9)", () => {
-    expect(findMixes(mixed, []).map(({ kind }) => kind)).toContain("nameConflict");
+    expect(findMerges(mixed, []).map(({ kind }) => kind)).toContain("nameConflict");
     expect(lab.log("a1")).toContain("Name conflict for 'x'");
   });
 

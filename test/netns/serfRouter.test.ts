@@ -1,5 +1,5 @@
 /** Runbook scenario P1 on the router between the two sides. It translates addresses too, but drops packets before. */
-import { describeSerfCut } from "./serfCut.ts";
+import { describeSerfCut } from "./serfIsolation.ts";
 import type { Lab } from "./lab.ts";
 
 async function translate(lab: Lab, router: string): Promise<void> {

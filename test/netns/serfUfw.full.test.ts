@@ -1,5 +1,5 @@
 /** Runbook scenario P1 with ufw, active and with its stateful accept in front of everything but our block. */
-import { describeSerfCut } from "./serfCut.ts";
+import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({
   dialect: "ufw",

@@ -1,7 +1,7 @@
 /** A real API server takes every manifest that we write, without a warning. */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { kubernetes } from "../../engine/remediate/firewall/formats/kubernetes.ts";

@@ -4,7 +4,7 @@ import type { Input, Machine, Outbox } from "../../engine/base/machine.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { Instant } from "../../engine/base/time.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
@@ -34,7 +34,7 @@ export class GuestInPool {
     const all = parseIp("10.0.0.0");
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
-    const door = new GuestDoor(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
+    const door = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
     const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
     const options = { seed: seed.node.address, security, budget: guestBudget(5_000), ...times };
     const guest = new Guest(door, options, new SeededRandom(random));

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../engine/observe/client/guest.ts";
 import type { PacketMessage } from "../../engine/protocol/wire/messages.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
@@ -34,7 +34,7 @@ function watch(net: string, foreign: readonly FakeMember[], random: SeededRandom
       versions: [1, 5, 2, 2, 5, 4],
     };
   });
-  const door = new GuestDoor({ label: "" }, [seed], [{ base: `${net}.0`, prefixBits: 24 }]);
+  const door = new GuestTransport({ label: "" }, [seed], [{ base: `${net}.0`, prefixBits: 24 }]);
   const options = {
     seed,
     security: { label: "" },

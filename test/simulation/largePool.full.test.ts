@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../engine/observe/client/guest.ts";
 import { memberAddress } from "../../engine/simulate/world/swimPool.ts";
 import { FakeNetwork } from "./fakePool.ts";
@@ -11,7 +11,7 @@ import { FakeNetwork } from "./fakePool.ts";
 function rowsASecond(size: number, isGrowing: boolean): number {
   const members = Array.from({ length: size }, (_, i) => ({ name: `m${i}`, address: memberAddress(i + 1) }));
   const [seed, security] = [memberAddress(1), { label: "" }];
-  const door = new GuestDoor(security, [seed], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const door = new GuestTransport(security, [seed], [{ base: "10.0.0.0", prefixBits: 8 }]);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
     door,

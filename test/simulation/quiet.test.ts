@@ -1,9 +1,9 @@
 /** Pools watched in virtual time: no findings while nothing is wrong, and quick ones when something is. */
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { textOf } from "../../engine/base/sentence.ts";
+import { textOf } from "../../engine/base/message.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../engine/observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
@@ -30,7 +30,7 @@ class Watched {
     this.members = [...members];
     const random = new SeededRandom(seed);
     const address = members[0]?.address ?? { ip: "10.1.0.1", port: 8301 };
-    const door = new GuestDoor({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
+    const door = new GuestTransport({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
     const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
     const options = { seed: address, security: { label: "" }, budget: guestBudget(intervalMs), ...times };
     this.network = new FakeNetwork(new Guest(door, options, random), this.members, [], random);

@@ -1,9 +1,9 @@
 /** A pool in virtual time and somebody who watches it: machines of one subnet, without tags, so only the clock can tell. */
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { sidesOfMet } from "../../engine/diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../../engine/diagnose/evidence/evidence.ts";
 import { ownTable } from "../../engine/io/network/poolFeed.ts";
-import { isMix } from "../../engine/diagnose/verdict/finding.ts";
+import { isMerge } from "../../engine/diagnose/verdict/finding.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./scenarios/serfPool.ts";
@@ -38,7 +38,7 @@ export function sidesOf({ ledger: { table } }: Observer): Sides | undefined {
     const origin = ORIGINS[table.columns.origin[id] ?? 0] ?? "unknown";
     return { name: table.name(id), ...(origin === "unknown" ? {} : { origin }) };
   });
-  const sides = sidesOfMet(members);
+  const sides = sidesByOrigin(members);
   const named = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name).sort();
   return sides && { own: named(sides.own), came: named(sides.came), either: named(sides.either) };
 }
@@ -155,7 +155,7 @@ export class Watched {
     const { names } = this;
     return this.observer.ledger
       .get("findings")
-      .filter(isMix)
+      .filter(isMerge)
       .map(
         ({ certainty, members }) =>
           `${certainty}: ${members

@@ -1,7 +1,7 @@
 /** An hour of a pool's life in virtual time, watched by a guest: members fail, come back and are renamed all the while. */
 import { SeededRandom } from "../../engine/base/random.ts";
 import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../engine/observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../engine/observe/client/observer.ts";
 import { memberRow, type PoolInfo } from "../../engine/view/view.ts";
@@ -39,7 +39,7 @@ export function virtualHour(seed: number, forMs = HOUR_MS): VirtualHour {
     }),
   );
   const address = members[0]?.address ?? { ip: "10.1.0.1", port: 7946 };
-  const door = new GuestDoor({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
+  const door = new GuestTransport({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
     door,

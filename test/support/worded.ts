@@ -1,5 +1,5 @@
 /** Lets tests compare what the engine says with plain text. */
-import { isSentence, textOf, type Sentence } from "../../engine/base/sentence.ts";
+import { isSentence, textOf, type Sentence } from "../../engine/base/message.ts";
 
 export type Worded<Value> = Value extends Sentence
   ? string

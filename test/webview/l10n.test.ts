@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { speak, t } from "../../webview/l10n.ts";
+import { setBundle, t } from "../../webview/l10n.ts";
 
 const sentence = (): string => t`${"web-1"} says ${2} things,
   and more`;
@@ -9,7 +9,7 @@ it("speaks English where there is no translation, and takes a long sentence from
 });
 
 it("puts values where the translation wants them, and leaves them as they are", () => {
-  speak({ "{0} says {1} things, and more": "{1} Dinge sagt {0}" });
+  setBundle({ "{0} says {1} things, and more": "{1} Dinge sagt {0}" });
   expect(sentence()).toBe("2 Dinge sagt web-1");
   expect(t`of ${"{0}"}`).toBe("of {0}");
 });

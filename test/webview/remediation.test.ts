@@ -1,7 +1,7 @@
 /** What the Remediate page computes, and the data of a runbook that is sent to it. */
 import { expect, it } from "vitest";
 import { NOTHING_SEEN, type IsolationRow } from "../../engine/remediate/runbook/observation.ts";
-import { boardOf, isolated } from "../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, isolated } from "../../engine/remediate/runbook/runbook.ts";
 import { casePlan, runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import type { IsolationView, NowView } from "../../engine/view/remediation.ts";
 import { CELLS_MAX, matricesOf, pairSentence, troubles, waitOf } from "../../webview/remediation/progress.ts";
@@ -10,7 +10,7 @@ import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/board.ts";
 const later = OPENED_AT_MS + 5_000;
 
 function viewOf(journal = sampleJournal(), running?: readonly IsolationRow[]) {
-  const board = boardOf(journal, NOTHING_SEEN, later);
+  const board = runbookStatus(journal, NOTHING_SEEN, later);
   const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", commands: [], running };
   return runbookView({ ...facts, words: ["done"], canVerify: false }, later);
 }

@@ -1,6 +1,6 @@
 /** Events and message counts from the last ten minutes of a made-up pool, which a page gets together with the view. */
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { Words } from "../../engine/base/sentence.ts";
+import type { Message } from "../../engine/base/message.ts";
 import type { EventLog, PoolEvent, StateBefore } from "../../engine/view/event.ts";
 import { memberRow, type PoolView } from "../../engine/view/view.ts";
 import { MESSAGE_KINDS, RTT_BUCKETS, SAMPLE_MS, type VitalsSample } from "../../engine/view/vitals.ts";
@@ -30,7 +30,7 @@ export function sampleLog(view: PoolView): EventLog {
   const random = new SeededRandom(11);
   const events: PoolEvent[] = [];
   const before = new Map<string, StateBefore[1]>();
-  const say = (atMs: number, kind: PoolEvent["kind"], member: string, detail: Words = ""): void => {
+  const say = (atMs: number, kind: PoolEvent["kind"], member: string, detail: Message = ""): void => {
     const by = memberRow(view, random.below(Math.min(3, view.count))).name;
     events.push({ atMs, kind, member, by: member === "" ? "" : by, incarnation: 3, detail });
     if (member !== "" && kind !== "memberJoined" && !before.has(member)) before.set(member, "alive");

@@ -10,7 +10,7 @@ it("leaves no word in the code that cannot be translated", () => {
     forgotten.map(({ line, text }) => `${file}:${line}  ${text}`),
   );
   const todo =
-    "write say`…` or t`…` (engine/base/sentence.ts), or say in a comment above why it stays English";
+    "write msg`…` or t`…` (engine/base/message.ts), or say in a comment above why it stays English";
   expect(forgotten, todo).toEqual([]);
 });
 
@@ -25,7 +25,7 @@ it("makes no text of the engine before the reader's language is known", () => {
   const early = sources.flatMap(({ file, early }) =>
     file.startsWith("engine/") ? early.map(({ line, text }) => `${file}:${line}  ${text}`) : [],
   );
-  expect(early, "outside of a function, write say`…`").toEqual([]);
+  expect(early, "outside of a function, write msg`…`").toEqual([]);
 });
 
 it("lists every word for translators: `npm run l10n` renews the list", () => {

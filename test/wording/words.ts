@@ -1,7 +1,7 @@
 /** Finds the texts in a source file that can be translated, and those that were forgotten. */
 import { readdirSync, readFileSync } from "node:fs";
 import { parse } from "svelte/compiler";
-import { isSentence } from "../../engine/base/sentence.ts";
+import { isSentence } from "../../engine/base/message.ts";
 import { sentenceOf } from "../../engine/diagnose/explain/explain.ts";
 import { EXPLANATIONS } from "../../engine/diagnose/explain/families.ts";
 import { CAUSES } from "../../engine/diagnose/explain/families/causes.ts";
@@ -130,7 +130,7 @@ export function wordsOf(file: string, text: string): FileWords {
 
   function visitNode(node: Node): void {
     const { type, name, value, quasi, callee, property } = node;
-    if (type === "TaggedTemplateExpression" && isNode(quasi) && /^(t|say)$/.test(nameOf(node["tag"]))) {
+    if (type === "TaggedTemplateExpression" && isNode(quasi) && /^(t|msg)$/.test(nameOf(node["tag"]))) {
       const words = templateText(quasi, (i) => `{${i}}`).replace(/\s*\n\s*/g, " ");
       keys.push(textAt(node, words));
       if (functions === 0 && nameOf(node["tag"]) === "t") early.push(textAt(node, words));

@@ -1,6 +1,6 @@
 /** Members as text for other tools. Pure. */
 import { memberRow, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import { jsonText, visible } from "../../engine/view/words.ts";
+import { jsonText, escapeControlChars } from "../../engine/view/words.ts";
 import { t } from "../l10n.ts";
 import { cellText, type TableColumn } from "./columns.ts";
 import { accuserCounts } from "./order.ts";
@@ -22,7 +22,7 @@ export function membersText(
   const rows = ids.map((id) => memberRow(view, id));
   switch (form) {
     case "names":
-      return rows.map(({ name }) => visible(name)).join("\n");
+      return rows.map(({ name }) => escapeControlChars(name)).join("\n");
     case "addresses":
       return rows.flatMap(({ address }) => (address === "" ? [] : [address])).join("\n");
     case "json": {
@@ -51,5 +51,5 @@ export function membersText(
 
 /** A name stays in its cell, and a spreadsheet must not take it for a formula. */
 function cellOfSheet(text: string): string {
-  return /^[=+@-]./.test(text) ? `'${visible(text)}` : visible(text);
+  return /^[=+@-]./.test(text) ? `'${escapeControlChars(text)}` : escapeControlChars(text);
 }

@@ -2,7 +2,7 @@
   /** The Remediate page: take mixed pools apart, and verify that they are. */
   import type { PoolView } from "../../engine/view/view.ts";
   import { t } from "../l10n.ts";
-  import Board from "../remediation/Board.svelte";
+  import RunbookStatus from "../remediation/Board.svelte";
   import WithoutRunbook from "../remediation/WithoutRunbook.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -27,6 +27,6 @@
         </select>
       </label>
     {/if}
-    {#key runbook.id}<Board {runbook} />{/key}
+    {#key runbook.id}<RunbookStatus {runbook} />{/key}
   {/if}
 </div>

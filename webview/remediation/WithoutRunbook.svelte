@@ -5,7 +5,7 @@
   import type { FindingRow, PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
-  import { t, type Words } from "../l10n.ts";
+  import { t, type Message } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { bridgeSentence, bridgesOf } from "../topology/bridges.ts";
   import { CERTAINTY_LABELS } from "../words.ts";
@@ -18,7 +18,7 @@
   );
 </script>
 
-{#snippet about(sentence: Words, finding: FindingRow | undefined)}
+{#snippet about(sentence: Message, finding: FindingRow | undefined)}
   <p class="finding-sentence"><Sentence text={sentence} /></p>
   {#if finding !== undefined && finding.firstStep !== ""}
     <p><strong>{t`First step:`}</strong> <Sentence text={finding.firstStep} /></p>

@@ -6,13 +6,13 @@ import { Option, type Command } from "commander";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
-import { textOf } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { textOf } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
 import { readJoinSide, withoutLogins, type JoinAccess } from "../input/joinSide.ts";
-import { keyFileOption, labelOption, planeOption, ringOption } from "../options.ts";
-import { talk } from "../terminal.ts";
+import { keyFileOption, labelOption, poolTypeOption, ringOption } from "../options.ts";
+import { exitWith } from "../terminal.ts";
 
 interface CheckJoinOptions {
   readonly keyFile?: string;
@@ -53,7 +53,7 @@ export function addCommand(program: Command): void {
       "--ca-file <file>",
       "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
     )
-    .addOption(planeOption("which pools would be joined; wan for `consul join -wan`"))
+    .addOption(poolTypeOption("which pools would be joined; wan for `consul join -wan`"))
     .addOption(ringOption())
     .addOption(new Option("--format <format>", "output format").choices(["text", "json"]).default("text"))
     .action(async (from: string, to: string, options: CheckJoinOptions) => {
@@ -72,7 +72,7 @@ async function runCheckJoin(from: string, to: string, options: CheckJoinOptions)
     ),
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
-  if (misuse?.ok === false) return talk(2, misuse.error.message);
+  if (misuse?.ok === false) return exitWith(2, misuse.error.message);
   const answer = !own.ok
     ? unreadSide(from, own.error)
     : !other.ok
@@ -116,7 +116,7 @@ function accessOf(
 
 export function answerText({ sentence, advice }: JoinAnswer): string {
   const lines = advice === "" ? [sentence] : [sentence, advice];
-  return lines.map((line) => visible(hideSecrets(textOf(line)))).join("\n");
+  return lines.map((line) => escapeControlChars(hideSecrets(textOf(line)))).join("\n");
 }
 
 /** The published shape; `version` grows when it changes. */

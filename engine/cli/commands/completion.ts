@@ -1,6 +1,6 @@
 /** `lanekeeper completion SHELL`: prints a script made from the commands that exist. */
 import type { Command } from "commander";
-import { talk } from "../terminal.ts";
+import { exitWith } from "../terminal.ts";
 
 /** One command, and the words that can follow it. */
 export interface Completion {
@@ -21,7 +21,8 @@ export function addCommand(program: Command): void {
 
 function printCompletion(program: Command, shell: string): number {
   const write = SHELLS[shell];
-  if (write === undefined) return talk(2, `there is no completion for ${shell}; choose bash, zsh or fish`);
+  if (write === undefined)
+    return exitWith(2, `there is no completion for ${shell}; choose bash, zsh or fish`);
   process.stdout.write(write(completions(program)));
   return 0;
 }

@@ -6,7 +6,7 @@
 import { jsonText } from "../../base/json.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
 import type { Readable, Writable } from "node:stream";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { isPresent } from "../../diagnose/evidence/evidence.ts";
@@ -76,7 +76,7 @@ export async function runDiagnose(
   const texts = given.ok ? ok([...folders, ...given.value]) : given;
   const problem = !lanes.ok ? lanes.error : !texts.ok ? texts.error : undefined;
   if (!lanes.ok || !starts.ok || !texts.ok) {
-    streams.stderr.write(`lanekeeper diagnose: ${visible(problem ?? "")}\n`);
+    streams.stderr.write(`lanekeeper diagnose: ${escapeControlChars(problem ?? "")}\n`);
     return 2;
   }
   const isOnlyStart = texts.value.length === 0 && starts.value.files.length > 0;
@@ -99,7 +99,7 @@ export async function runDiagnose(
 /** A problem comes first. */
 function inOrder(diagnosis: string, start: NextStart | undefined): string {
   if (start === undefined) return diagnosis;
-  const text = start.lines.map((line) => `${visible(line)}\n`).join("");
+  const text = start.lines.map((line) => `${escapeControlChars(line)}\n`).join("");
   const parts = start.verdict === "problem" ? [text, diagnosis] : [diagnosis, text];
   return parts.filter((part) => part !== "").join("\n");
 }

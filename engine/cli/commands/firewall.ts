@@ -3,10 +3,10 @@ import { mkdir, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { fail, type Result } from "../../base/result.ts";
 import { utcText } from "../../base/time.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Widening } from "../../remediate/firewall/cidrs.ts";
-import type { RuleFile } from "../../remediate/firewall/dialect.ts";
-import { DIALECTS, dialectOf } from "../../remediate/firewall/formats/index.ts";
+import type { RuleFile } from "../../remediate/firewall/format.ts";
+import { FIREWALL_FORMATS, firewallFormatOf } from "../../remediate/firewall/formats/index.ts";
 import { buildPolicy, CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
 import { setReadme } from "../../remediate/runbook/ruleSet.ts";
 import type { Policy } from "../../remediate/firewall/policy.ts";
@@ -19,7 +19,7 @@ import {
 } from "../input/rosterSource.ts";
 import type { GossipProduct } from "../../lint/model/agent.ts";
 import { VERSION } from "../../base/version.ts";
-import { talk, type CommandProblem } from "../terminal.ts";
+import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import { apiOptions, rosterOptions } from "../options.ts";
 
@@ -47,7 +47,7 @@ export function addCommand(program: Command): void {
     .requiredOption("--b <side>", "side B, in the same way")
     .addOption(
       new Option("--format, --dialect <format>", "format of the rules")
-        .choices(DIALECTS.map(({ id }) => id))
+        .choices(FIREWALL_FORMATS.map(({ id }) => id))
         .default("nftables"),
     )
     .addOption(
@@ -89,15 +89,15 @@ export function addCommand(program: Command): void {
 }
 
 export async function firewall(options: FirewallOptions): Promise<number> {
-  const dialect = dialectOf(options.dialect);
+  const dialect = firewallFormatOf(options.dialect);
   if (dialect === undefined)
-    return talk(
+    return exitWith(
       2,
-      `"${options.dialect}" isn't a firewall format; choose one of ${DIALECTS.map(({ id }) => id).join(", ")}`,
+      `"${options.dialect}" isn't a firewall format; choose one of ${FIREWALL_FORMATS.map(({ id }) => id).join(", ")}`,
     );
   const policy = await readPolicy(options);
-  if (!policy.ok) return talk(policy.error.code, policy.error.text);
-  for (const warning of policy.value.warnings) talk(0, `note: ${warning}`);
+  if (!policy.ok) return exitWith(policy.error.code, policy.error.text);
+  for (const warning of policy.value.warnings) warn(`note: ${warning}`);
   const files = dialect.render(policy.value);
   if (options.output === undefined) {
     process.stdout.write(files[0]?.text ?? "");
@@ -154,7 +154,7 @@ async function write(folder: string, files: readonly Pick<RuleFile, "name" | "te
   for (const { name, text } of files) {
     await writeFile(path.join(folder, name), text, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
   }
-  return talk(0, `wrote ${files.map(({ name }) => path.join(folder, name)).join(", ")}`);
+  return exitWith(0, `wrote ${files.map(({ name }) => path.join(folder, name)).join(", ")}`);
 }
 
 function readWidening(text: string): Widening | undefined {

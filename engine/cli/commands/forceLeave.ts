@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t, textOf } from "../../base/sentence.ts";
+import { t, textOf } from "../../base/message.ts";
 import { placed, type Roster } from "../../remediate/firewall/roster.ts";
 import {
   membersAgainstRest,
@@ -12,7 +12,7 @@ import {
 } from "../../remediate/firewall/sides.ts";
 import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
 import { RING_WAY, RUN } from "../../diagnose/verdict/steps.ts";
-import { agentLists, toldLists } from "../../remediate/runbook/observation.ts";
+import { agentLists, reportedLists } from "../../remediate/runbook/observation.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../remediate/runbook/forceLeaveScript.ts";
 import { defaultStyle, LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
@@ -25,7 +25,7 @@ import {
   type RosterOptions,
   type RosterSource,
 } from "../input/rosterSource.ts";
-import { talk, type CommandProblem } from "../terminal.ts";
+import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import { apiOptions, bothSidesOptions } from "../options.ts";
 
@@ -67,41 +67,41 @@ export function addCommand(program: Command): void {
 export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   const style = options.style as LeaveStyle | undefined;
   if (style !== undefined && !LEAVE_STYLES.includes(style))
-    return talk(2, `"${style}" isn't a style; choose one of ${LEAVE_STYLES.join(", ")}`);
+    return exitWith(2, `"${style}" isn't a style; choose one of ${LEAVE_STYLES.join(", ")}`);
   const [batchSize, pauseSeconds] = [Number(options.batchSize), Number(options.pause)];
-  if (!Number.isInteger(batchSize) || batchSize < 1) return talk(2, "--batch-size needs a number above 0");
+  if (!Number.isInteger(batchSize) || batchSize < 1)
+    return exitWith(2, "--batch-size needs a number above 0");
   if (!Number.isInteger(pauseSeconds) || pauseSeconds < 0)
-    return talk(2, "--pause needs a number of seconds");
+    return exitWith(2, "--pause needs a number of seconds");
   const source = await readSource(options);
-  if (!source.ok) return talk(2, source.error);
+  if (!source.ok) return exitWith(2, source.error);
   const { roster, view } = source.value;
-  if (roster.kind === "ring") return talk(1, RING_WAY);
+  if (roster.kind === "ring") return exitWith(1, RING_WAY);
   if (roster.isPartial === true)
-    talk(
-      0,
+    warn(
       t`note: ACLs hide members from this list, and these commands don't force-leave hidden members: ${RUN.allNames}`,
     );
   const unread = unreadRows(roster);
-  if (unread !== undefined) return talk(1, t`${unread.message} ${unread.advice}`);
+  if (unread !== undefined) return exitWith(1, t`${unread.message} ${unread.advice}`);
   const sides = sidesRule(roster, view, options);
-  if (!sides.ok) return talk(sides.error.code, sides.error.text);
+  if (!sides.ok) return exitWith(sides.error.code, sides.error.text);
   const split = splitMembers(roster.members, sides.value);
   const undecided = [...split.unassigned, ...split.contested];
   if (undecided.length > 0)
-    return talk(
+    return exitWith(
       1,
       t`These have no side: ${namesText(undecided)}. ${forgottenText(undecided)}Name one with --assign NAME=a, NAME=b or NAME=apart.`,
     );
   const isOneSided = options.filter !== undefined;
   const empty = (["a", "b"] as const).find((key) => split[key].length === 0);
-  if (empty !== undefined) return talk(1, emptyText(isOneSided, empty, sides.value[empty].name));
+  if (empty !== undefined) return exitWith(1, emptyText(isOneSided, empty, sides.value[empty].name));
   const names = { a: sides.value.a.name, b: sides.value.b.name };
-  const lists = view === undefined ? toldLists(source.value.lists, split) : agentLists(view, split);
+  const lists = view === undefined ? reportedLists(source.value.lists, split) : agentLists(view, split);
   const plan = planForceLeave(roster, split, names, { ...LEAVE_DEFAULTS, lists, batchSize, pauseSeconds });
   const sets = plan.sets.filter(({ on }) => !isOneSided || on === "a");
   for (const { sideName, targets, refused } of sets) {
-    talk(0, `${sideName}: ${targets.length} to force-leave, ${refused.length} left out`);
-    for (const { name, reason } of refused.slice(0, 20)) talk(0, `  left out: ${name}: ${textOf(reason)}`);
+    warn(`${sideName}: ${targets.length} to force-leave, ${refused.length} left out`);
+    for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   const texts = sets.map((set) => ({
     name: `force-leave-${set.on}.sh`,
@@ -172,5 +172,5 @@ async function write(
   }
   await mkdir(output, { recursive: true });
   for (const { name, text } of texts) await writeFile(path.join(output, name), text, { mode: 0o755 });
-  talk(0, `wrote ${texts.map(({ name }) => path.join(output, name)).join(", ")}`);
+  warn(`wrote ${texts.map(({ name }) => path.join(output, name)).join(", ")}`);
 }

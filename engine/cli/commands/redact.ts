@@ -1,7 +1,7 @@
 /** `lanekeeper redact FILE`: copies a recording with pseudonyms for names, addresses and tags. */
 import { Option, type Command } from "commander";
 import { redactRecording } from "../../io/files/recordings.ts";
-import { talk } from "../terminal.ts";
+import { exitWith, warn } from "../terminal.ts";
 
 export function addCommand(program: Command): void {
   program
@@ -13,9 +13,9 @@ export function addCommand(program: Command): void {
     .action((file: string, { output, out }: { output?: string; out?: string }) => {
       const to = output ?? out ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
       const written = redactRecording(file, to);
-      if (!written.ok) process.exitCode = talk(2, written.error);
+      if (!written.ok) process.exitCode = exitWith(2, written.error);
       else {
-        if (written.value !== undefined) talk(0, `${file}: ${written.value}`);
+        if (written.value !== undefined) warn(`${file}: ${written.value}`);
         process.stdout.write(`${to}\n`);
       }
     });

@@ -10,7 +10,7 @@ import { Replay } from "../../observe/recording/replay.ts";
 import { MEMBER_STATES, type PoolView } from "../../view/view.ts";
 import { openRecording } from "../../io/files/recordings.ts";
 import { eventText } from "../poolOutput.ts";
-import { talk, untilStopped } from "../terminal.ts";
+import { exitWith, warn, untilStopped } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
 
@@ -49,27 +49,27 @@ export async function runReplay(
 ): Promise<number> {
   const speed = speedOf(options);
   if (speed === undefined)
-    return talk(2, `--speed needs a number above 0, or max, not "${options.speed ?? ""}"`);
+    return exitWith(2, `--speed needs a number above 0, or max, not "${options.speed ?? ""}"`);
   const assertions: Assertion[] = [];
   for (const text of options.assert) {
     const assertion = parseAssertion(text);
-    if (!assertion.ok) return talk(2, `--assert: ${assertion.error}`);
+    if (!assertion.ok) return exitWith(2, `--assert: ${assertion.error}`);
     assertions.push(assertion.value);
   }
   const recording = openRecording(path);
-  if (!recording.ok) return talk(2, recording.error);
+  if (!recording.ok) return exitWith(2, recording.error);
   const { first, rest, report, close } = recording.value;
   const replay = new Replay(first, rest);
   const isWhole = await play(replay, speed, options.output, assertions, stopped);
   close();
   if (!isWhole) return 0;
   const problem = report();
-  if (problem !== undefined) talk(0, `${path}: ${problem}`);
+  if (problem !== undefined) warn(`${path}: ${problem}`);
   print(countsLine(replay.snapshot(), options.output));
-  for (const assertion of assertions) talk(0, assertion.verdict);
+  for (const assertion of assertions) warn(assertion.verdict);
   if (!assertions.every(({ isTrue }) => isTrue)) return 1;
   if (problem === undefined || assertions.length === 0 || options.allowCut === true) return 0;
-  return talk(
+  return exitWith(
     2,
     "the recording is incomplete, so this proves nothing; to judge by what is there, add --allow-cut",
   );

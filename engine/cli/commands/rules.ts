@@ -1,7 +1,7 @@
 /** `lanekeeper rules`: lists all rules, or prints one rule's page. Exit codes: 0, or 2 for an unknown rule. */
 import type { Writable } from "node:stream";
 import type { Command } from "commander";
-import { textOf } from "../../base/sentence.ts";
+import { textOf } from "../../base/message.ts";
 import { ALL_RULES, RULE_NAMES, withPage } from "../../io/files/rulePages.ts";
 
 export function addCommand(program: Command): void {

@@ -3,13 +3,13 @@ import { formatCidr } from "../../base/address.ts";
 import { splitLogin } from "../../protocol/products/apiUrl.ts";
 import { coverAddresses } from "../../remediate/firewall/cidrs.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
-import { metSides, splitMembers } from "../../remediate/firewall/sides.ts";
+import { originSides, splitMembers } from "../../remediate/firewall/sides.ts";
 import type { ReadBy } from "../../remediate/runbook/journal.ts";
 import { edgeOfFinding } from "../../view/remediation.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ApiFlags } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
-import { typedWord } from "../../base/shell.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 
 interface Access extends ApiFlags {
   readonly keyFile?: string;
@@ -53,7 +53,7 @@ export class PoolWords {
   /** For commands that need a gossip address. */
   gossip(view: PoolView): string {
     const { place, access } = this;
-    const from = place === undefined ? "HOST:PORT" : typedWord(knowingPlace(view, place));
+    const from = place === undefined ? "HOST:PORT" : quoteIfNeeded(knowingPlace(view, place));
     return joined("--from", from, wordsOf(GOSSIP, access), this.plane, access.ring === true ? "--ring" : "");
   }
 
@@ -88,7 +88,7 @@ function wordsOf<Name extends keyof Access>(options: Readonly<Record<Name, strin
       const value = access[name];
       if (value === undefined) return [];
       if (value === true) return [options[name]];
-      return [options[name], typedWord(name === "http" ? withoutLogin(value) : value)];
+      return [options[name], quoteIfNeeded(name === "http" ? withoutLogin(value) : value)];
     })
     .join(" ");
 }
@@ -104,9 +104,9 @@ export function withoutLogin(url: string): string {
  * `--a 10.1.0.4,10.1.0.6 --b 10.1.0.5`, if two pools met while this one was watched; else undefined. Whoever may belong to
  * either is on neither side, so that the command asks for it.
  */
-export function metSideWords(view: PoolView): string | undefined {
+export function originSideArguments(view: PoolView): string | undefined {
   const { members } = rosterOfView(view);
-  const rule = metSides(members);
+  const rule = originSides(members);
   if (rule === undefined) return undefined;
   const split = splitMembers(members, rule);
   const [a, b] = [split.a, split.b].map((side) =>
@@ -124,5 +124,5 @@ export function datacenterWords(view: PoolView): string | undefined {
   const isMerge = view.findings.some(
     (finding) => ["P", "R"].includes(finding.kind) && edgeOfFinding(view, finding) === edge,
   );
-  return isMerge ? `--a ${typedWord(edge.from)} --b ${typedWord(edge.to)}` : undefined;
+  return isMerge ? `--a ${quoteIfNeeded(edge.from)} --b ${quoteIfNeeded(edge.to)}` : undefined;
 }

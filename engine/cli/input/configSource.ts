@@ -1,7 +1,7 @@
 /** Reads two lanes of agent configs as the two sides of a cut: `lanekeeper firewall --from DIR`. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { listed, t } from "../../base/sentence.ts";
-import { rosterOfLanes } from "../../lint/laneCut.ts";
+import { listed, t } from "../../base/message.ts";
+import { rosterOfLanes } from "../../lint/laneIsolation.ts";
 import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
 import { agentName, type GossipProduct } from "../../lint/model/agent.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
@@ -9,7 +9,7 @@ import type { ConfigLane } from "../../lint/model/lane.ts";
 import { sessionOf } from "../../lint/session.ts";
 import { prepareReading } from "../commands/lint/prepareRun.ts";
 import { ownAddresses, type RosterSource, type SideOptions } from "./rosterSource.ts";
-import { talk } from "../terminal.ts";
+import { warn } from "../terminal.ts";
 
 export interface ConfigOptions extends SideOptions {
   /** Folder with agent configs. */
@@ -30,7 +30,7 @@ export async function readConfigRoster(
   if (!run.ok) return run;
   const { workspace, options: session } = run.value;
   for (const line of workspace.unreadable)
-    talk(0, `note: cannot read ${line}, so its agents are missing in the rules`);
+    warn(`note: cannot read ${line}, so its agents are missing in the rules`);
   const configs = sessionOf(workspace.texts, session).fleet;
   const lanes = lanesOfSides(configs, [a.value, b.value], options.product);
   if (!lanes.ok) return lanes;

@@ -1,6 +1,6 @@
 /** Asks one side of a join once, as a guest or through its API, for what `checkJoin` needs. Adds nobody. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { Words } from "../../base/sentence.ts";
+import type { Message } from "../../base/message.ts";
 import { leaderIn } from "../../protocol/products/agentFacts.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { ApiPool } from "../../io/network/apiPool.ts";
@@ -19,8 +19,8 @@ export type JoinAccess = Omit<PoolAccess, "http" | "rpc">;
 export interface SideProblem {
   /** The words of the command are wrong, not the pool. */
   readonly isMisuse: boolean;
-  readonly message: Words;
-  readonly advice: Words;
+  readonly message: Message;
+  readonly advice: Message;
 }
 
 /** `place` is HOST:PORT of a gossip port, the URL of an HTTP API, or `rpc://HOST:PORT` of a Serf agent. */

@@ -4,7 +4,7 @@ import { readFile, stat } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { cidrContains, formatCidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { listed, t, textOf } from "../../base/sentence.ts";
+import { listed, t, textOf } from "../../base/message.ts";
 import type { ApiFlags } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { attachRequest } from "../../io/network/attachRequest.ts";
@@ -12,25 +12,25 @@ import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
 import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
-import type { DialectId } from "../../remediate/firewall/dialect.ts";
+import type { FirewallFormatId } from "../../remediate/firewall/format.ts";
 import { mingled, namesText } from "../../remediate/firewall/refusal.ts";
 import {
   rosterOfEvidence,
   rosterOfView,
   type Roster,
   type RosterMember,
-  type ToldList,
+  type ReportedList,
 } from "../../remediate/firewall/roster.ts";
 import { assign, splitMembers, type SideRule, type SidesRule } from "../../remediate/firewall/sides.ts";
 import { mayBeRing } from "../../diagnose/detectors/ringSystems.ts";
-import { isMix, type MixKind } from "../../diagnose/verdict/finding.ts";
+import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
-import { findMixes } from "../../diagnose/verdict/mix.ts";
+import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital, wouldMatch } from "../../diagnose/verdict/words.ts";
 import { openCase, refusedKind, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
-import type { Plane, PoolKind, PoolView } from "../../view/view.ts";
-import { problemText, talk, type CommandProblem } from "../terminal.ts";
+import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";
+import { problemText, warn, type CommandProblem } from "../terminal.ts";
 
 export interface RosterOptions extends ApiFlags {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
@@ -40,7 +40,7 @@ export interface RosterOptions extends ApiFlags {
   /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
   readonly ring?: boolean;
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
-  readonly plane?: Plane;
+  readonly plane?: PoolType;
 }
 
 export interface SideOptions {
@@ -53,7 +53,7 @@ export interface SideOptions {
 export interface RosterSource {
   readonly roster: Roster;
   /** The lists in pasted output, each with the agent that gave it; a view has its own. */
-  readonly lists: readonly ToldList[];
+  readonly lists: readonly ReportedList[];
   /** What pasted output shows; a view has its own findings. */
   readonly evidence: Evidence;
   /** Only for a live pool. */
@@ -198,8 +198,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
       (range) => !roster.members.some(({ ip }) => ip !== "" && cidrContains(range, ip)),
     );
     if (unmet.length > 0)
-      talk(
-        0,
+      warn(
         t`note: no member has an address in ${listed(unmet.map((range) => formatCidr(range).replace(/\/(?:32|128)$/, "")))}. ${HEARS_LATER}`,
       );
     return ok(rule);
@@ -237,9 +236,9 @@ function cause(error: unknown): string {
 // Opens the case of an accident from what `--from` names and from the two sides.
 
 export interface CaseSourceOptions extends RosterOptions, SideOptions {
-  readonly dialect: DialectId;
+  readonly dialect: FirewallFormatId;
   /** The kind that a person chose; by default it follows from what was read. */
-  readonly kind?: MixKind;
+  readonly kind?: MergeKind;
 }
 
 export async function readCase(
@@ -266,10 +265,10 @@ export async function readCase(
 }
 
 function findingsOf({ view, evidence }: RosterSource, { a, b }: SideOptions): readonly CaseFinding[] {
-  if (view !== undefined) return view.findings.filter(isMix);
+  if (view !== undefined) return view.findings.filter(isMerge);
   const lanes = [a, b].flatMap((text) => {
     const lane = parseLane(text);
     return lane.ok ? [lane.value] : [];
   });
-  return findMixes(evidence, lanes).filter(isMix);
+  return findMerges(evidence, lanes).filter(isMerge);
 }

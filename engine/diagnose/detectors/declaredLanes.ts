@@ -1,13 +1,13 @@
 /** Members of two declared lanes in one pool are a mix, whatever else is known. */
 import { parseIp } from "../../base/address.ts";
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
 import { isInLane, type Lane, type Placed } from "../verdict/lane.ts";
 import { sureness, type Pool, type Pools } from "../verdict/pools.ts";
 import type { FirstStep } from "../verdict/steps.ts";
-import { namedAll, PLANES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
+import { namedAll, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 import { plainMembersOf } from "./plainMember.ts";
 import { ipOf, isCutSafe } from "./raftState.ts";
 import { stepOfLog } from "./ringSystems.ts";
@@ -48,12 +48,12 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
     ...sureness(pool, isUnread ? "likely" : "certain", [readRaft]),
     sentence:
       kind === "R" && !isUnread
-        ? say`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${PLANES[pool.plane]} pool, and one Raft cluster has servers of both.`
-        : say`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${PLANES[pool.plane]} pool.`,
+        ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.plane]} pool, and one Raft cluster has servers of both.`
+        : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.plane]} pool.`,
     evidence: [
-      say`${pool.from}: ${namedAll(other.members)}`,
+      msg`${pool.from}: ${namedAll(other.members)}`,
       ...(isUnread ? [RAFT_UNREAD_ON_A_SIDE] : []),
-      ...(raft === "apart" ? [say`each side's Raft names its own servers only`] : []),
+      ...(raft === "apart" ? [msg`each side's Raft names its own servers only`] : []),
     ],
     step:
       pool.product === "nomad"
@@ -152,10 +152,10 @@ function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, plane: 
     kind: isFederation ? "W" : "P",
     certainty,
     sentence: isThere
-      ? say`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${PLANES[plane]} pool of lane ${own.lane.name}.`
-      : say`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) had joined the ${PLANES[plane]} pool of lane ${own.lane.name}.`,
+      ? msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${POOL_TYPES[plane]} pool of lane ${own.lane.name}.`
+      : msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) had joined the ${POOL_TYPES[plane]} pool of lane ${own.lane.name}.`,
     evidence: [
-      say`${log.from}, line ${first?.line ?? 0}: ${first?.name ?? ""} at ${first?.ip ?? ""}`,
+      msg`${log.from}, line ${first?.line ?? 0}: ${first?.name ?? ""} at ${first?.ip ?? ""}`,
       ...(log.product === "serf" || log.product === "ring" || isFederation ? [] : [RAFT_UNREAD]),
     ],
     checks: isThere ? [] : [log.product === "ring" ? "ringPages" : "someMembers"],
@@ -187,8 +187,8 @@ function* inRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Finding> {
     id: `mix/R/${[own.lane.name, other.lane.name].sort().join("/")}`,
     kind: "R",
     certainty: "certain",
-    sentence: say`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
-    evidence: [say`${log.from}, line ${first.line}: ${first.address}`],
+    sentence: msg`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
+    evidence: [msg`${log.from}, line ${first.line}: ${first.address}`],
     checks: [],
     step: log.product === "nomad" ? "saveNomadRaft" : "saveRaft",
     members: [],

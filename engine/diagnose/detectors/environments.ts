@@ -2,7 +2,7 @@
  * Kind P by names: one pool has members of several environments. Some pools are meant to, so this is never more than possible.
  * Declared lanes say what is meant, and an observed pool of Serf or Consul has its clock to tell.
  */
-import { listed, say, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
@@ -24,7 +24,7 @@ export function* environments({ pools, lanes, evidence }: Pools): Generator<Find
     if (sides.length < 2 || byDatacenter(pool.present).size > 1) continue;
     yield findingOf(
       sides.map(({ name }) => name),
-      sides.map(({ name, members }) => say`${pool.from}: ${namedAll(members)} of ${name}`),
+      sides.map(({ name, members }) => msg`${pool.from}: ${namedAll(members)} of ${name}`),
       sides.slice(1).flatMap(({ members }) => members),
     );
   }
@@ -47,7 +47,7 @@ function* inLog(log: AgentLog): Generator<Finding> {
     sides.map(([name]) => name),
     sides.map(
       ([name, own]) =>
-        say`${log.from}, line ${own[0]?.line ?? 0}: ${listed(own.map((one) => one.name))} of ${name}`,
+        msg`${log.from}, line ${own[0]?.line ?? 0}: ${listed(own.map((one) => one.name))} of ${name}`,
     ),
     [],
   );
@@ -95,14 +95,14 @@ function* byTellers(pools: readonly Pool[]): Generator<Finding> {
       if (one !== undefined && other !== undefined && sharesMember(one, other))
         yield findingOf(
           [name, otherName],
-          [say`${one.teller} (${one.from}) and ${other.teller} (${other.from}) list the same members`],
+          [msg`${one.teller} (${one.from}) and ${other.teller} (${other.from}) list the same members`],
           [],
         );
 }
 
 function findingOf(
   sides: readonly string[],
-  evidence: readonly Words[],
+  evidence: readonly Message[],
   members: readonly SeenMember[],
 ): Finding {
   const names = [...sides].sort();
@@ -110,7 +110,7 @@ function findingOf(
     id: `mix/P/${names.join("/")}`,
     kind: "P",
     certainty: "possible",
-    sentence: say`Members of ${listed(names)} are in one pool.`,
+    sentence: msg`Members of ${listed(names)} are in one pool.`,
     evidence,
     checks: ["lanes"],
     step: "askOwners",

@@ -1,5 +1,5 @@
 /** Kind W: federated datacenters of Consul, or regions of Nomad. This is normal unless the user says otherwise. */
-import { say } from "../../base/sentence.ts";
+import { msg } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
 import { byDatacenter, byRegion, isWanSelf, ownDatacenter, type Pools } from "../verdict/pools.ts";
@@ -30,8 +30,8 @@ export function* federation({ pools }: Pools): Generator<Finding> {
         id: `mix/W/${[own, datacenter].sort().join("/")}`,
         kind: "W",
         certainty: "possible",
-        sentence: say`${datacenter} was federated with ${own} while the pool was observed. If that was intended, nothing is wrong.`,
-        evidence: [say`${pool.from}: ${namedAll(members)}`],
+        sentence: msg`${datacenter} was federated with ${own} while the pool was observed. If that was intended, nothing is wrong.`,
+        evidence: [msg`${pool.from}: ${namedAll(members)}`],
         checks: ["lanes", isNomad ? "nomadBothSides" : "wanLists"],
         step: isNomad ? "removeNomadJoins" : "removeWanJoins",
         members,

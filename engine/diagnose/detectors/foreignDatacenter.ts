@@ -1,5 +1,5 @@
 /** Kind P by tags: members of two datacenters in one LAN pool. */
-import { say } from "../../base/sentence.ts";
+import { msg } from "../../base/message.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Certainty, type Finding } from "../verdict/finding.ts";
 import { byDatacenter, isWanSelf, ownDatacenter, sureness, type Pool, type Pools } from "../verdict/pools.ts";
@@ -58,15 +58,15 @@ function findingOf(
     ...sureness(pool, certainty, isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"]),
     sentence:
       present.length === 0
-        ? say`${count}{One member|# members} of ${datacenter} ${count}{was|were} in the LAN pool of ${own}, and ${count}{is|are} listed as failed.`
-        : say`${count}{One member|# members} of ${datacenter} ${count}{is|are} in the LAN pool of ${own}.`,
+        ? msg`${count}{One member|# members} of ${datacenter} ${count}{was|were} in the LAN pool of ${own}, and ${count}{is|are} listed as failed.`
+        : msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in the LAN pool of ${own}.`,
     evidence: [
-      say`${pool.from}: ${namedAll(members)} with datacenter ${datacenter}`,
+      msg`${pool.from}: ${namedAll(members)} with datacenter ${datacenter}`,
       ...(pool.beganAs === own
-        ? [say`the pool had only members of ${own} when Lanekeeper began to observe it`]
+        ? [msg`the pool had only members of ${own} when Lanekeeper began to observe it`]
         : []),
       ...(isConsul
-        ? [say`Consul refuses members of other datacenters in its LAN pool, but accepted them here`]
+        ? [msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`]
         : []),
       ...(mustReadRaft ? [RAFT_UNREAD_ON_A_SIDE] : []),
     ],

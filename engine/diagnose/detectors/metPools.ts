@@ -1,6 +1,6 @@
 /** Members that joined another pool before they came into this one, as the pool's own clock tells: two pools have met. */
-import { joined, say } from "../../base/sentence.ts";
-import { sidesOfMet, type MetSides, type SeenMember } from "../evidence/evidence.ts";
+import { joinMessages, msg } from "../../base/message.ts";
+import { sidesByOrigin, type SidesByOrigin, type SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
 import { byDatacenter, byRegion, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
 import type { FirstStep } from "../verdict/steps.ts";
@@ -9,10 +9,10 @@ import { stateBetween, type RaftState } from "./raftState.ts";
 import { startQuestion, WAVE_MS } from "./waves.ts";
 
 export function* metPools({ pools, evidence }: Pools): Generator<Finding> {
-  for (const pool of pools.map(withoutOtherPlane)) {
+  for (const pool of pools.map(withoutOtherPoolType)) {
     // A ring has no such clock.
     if (pool.ring !== undefined) continue;
-    const met = sidesOfMet(pool.present);
+    const met = sidesByOrigin(pool.present);
     if (met === undefined) {
       yield* broughtAlong(pool, evidence.raft);
       continue;
@@ -31,7 +31,7 @@ function areOnlyClients({ product }: Pool, own: readonly SeenMember[], came: rea
 }
 
 /** A datacenter's own members come from another pool too, when its LAN and WAN pools merge: `mingle` reports that. */
-function withoutOtherPlane(pool: Pool): Pool {
+function withoutOtherPoolType(pool: Pool): Pool {
   if (pool.product !== "consul") return pool;
   return { ...pool, present: pool.present.filter((member) => isWanSelf(member) === (pool.plane === "wan")) };
 }
@@ -53,9 +53,9 @@ function* broughtAlong(pool: Pool, raft: Pools["evidence"]["raft"]): Generator<F
     id: `mix/${kind}/${name}`,
     kind,
     certainty: "possible",
-    sentence: say`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
+    sentence: msg`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
     evidence: [
-      say`${pool.from}: ${namedAll(brought)} never joined a member of this pool, as the pool's clock shows`,
+      msg`${pool.from}: ${namedAll(brought)} never joined a member of this pool, as the pool's clock shows`,
     ],
     checks: startQuestion(pool.product, joiners),
     step,
@@ -75,7 +75,7 @@ function sharedName(pool: Pool, own: readonly SeenMember[], came: readonly SeenM
 function findingOf(
   pool: Pool,
   name: string,
-  { own, came, either }: MetSides<SeenMember>,
+  { own, came, either }: SidesByOrigin<SeenMember>,
   raft: RaftState,
 ): Finding {
   const joiners = [...came, ...own].filter(({ origin }) => origin === "bridge" || origin === "inviter");
@@ -89,20 +89,20 @@ function findingOf(
     ...(came.some(({ origin }) => origin === "ahead")
       ? { certainty: "likely", checks: startQuestion(pool.product, came) }
       : { certainty: "certain", checks: [] }),
-    sentence: joined([
+    sentence: joinMessages([
       name === ""
-        ? say`${count}{One member|# members} of another pool joined this pool of ${size}: two pools merged.`
-        : say`${count}{One member|# members} of another pool, also called ${name}, joined this pool of ${size}: two pools merged.`,
-      joiners.length === 1 ? say`They probably came through ${namesOf(joiners)}.` : "",
+        ? msg`${count}{One member|# members} of another pool joined this pool of ${size}: two pools merged.`
+        : msg`${count}{One member|# members} of another pool, also called ${name}, joined this pool of ${size}: two pools merged.`,
+      joiners.length === 1 ? msg`They probably came through ${namesOf(joiners)}.` : "",
     ]),
     evidence: [
       came.some(({ origin }) => origin === "ahead")
-        ? say`${pool.from}: when ${namedAll(came)} came, the pool's clock jumped by more than the number of joins, as it does when the other pool's clock is ahead`
-        : say`${pool.from}: ${namedAll(came)} joined another pool first, as the pool's clock shows`,
+        ? msg`${pool.from}: when ${namedAll(came)} came, the pool's clock jumped by more than the number of joins, as it does when the other pool's clock is ahead`
+        : msg`${pool.from}: ${namedAll(came)} joined another pool first, as the pool's clock shows`,
       ...(either.length === 0
         ? []
         : [
-            say`${namedAll(either)} joined while the pools were merged, so only you know which side that belongs to`,
+            msg`${namedAll(either)} joined while the pools were merged, so only you know which side that belongs to`,
           ]),
       ...(kind === "R" && raft !== "merged" ? [RAFT_UNREAD_ON_A_SIDE] : []),
     ],

@@ -1,6 +1,6 @@
 /** Trouble with names: two living agents claim one, often one on each side of a mix, or a dead one comes back. */
 import { formatAddress } from "../../base/address.ts";
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { LogFact } from "../evidence/logFact.ts";
 import type { Finding } from "../verdict/finding.ts";
 import { sharesMember, type Pools } from "../verdict/pools.ts";
@@ -25,7 +25,7 @@ function* inLogs({ evidence }: Pools): Generator<Finding> {
       const isLasting = first.atMs !== undefined && lastMs - first.atMs >= LASTING_MS;
       yield conflict(name, [first.mine, first.theirs], {
         certainty: isLasting ? "certain" : "likely",
-        evidence: [say`${log.from}, line ${first.line}: the agent itself reports the conflict`],
+        evidence: [msg`${log.from}, line ${first.line}: the agent itself reports the conflict`],
         sinceMs: first.atMs,
       });
     }
@@ -109,12 +109,12 @@ function conflict(
     id: `name/${name}`,
     kind: "nameConflict",
     certainty,
-    sentence: say`The name ${name} is claimed by two agents, at ${listed(addresses)}.`,
+    sentence: msg`The name ${name} is claimed by two agents, at ${listed(addresses)}.`,
     evidence,
     checks:
       certainty === "certain"
         ? []
-        : [say`look for \`Conflicting address for\` in the logs, or ask both addresses for their node name`],
+        : [msg`look for \`Conflicting address for\` in the logs, or ask both addresses for their node name`],
     step: "renameOne",
     members: [],
     sinceMs,
@@ -134,12 +134,12 @@ export function* deadNameReturns({ evidence, pools }: Pools): Generator<Finding>
       id: `returns/${name}`,
       kind: "deadNameReturns",
       certainty: "likely",
-      sentence: say`${name} was gone and came back ${times} times without being alive. ${by} re-added it last.`,
+      sentence: msg`${name} was gone and came back ${times} times without being alive. ${by} re-added it last.`,
       evidence: [
-        say`reported by ${by} after others had dropped the name`,
-        ...(keptBy.length === 0 ? [] : [say`never dropped by ${listed(keptBy)}`]),
+        msg`reported by ${by} after others had dropped the name`,
+        ...(keptBy.length === 0 ? [] : [msg`never dropped by ${listed(keptBy)}`]),
       ],
-      checks: [say`look for EventMember lines about ${name} in the log of ${by}, and read its member list`],
+      checks: [msg`look for EventMember lines about ${name} in the log of ${by}, and read its member list`],
       step: "askKeepers",
       members: pools.flatMap(({ members }) => members.filter((member) => member.id === id)),
       sinceMs: atMs,

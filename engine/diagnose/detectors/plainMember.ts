@@ -1,5 +1,5 @@
 /** Kind B: a Consul or Nomad pool has members that are agents of another product. */
-import { listed, say, term, type Words } from "../../base/sentence.ts";
+import { listed, msg, term, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
 import { byDatacenter, sureness, type Pool, type Pools } from "../verdict/pools.ts";
@@ -41,9 +41,9 @@ function findingOf(pool: Pool, strangers: readonly SeenMember[]): Finding {
     ...sureness(pool, "certain", []),
     sentence: isBridge ? bridgeSentence(strangers, datacenters) : strangersSentence(pool, strangers),
     evidence: [
-      say`${pool.from}: ${first?.name ?? ""} is of type unknown: its role is neither server nor client`,
+      msg`${pool.from}: ${first?.name ?? ""} is of type unknown: its role is neither server nor client`,
       ...(isBridge
-        ? [say`the same list names members of ${listed(datacenters)}, which do not list each other`]
+        ? [msg`the same list names members of ${listed(datacenters)}, which do not list each other`]
         : []),
     ],
     step: "stopBridge",
@@ -52,19 +52,19 @@ function findingOf(pool: Pool, strangers: readonly SeenMember[]): Finding {
   };
 }
 
-function bridgeSentence(bridges: readonly SeenMember[], datacenters: readonly string[]): Words {
+function bridgeSentence(bridges: readonly SeenMember[], datacenters: readonly string[]): Message {
   const [count, names, pools] = [bridges.length, namedAll(bridges), listed(datacenters)];
   return bridges.every(({ agent }) => agent.isObserver)
-    ? say`${count}{One member|# members} (${names}) ${count}{is|are} Lanekeeper itself, joined as a member, and ${count}{is|are} in the LAN pools of ${pools}, which connects them.`
-    : say`${count}{One member|# members} (${names}) ${count}{is not a Consul agent and is|are not Consul agents and are} in the LAN pools of ${pools}, which connects them.`;
+    ? msg`${count}{One member|# members} (${names}) ${count}{is|are} Lanekeeper itself, joined as a member, and ${count}{is|are} in the LAN pools of ${pools}, which connects them.`
+    : msg`${count}{One member|# members} (${names}) ${count}{is not a Consul agent and is|are not Consul agents and are} in the LAN pools of ${pools}, which connects them.`;
 }
 
-function strangersSentence({ product, present }: Pool, strangers: readonly SeenMember[]): Words {
+function strangersSentence({ product, present }: Pool, strangers: readonly SeenMember[]): Message {
   const owner = term(product === "consul" ? "Consul" : "Nomad");
   const [count, own] = [strangers.length, present.length - strangers.length];
   if (count < own)
-    return say`${count}{One member|# members} of ${owner}'s pool (${namedAll(strangers)}) ${count}{is not a|are not} ${owner} ${count}{agent|agents}.`;
+    return msg`${count}{One member|# members} of ${owner}'s pool (${namedAll(strangers)}) ${count}{is not a|are not} ${owner} ${count}{agent|agents}.`;
   return strangers.some(({ agent }) => agent.product === "nomad")
-    ? say`Two products share one pool: ${own}{one|#} ${owner} ${own}{agent|agents} and ${count}{one Nomad server|# Nomad servers}.`
-    : say`Two products share one pool: ${own}{one|#} ${owner} ${own}{agent|agents} and ${count}{one agent|# agents} without ${owner}'s tags.`;
+    ? msg`Two products share one pool: ${own}{one|#} ${owner} ${own}{agent|agents} and ${count}{one Nomad server|# Nomad servers}.`
+    : msg`Two products share one pool: ${own}{one|#} ${owner} ${own}{agent|agents} and ${count}{one agent|# agents} without ${owner}'s tags.`;
 }

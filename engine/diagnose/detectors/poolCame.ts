@@ -1,6 +1,6 @@
 /** From a log: members of other networks came at once into a pool that the agent was already in, as a whole pool does. */
 import { parseIp } from "../../base/address.ts";
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { Finding } from "../verdict/finding.ts";
@@ -193,18 +193,18 @@ function findingOf(log: AgentLog, wave: LogWave, raft: readonly RaftConfiguratio
       peers.some(({ address }) => !ips.has(ipOf(address))),
   );
   const aboutRaft = merged
-    ? say`${merged.from}: one Raft configuration names servers of both sides`
+    ? msg`${merged.from}: one Raft configuration names servers of both sides`
     : RAFT_UNREAD;
   return {
     id: isSerf ? `mix/P/${subnets.join("/")}` : `mix/R/${log.from}`,
     kind: isSerf ? "P" : "R",
     certainty: isSerf && join === undefined ? "possible" : "likely",
-    sentence: say`${strangers.length} members of ${listed(subnets)} joined a pool of ${before} at once: two pools merged.`,
+    sentence: msg`${strangers.length} members of ${listed(subnets)} joined a pool of ${before} at once: two pools merged.`,
     evidence: [
-      say`${log.from}, line ${first?.line ?? 0}: ${listed(serversFirst(log, strangers))} joined together`,
+      msg`${log.from}, line ${first?.line ?? 0}: ${listed(serversFirst(log, strangers))} joined together`,
       ...(join === undefined
         ? []
-        : [say`line ${join.line}: this agent, already in a pool, joined ${listed(join.addresses)}`]),
+        : [msg`line ${join.line}: this agent, already in a pool, joined ${listed(join.addresses)}`]),
       ...(isSerf ? [] : [aboutRaft]),
     ],
     checks: [

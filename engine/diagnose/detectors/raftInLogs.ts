@@ -2,7 +2,7 @@
  * Kind R, from an agent's log: Raft accepts peers that have a history of their own, a leader has to follow another one,
  * or the quorum is lost while several members fail.
  */
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { Finding } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
@@ -44,7 +44,7 @@ function takenIn(log: AgentLog): Finding | undefined {
   const forced = isRolling ? all.slice(0, 1) : all;
   const [first] = forced;
   const peers = [...new Set(forced.map(({ address }) => address))];
-  // In a mingle, Raft adds a server again and again under both its names. `mingleInLogs` reports that.
+  // In a mingle, Raft adds a server again and again under both its names. `lanWanMergesInLogs` reports that.
   const hasWanNames = of(log, "serverSeen").some(({ name, datacenter }) => name.endsWith(`.${datacenter}`));
   // One server that had a Raft alone, with old data, and overwrites another one.
   const isAlone = of(log, "raftWon").some(({ votes, line }) => votes === 1 && line < (added[0]?.line ?? 0));
@@ -52,10 +52,10 @@ function takenIn(log: AgentLog): Finding | undefined {
   const promoted = of(log, "raftPeerPromoted").filter(({ address }) => peers.includes(address));
   return {
     ...raftFinding(log, "likely", first),
-    sentence: say`${peers.length}{One server|# servers} with a Raft history of ${peers.length}{its|their} own ${peers.length}{was|were} added to this Raft cluster: two server sets merged.`,
+    sentence: msg`${peers.length}{One server|# servers} with a Raft history of ${peers.length}{its|their} own ${peers.length}{was|were} added to this Raft cluster: two server sets merged.`,
     evidence: [
-      say`${log.from}, line ${first.line}: ${listed(peers)} added, and their logs overwritten from index ${first.next} on`,
-      ...promoted.slice(0, 1).map(({ address, line }) => say`line ${line}: ${address} became a voter`),
+      msg`${log.from}, line ${first.line}: ${listed(peers)} added, and their logs overwritten from index ${first.next} on`,
+      ...promoted.slice(0, 1).map(({ address, line }) => msg`line ${line}: ${address} became a voter`),
     ],
     step: saveFirst(log),
   };
@@ -68,8 +68,8 @@ function bootstrapConflict(log: AgentLog): Finding | undefined {
     ...raftFinding(log, "likely", first),
     id: `mix/P/bootstrap/${[first.node, first.other].sort().join("/")}`,
     kind: "P",
-    sentence: say`${first.node} and ${first.other} each elected themselves and are in one pool. Raft keeps them separate for now.`,
-    evidence: [say`${log.from}, line ${first.line}: two nodes are in bootstrap mode`, RAFT_UNREAD],
+    sentence: msg`${first.node} and ${first.other} each elected themselves and are in one pool. Raft keeps them separate for now.`,
+    evidence: [msg`${log.from}, line ${first.line}: two nodes are in bootstrap mode`, RAFT_UNREAD],
     step: log.product === "nomad" ? "saveNomadRaft" : "readRaft",
   };
 }
@@ -87,10 +87,10 @@ function losingSide(log: AgentLog): Finding | undefined {
   if (first === undefined) return undefined;
   const sentence =
     strange !== undefined
-      ? say`This server follows a leader that isn't a server of its own cluster, ${strange.leader}: another cluster may have added it to its Raft.`
+      ? msg`This server follows a leader that isn't a server of its own cluster, ${strange.leader}: another cluster may have added it to its Raft.`
       : first === differs
-        ? say`This server follows another history: another cluster may have added it to its Raft.`
-        : say`This server follows a leader that it does not know as a server of its own cluster: another cluster may have added it to its Raft.`;
+        ? msg`This server follows another history: another cluster may have added it to its Raft.`
+        : msg`This server follows a leader that it does not know as a server of its own cluster: another cluster may have added it to its Raft.`;
   return {
     ...raftFinding(log, strange !== undefined && differs !== undefined ? "likely" : "possible", first),
     sentence,
@@ -98,11 +98,11 @@ function losingSide(log: AgentLog): Finding | undefined {
       ...(first === differs
         ? []
         : [
-            say`${log.from}, line ${first.line}: ${strange?.leader ?? say`a server of unknown address`} leads, but isn't a live server here`,
+            msg`${log.from}, line ${first.line}: ${strange?.leader ?? msg`a server of unknown address`} leads, but isn't a live server here`,
           ]),
       ...(differs === undefined
         ? []
-        : [say`${log.from}, line ${differs.line}: the Raft log differs from the leader's`]),
+        : [msg`${log.from}, line ${differs.line}: the Raft log differs from the leader's`]),
     ],
     step: saveFirst(log),
   };
@@ -163,10 +163,10 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Finding> {
       ...raftFinding(one.log, "likely", met),
       id: `mix/P/bootstrap/${[one.name, met.name].sort().join("/")}`,
       kind: "P",
-      sentence: say`${one.name} and ${met.name} each elected themselves and are in one pool: two Raft clusters.`,
+      sentence: msg`${one.name} and ${met.name} each elected themselves and are in one pool: two Raft clusters.`,
       evidence: [
-        say`${one.log.from}, line ${one.won.line}: ${one.name} was elected by its own vote`,
-        say`line ${met.line}: it meets ${met.name}`,
+        msg`${one.log.from}, line ${one.won.line}: ${one.name} was elected by its own vote`,
+        msg`line ${met.line}: it meets ${met.name}`,
         RAFT_UNREAD,
       ],
       step: one.log.product === "nomad" ? "saveNomadRaft" : "readRaft",
@@ -181,10 +181,10 @@ function quorumLost(log: AgentLog): Finding | undefined {
   if (lost === undefined || failed.length < 3) return undefined;
   return {
     ...raftFinding(log, "possible", lost),
-    sentence: say`${listed(failed.map(({ name }) => name))} failed together and there is no leader. This is an outage, or servers that shared one Raft cluster were cut off from each other.`,
+    sentence: msg`${listed(failed.map(({ name }) => name))} failed together and there is no leader. This is an outage, or servers that shared one Raft cluster were cut off from each other.`,
     evidence: [
-      say`${log.from}, line ${failed[0]?.line ?? 0}: first failure`,
-      say`line ${lost.line}: no leader`,
+      msg`${log.from}, line ${failed[0]?.line ?? 0}: first failure`,
+      msg`line ${lost.line}: no leader`,
     ],
     step: "reopenRpc",
   };
@@ -222,11 +222,11 @@ function overruledBy(
     // Not the id of a lost quorum: that is another finding, with another first step.
     id: `mix/R/leader/${log.from}`,
     sentence: hasPeers
-      ? say`A leader had to follow another one, ${fact.leader}: two server sets merged, or this server was paused for a while.`
-      : say`A server that was a Raft cluster by itself had to follow another leader, ${fact.leader}: two server sets merged.`,
+      ? msg`A leader had to follow another one, ${fact.leader}: two server sets merged, or this server was paused for a while.`
+      : msg`A server that was a Raft cluster by itself had to follow another leader, ${fact.leader}: two server sets merged.`,
     evidence: [
-      say`${log.from}, line ${won.line}: elected with ${won.votes}{one vote|# votes}`,
-      say`line ${fact.line}: follows ${fact.leader}, and had not lost its quorum`,
+      msg`${log.from}, line ${won.line}: elected with ${won.votes}{one vote|# votes}`,
+      msg`line ${fact.line}: follows ${fact.leader}, and had not lost its quorum`,
     ],
     step: saveFirst(log),
   };

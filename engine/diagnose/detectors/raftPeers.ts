@@ -1,6 +1,6 @@
 /** Kind R, by Raft's peers: one configuration names servers of two datacenters, two regions, or two declared lanes. */
 import { parseIp } from "../../base/address.ts";
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
@@ -58,8 +58,8 @@ function* findingsOf({ from, peers }: RaftConfiguration, parts: readonly Part[])
       id: `mix/R/${[own.name, name].sort().join("/")}`,
       kind: "R",
       certainty: "certain",
-      sentence: say`One Raft cluster has servers of ${own.name} and of ${name}.`,
-      evidence: [say`${from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
+      sentence: msg`One Raft cluster has servers of ${own.name} and of ${name}.`,
+      evidence: [msg`${from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
       checks: [],
       step: saveStep(peers),
       members,
@@ -78,9 +78,9 @@ export function* namedInRaft({ pools, lanes, evidence }: Pools): Generator<Findi
       id: `mix/R/${[...words].sort().join("/")}`,
       kind: "R",
       certainty: named.areEnvironments ? "likely" : "possible",
-      sentence: say`One Raft cluster has servers of ${listed(words)}, by name. Each may be a whole set.`,
-      evidence: named.sets.map(({ servers }) => say`${from}: ${listed(servers.map(({ name }) => name))}`),
-      checks: [say`find out whether one set is meant to replace the other`],
+      sentence: msg`One Raft cluster has servers of ${listed(words)}, by name. Each may be a whole set.`,
+      evidence: named.sets.map(({ servers }) => msg`${from}: ${listed(servers.map(({ name }) => name))}`),
+      checks: [msg`find out whether one set is meant to replace the other`],
       step: saveStep(peers),
       members: [],
       sinceMs: undefined,
@@ -111,12 +111,12 @@ export function* raftStrangers({ pools, evidence }: Pools): Generator<Finding> {
       id: `raft/stranger/${[...places].sort().join("/")}`,
       kind: "raftStranger",
       certainty: "likely",
-      sentence: say`Raft counts on ${listed(places)}, but no member is there. This is an old address of one of your own servers, or a server of another cluster.`,
+      sentence: msg`Raft counts on ${listed(places)}, but no member is there. This is an old address of one of your own servers, or a server of another cluster.`,
       evidence: [
-        say`${from}: ${strangers.map(({ node, id, address }) => `${node || "(unknown)"} ${id} ${address}`).join(", ")}`,
+        msg`${from}: ${strangers.map(({ node, id, address }) => `${node || "(unknown)"} ${id} ${address}`).join(", ")}`,
       ],
       checks: [
-        say`ask the people who run that host which cluster its server belongs to; if the host is no longer run, the address is old`,
+        msg`ask the people who run that host which cluster its server belongs to; if the host is no longer run, the address is old`,
       ],
       step: "askRaftPeer",
       members: [],

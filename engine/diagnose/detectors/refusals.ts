@@ -1,5 +1,5 @@
 /** Joins that were refused, as findings and as notes. */
-import { listed, say, type Sentence, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Sentence, type Message } from "../../base/message.ts";
 import type { AgentLog, LogFact, Refusal } from "../evidence/logFact.ts";
 import type { Finding } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
@@ -37,10 +37,10 @@ function* asked(log: AgentLog, refused: readonly Refused[]): Generator<Finding> 
   const found = finding(log, first, {
     sentence:
       log.product === "ring"
-        ? say`A member at ${listed(places)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
+        ? msg`A member at ${listed(places)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
         : places.length === 1
-          ? say`An agent at ${listed(places)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
-          : say`Agents at ${listed(places)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
+          ? msg`An agent at ${listed(places)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
+          : msg`Agents at ${listed(places)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
     evidence: refusedTexts(log, here),
     place: places[0] ?? "",
   });
@@ -48,8 +48,8 @@ function* asked(log: AgentLog, refused: readonly Refused[]): Generator<Finding> 
     ? {
         ...found,
         certainty: "possible",
-        sentence: say`Unencrypted connections from ${listed(places)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
-        checks: [say`run \`ss -tnp\` on ${places[0] ?? ""} to see which program connects`],
+        sentence: msg`Unencrypted connections from ${listed(places)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
+        checks: [msg`run \`ss -tnp\` on ${places[0] ?? ""} to see which program connects`],
         step: "findSender",
       }
     : found;
@@ -59,14 +59,14 @@ function* asked(log: AgentLog, refused: readonly Refused[]): Generator<Finding> 
 const ANY_CONNECTION = /remote state is not encrypted/i;
 
 /** The first of each kind: they may name several datacenters. */
-function refusedTexts({ from }: AgentLog, refused: readonly Refused[]): Words[] {
+function refusedTexts({ from }: AgentLog, refused: readonly Refused[]): Message[] {
   const first = new Map([...refused].reverse().map((fact) => [fact.text, fact]));
   return [...first.values()]
     .sort((a, b) => a.line - b.line)
     .slice(0, 5)
     .map(({ text, line }) => {
       const times = refused.filter((fact) => fact.text === text).length;
-      return say`${from}, line ${line}: ${text}, ${times}{once|# times}`;
+      return msg`${from}, line ${line}: ${text}, ${times}{once|# times}`;
     });
 }
 
@@ -77,7 +77,7 @@ function* asking(log: AgentLog, refused: readonly Refused[]): Generator<Finding>
   if (first === undefined) return;
   const places = [...new Set(there.map(({ address }) => address))];
   yield finding(log, first, {
-    sentence: say`This agent tried to join ${listed(places)} and was refused, so that join merged nothing. ${places.length}{The address leads|The addresses lead} to another pool, or to a member with another gossip key.`,
+    sentence: msg`This agent tried to join ${listed(places)} and was refused, so that join merged nothing. ${places.length}{The address leads|The addresses lead} to another pool, or to a member with another gossip key.`,
     evidence: refusedTexts(log, there),
     place: places[0] ?? "",
   });
@@ -98,10 +98,10 @@ function finding(
     evidence,
     checks: [
       log.product === "ring"
-        ? say`look at the join addresses and the \`cluster_label\` of the member that asks, and at its page /memberlist`
+        ? msg`look at the join addresses and the \`cluster_label\` of the member that asks, and at its page /memberlist`
         : isOfKeys
-          ? say`compare the gossip keys of both`
-          : say`look at retry_join, start_join and \`-join\` of the agent that asks, and compare the gossip keys of both`,
+          ? msg`compare the gossip keys of both`
+          : msg`look at retry_join, start_join and \`-join\` of the agent that asks, and compare the gossip keys of both`,
     ],
     step: log.product === "ring" ? "removeRingJoin" : isOfKeys ? "compareKeys" : "removeJoin",
     members: [],
@@ -112,21 +112,21 @@ function finding(
 // Notes on what is no mix: joins that were refused, and Lanekeeper's own members.
 
 export interface Note {
-  readonly sentence: Words;
-  readonly evidence: readonly Words[];
+  readonly sentence: Message;
+  readonly evidence: readonly Message[];
 }
 
 const WORDS: Readonly<Record<Refusal, Sentence>> = {
-  wrongDatacenter: say`the datacenters differ`,
-  wrongSegment: say`the network segments or partitions differ`,
-  notServer: say`a WAN pool accepts only servers`,
-  conflictingId: say`the pool would have had a node ID twice`,
-  encryption: say`the gossip keys differ, or one side has none`,
-  addressNotAllowed: say`the address is outside of the allowed ranges`,
-  notWanMember: say`a client cannot join a WAN pool`,
-  label: say`the memberlist labels differ, or one side has none`,
-  unreachable: say`no answer from there`,
-  other: say`another reason`,
+  wrongDatacenter: msg`the datacenters differ`,
+  wrongSegment: msg`the network segments or partitions differ`,
+  notServer: msg`a WAN pool accepts only servers`,
+  conflictingId: msg`the pool would have had a node ID twice`,
+  encryption: msg`the gossip keys differ, or one side has none`,
+  addressNotAllowed: msg`the address is outside of the allowed ranges`,
+  notWanMember: msg`a client cannot join a WAN pool`,
+  label: msg`the memberlist labels differ, or one side has none`,
+  unreachable: msg`no answer from there`,
+  other: msg`another reason`,
 };
 
 /** Members that are Lanekeeper itself: of this window, another one or another machine. */
@@ -134,7 +134,7 @@ export function observers({ pools }: Pools): Note[] {
   return pools.flatMap(({ from, members }) => {
     const own = members.filter(({ agent }) => agent.isObserver);
     if (own.length === 0) return [];
-    const sentence = say`${namedAll(own)} ${own.length}{is|are} Lanekeeper, joined as a member from a window of VS Code or a terminal, here or on another machine. It leaves when you stop observing.`;
+    const sentence = msg`${namedAll(own)} ${own.length}{is|are} Lanekeeper, joined as a member from a window of VS Code or a terminal, here or on another machine. It leaves when you stop observing.`;
     return [{ sentence, evidence: [from] }];
   });
 }
@@ -153,9 +153,9 @@ export function refusals({ evidence }: Pools): Note[] {
     for (const [reason, [first, ...more]] of byReason) {
       if (first === undefined || reason === "unreachable" || reason === "other") continue;
       notes.push({
-        sentence: say`Refused ${more.length + 1}{once|# times}: ${WORDS[reason]}. A refusal by itself doesn't merge pools.`,
+        sentence: msg`Refused ${more.length + 1}{once|# times}: ${WORDS[reason]}. A refusal by itself doesn't merge pools.`,
         evidence: [
-          say`${from}, line ${first.line}: ${first.kind === "joinFailed" || first.kind === "refusedHere" ? first.text : ""}`,
+          msg`${from}, line ${first.line}: ${first.kind === "joinFailed" || first.kind === "refusedHere" ? first.text : ""}`,
         ],
       });
     }

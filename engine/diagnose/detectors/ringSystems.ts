@@ -3,8 +3,8 @@
  * Heartbeats under the keys of two products are proof; names and keys alone are signs.
  */
 import { parseHostPort, parseIp } from "../../base/address.ts";
-import { listed, say, type Words } from "../../base/sentence.ts";
-import { sidesOfMet, type Evidence, type SeenMember, type SeenStore } from "../evidence/evidence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { sidesByOrigin, type Evidence, type SeenMember, type SeenStore } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import {
   ALERTMANAGER,
@@ -43,7 +43,7 @@ function systemOf({ system, name }: SeenMember): string {
   return system ?? systemOfName(name);
 }
 
-function mixId(systems: readonly string[]): string {
+function mergeId(systems: readonly string[]): string {
   return `mix/P/${[...systems].sort().join("/")}`;
 }
 
@@ -61,17 +61,17 @@ function twoProducts(pool: Pool): Finding[] {
       const proven = all.filter((member) => member.system !== undefined);
       if (proven.length === 0) return [];
       return system === "mimir"
-        ? say`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`
-        : say`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`;
+        ? msg`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`
+        : msg`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`;
     });
     const isProven = proofs.length === 2;
     const isAllKnown = pool.present.every((member) => systemOf(member) !== "");
     return {
-      id: mixId([own, other]),
+      id: mergeId([own, other]),
       kind: "P",
       ...sureness(pool, isProven ? "certain" : "likely", ["lanes"]),
       sentence: productsSentence(members.length, capital(other), capital(own), { isProven, isAllKnown }),
-      evidence: [say`${pool.from}: ${namedAll(members)}`, ...proofs],
+      evidence: [msg`${pool.from}: ${namedAll(members)}`, ...proofs],
       step: "labelRings",
       members,
       sinceMs: firstSeen(members),
@@ -84,29 +84,29 @@ function productsSentence(
   other: string,
   own: string,
   { isProven, isAllKnown }: Readonly<Record<"isProven" | "isAllKnown", boolean>>,
-): Words {
+): Message {
   if (isProven)
     return isAllKnown
-      ? say`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
-      : say`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
+      ? msg`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
+      : msg`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
   return isAllKnown
-    ? say`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
-    : say`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
+    ? msg`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
+    : msg`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
 }
 
 /** Two clusters of one product have the same keys. */
 function* twoClusters(pool: Pool): Generator<Finding> {
-  const met = sidesOfMet(pool.present);
+  const met = sidesByOrigin(pool.present);
   if (met !== undefined && met.own.length > 0) {
     yield {
       id: "mix/P/",
       kind: "P",
       certainty: "likely",
       sentence: isAlertmanager(pool.members)
-        ? say`${met.came.length}{One member|# members} of another Alertmanager cluster joined this pool of ${met.own.length}: two pools merged.`
-        : say`${met.came.length}{One member|# members} of another cluster joined this pool of ${met.own.length}: two pools merged.`,
-      evidence: [say`${pool.from}: ${namedAll(met.came)} came together, and had been running long before`],
-      checks: [say`check whose members these are: two parts of one cluster that reconnect look the same`],
+        ? msg`${met.came.length}{One member|# members} of another Alertmanager cluster joined this pool of ${met.own.length}: two pools merged.`
+        : msg`${met.came.length}{One member|# members} of another cluster joined this pool of ${met.own.length}: two pools merged.`,
+      evidence: [msg`${pool.from}: ${namedAll(met.came)} came together, and had been running long before`],
+      checks: [msg`check whose members these are: two parts of one cluster that reconnect look the same`],
       step: labelStep(pool),
       members: met.came,
       sinceMs: firstSeen(met.came),
@@ -124,9 +124,9 @@ function* twoClusters(pool: Pool): Generator<Finding> {
     id: "mix/P/",
     kind: "P",
     certainty: "possible",
-    sentence: say`${listed(twins.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
-    evidence: [say`${pool.from}: ${namedAll(members)}`],
-    checks: [say`read the members again in two minutes: after a crash, the old address is gone by then`],
+    sentence: msg`${listed(twins.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
+    evidence: [msg`${pool.from}: ${namedAll(members)}`],
+    checks: [msg`read the members again in two minutes: after a crash, the old address is gone by then`],
     step: "readRings",
     members,
     sinceMs: firstSeen(members),
@@ -145,10 +145,10 @@ function* morePeers(pools: readonly Pool[], { counts }: Evidence): Generator<Fin
     id: "mix/P/",
     kind: "P",
     certainty: "possible",
-    sentence: say`This Alertmanager has ${pool.present.length} peers, more than the text shows to be running or configured.`,
+    sentence: msg`This Alertmanager has ${pool.present.length} peers, more than the text shows to be running or configured.`,
     evidence: [
-      say`${most.from}: at most ${most.members} are expected`,
-      say`${pool.from}: ${namedAll(pool.present)}`,
+      msg`${most.from}: at most ${most.members} are expected`,
+      msg`${pool.from}: ${namedAll(pool.present)}`,
     ],
     checks: ["lanes"],
     step: "askOwners",
@@ -204,7 +204,7 @@ function* joinedInLogs({ logs }: Evidence, lanes: readonly Lane[]): Generator<Fi
     if (one !== undefined && other !== undefined)
       yield joinFinding(
         [one.name, other.name],
-        say`${member} joined members of the lanes ${one.name} and ${other.name}.`,
+        msg`${member} joined members of the lanes ${one.name} and ${other.name}.`,
         [start],
       );
     for (const address of own === "" ? [] : join.addresses) {
@@ -215,29 +215,29 @@ function* joinedInLogs({ logs }: Evidence, lanes: readonly Lane[]): Generator<Fi
       } else if (before === undefined)
         yield joinFinding(
           [own, system],
-          say`A member of ${capital(own)} joined ${address}, by name one of ${capital(system)}.`,
+          msg`A member of ${capital(own)} joined ${address}, by name one of ${capital(system)}.`,
           [start],
         );
       else
         yield joinFinding(
           [own, system],
-          say`Members of ${listed([own, system].sort().map(capital))} both joined ${address}.`,
+          msg`Members of ${listed([own, system].sort().map(capital))} both joined ${address}.`,
           [before, start],
         );
     }
   }
 }
 
-function joinFinding(sides: readonly string[], sentence: Words, starts: readonly Start[]): Finding {
+function joinFinding(sides: readonly string[], sentence: Message, starts: readonly Start[]): Finding {
   const hasNames = starts.some(({ join }) => join.addresses.some((address) => seedIp(address) === ""));
   return {
-    id: mixId(sides),
+    id: mergeId(sides),
     kind: "P",
     // A name may stand for many members, so the count doesn't show that each address was reached.
     certainty: hasNames ? "possible" : "likely",
     sentence,
     evidence: starts.map(
-      ({ from, member, join }) => say`${from}, line ${join.line}: ${member} joins ${join.addresses.join()}`,
+      ({ from, member, join }) => msg`${from}, line ${join.line}: ${member} joins ${join.addresses.join()}`,
     ),
     checks: ["ringLive"],
     step: hasNames ? "readRings" : "labelRings",
@@ -259,11 +259,11 @@ function* namedInLogs({ logs }: Evidence): Generator<Finding> {
     );
     if (last.size < 2 || writers.size > 1) continue;
     yield {
-      id: mixId([...last.keys()]),
+      id: mergeId([...last.keys()]),
       kind: "P",
       certainty: "possible",
-      sentence: say`This log names members of ${listed([...last.keys()].sort().map(capital))}. If one member wrote it, they were in one pool.`,
-      evidence: [...last.values()].map(({ line, member }) => say`${from}, line ${line}: ${member}`),
+      sentence: msg`This log names members of ${listed([...last.keys()].sort().map(capital))}. If one member wrote it, they were in one pool.`,
+      evidence: [...last.values()].map(({ line, member }) => msg`${from}, line ${line}: ${member}`),
       checks: ["ringLive"],
       step: "readRings",
       members: [],
@@ -279,11 +279,11 @@ function* amongAlertmanagers({ from, facts }: AgentLog): Generator<Finding> {
   for (const [system, own] of grouped(joins, ({ name }) => systemOfName(name))) {
     if (system === ALERTMANAGER) continue;
     yield {
-      id: mixId([ALERTMANAGER, system]),
+      id: mergeId([ALERTMANAGER, system]),
       kind: "P",
       certainty: "likely",
-      sentence: say`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
-      evidence: [say`${from}, line ${own[0]?.line ?? 0}: ${listed(own.map(({ name }) => name))}`],
+      sentence: msg`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
+      evidence: [msg`${from}, line ${own[0]?.line ?? 0}: ${listed(own.map(({ name }) => name))}`],
       checks: [],
       step: "readRings",
       members: [],
@@ -306,13 +306,13 @@ function* twoProductsKeys(
   );
   if (systems.length < 2 || (!isLive && !named.has("") && systems.some((each) => named.has(each)))) return;
   yield {
-    id: mixId(systems),
+    id: mergeId(systems),
     kind: "P",
     certainty: isLive ? "likely" : "possible",
     sentence: isLive
-      ? say`${listed(systems.map(capital))} both have rings in this pool.`
-      : say`${listed(systems.map(capital))} are in one pool, or once were: one member has the keys of both.`,
-    evidence: [...keyOf].map(([owner, key]) => say`${from}: ${key} is a key of ${capital(owner)}`),
+      ? msg`${listed(systems.map(capital))} both have rings in this pool.`
+      : msg`${listed(systems.map(capital))} are in one pool, or once were: one member has the keys of both.`,
+    evidence: [...keyOf].map(([owner, key]) => msg`${from}: ${key} is a key of ${capital(owner)}`),
     checks: [isLive ? "ringPages" : "ringLive"],
     step: isLive ? "labelRings" : "readRings",
     members: [],
@@ -339,11 +339,11 @@ function* strayInstances({ lists, stores }: Evidence): Generator<Finding> {
     id: "strayInstance",
     kind: "strayInstance",
     certainty: "certain",
-    sentence: say`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
+    sentence: msg`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
     evidence: found
       .sort((a, b) => (`${a.from}: ${a.id}` < `${b.from}: ${b.id}` ? -1 : 1))
       .slice(0, 10)
-      .map(({ id, ip, from }) => say`${from}: ${id} ${ip}`),
+      .map(({ id, ip, from }) => msg`${from}: ${id} ${ip}`),
     checks: [],
     step: "forgetInstances",
     members: [],
@@ -362,8 +362,8 @@ function* otherSystem({ from, facts }: AgentLog): Generator<Finding> {
       kind: "P",
       certainty,
       sentence,
-      evidence: [say`${from}, line ${fact.line}: the agent warns of it`],
-      checks: [say`${inWords(ASK.ringMembers)}, and look for names of another system`],
+      evidence: [msg`${from}, line ${fact.line}: the agent warns of it`],
+      checks: [msg`${inWords(ASK.ringMembers)}, and look for names of another system`],
       step: certainty === "likely" ? "labelRings" : "readRings",
       members: [],
       sinceMs: fact.atMs,
@@ -376,16 +376,16 @@ function signOfOther(
   fact: LogFact,
 ): (Pick<Finding, "certainty" | "sentence"> & { readonly name: string }) | undefined {
   if (fact.kind === "otherSystem") {
-    const sentence = say`An instance in this ring is of another system: it doesn't know ${fact.service}.`;
+    const sentence = msg`An instance in this ring is of another system: it doesn't know ${fact.service}.`;
     return { name: fact.service, certainty: "likely", sentence };
   }
   if (fact.kind === "unknownCodec") {
-    const sentence = say`Gossip brought a value in ${fact.codec}, which this program doesn't know. Another product wrote it, or a newer release.`;
+    const sentence = msg`Gossip brought a value in ${fact.codec}, which this program doesn't know. Another product wrote it, or a newer release.`;
     return { name: fact.codec, certainty: "possible", sentence };
   }
   if (fact.kind !== "ringInstance" || ["", fact.system].includes(systemOfName(fact.member))) return undefined;
   const other = systemOfName(fact.member);
-  const sentence = say`${fact.member}, by name of ${capital(other)}, was in a ring of ${capital(fact.system)}.`;
+  const sentence = msg`${fact.member}, by name of ${capital(other)}, was in a ring of ${capital(fact.system)}.`;
   return { name: [fact.system, other].sort().join("/"), certainty: "likely", sentence };
 }
 

@@ -2,7 +2,7 @@
  * Two server sets in one datacenter, or in one region of Nomad. It is kind R if both are in one Raft, else kind P. Only
  * Raft configurations show which one it is; without them, kind R is not excluded.
  */
-import { joined, listed, say, type Sentence, type Words } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, type Sentence, type Message } from "../../base/message.ts";
 import { isPresent, type SeenMember, type RaftConfiguration } from "../evidence/evidence.ts";
 import { firstSeen, type Certainty, type Finding } from "../verdict/finding.ts";
 import { isInLane } from "../verdict/lane.ts";
@@ -17,7 +17,7 @@ import { raftState, stateBetween, type RaftState } from "./raftState.ts";
 /** A sign that the servers of one datacenter are two sets, and how certain it is. */
 interface Signal {
   readonly certainty: Certainty;
-  readonly evidence: Words;
+  readonly evidence: Message;
   readonly foreign: readonly SeenMember[];
 }
 
@@ -91,7 +91,7 @@ function twoBootstraps(servers: readonly SeenMember[]): Signal | undefined {
   const late = [...bootstraps].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0)).slice(1);
   return {
     certainty: "likely",
-    evidence: say`${namesOf(bootstraps)} are each configured to elect themselves (tag bootstrap)`,
+    evidence: msg`${namesOf(bootstraps)} are each configured to elect themselves (tag bootstrap)`,
     foreign: late,
   };
 }
@@ -116,12 +116,12 @@ function arrivedTogether(pool: Pool, servers: readonly SeenMember[]): Signal | u
   if (!isStrong && !isWeak) return undefined;
   return {
     certainty: isStrong ? "likely" : "possible",
-    evidence: joined(
+    evidence: joinMessages(
       [
-        say`${namesOf(wave.newcomers)} came at once`,
-        hasClients ? say`servers and clients came together` : "",
-        wave.isElsewhere ? say`all are from other networks` : "",
-        isOtherSize ? say`the servers expect ${listed([...expects])}` : "",
+        msg`${namesOf(wave.newcomers)} came at once`,
+        hasClients ? msg`servers and clients came together` : "",
+        wave.isElsewhere ? msg`all are from other networks` : "",
+        isOtherSize ? msg`the servers expect ${listed([...expects])}` : "",
       ],
       "; ",
     ),
@@ -143,7 +143,7 @@ function cameSince(older: Pool, pool: Pool, servers: readonly SeenMember[]): Sig
   if (!isWhole || !hasClients || !older.present.every((member) => now.has(placeOf(member)))) return undefined;
   return {
     certainty: "likely",
-    evidence: say`${namesOf(newcomers)} are in ${pool.from} and not yet in ${older.from}: servers and clients together, each of which expected ${expect}`,
+    evidence: msg`${namesOf(newcomers)} are in ${pool.from} and not yet in ${older.from}: servers and clients together, each of which expected ${expect}`,
     foreign: newcomers,
   };
 }
@@ -163,7 +163,7 @@ function twoRafts(servers: readonly SeenMember[], raft: readonly RaftConfigurati
       if (!isApart) continue;
       return {
         certainty: "certain",
-        evidence: say`two Raft configurations without a common server: ${namesOf(one.members)} (${one.configuration.from}); ${namesOf(other.members)} (${other.configuration.from})`,
+        evidence: msg`two Raft configurations without a common server: ${namesOf(one.members)} (${one.configuration.from}); ${namesOf(other.members)} (${other.configuration.from})`,
         foreign: other.members,
       };
     }
@@ -187,7 +187,7 @@ function outsideOfRaft(
   if (outside.length < 2 || outside.length === servers.length || hasOthers) return undefined;
   return {
     certainty: "possible",
-    evidence: say`${namesOf(outside)} are servers and alive, but not in Raft's configuration`,
+    evidence: msg`${namesOf(outside)} are servers and alive, but not in Raft's configuration`,
     foreign: outside,
   };
 }
@@ -220,8 +220,8 @@ function twiceExpected(servers: readonly SeenMember[]): Signal | undefined {
   return {
     certainty: "possible",
     evidence: isTold
-      ? say`${servers.length} servers in two networks (${listed([...subnets.keys()])}), each of which expected ${expect}`
-      : say`${servers.length} servers in two networks (${listed([...subnets.keys()])}), ${expect} in each, which is a whole set by itself`,
+      ? msg`${servers.length} servers in two networks (${listed([...subnets.keys()])}), each of which expected ${expect}`
+      : msg`${servers.length} servers in two networks (${listed([...subnets.keys()])}), ${expect} in each, which is a whole set by itself`,
     foreign: groups[1] ?? [],
   };
 }
@@ -242,12 +242,12 @@ function unlikeExpectations(servers: readonly SeenMember[]): Signal | undefined 
   if (complete.length < 2) return undefined;
   const words = complete.map(([expect, group]) =>
     expect === 1
-      ? say`${namesOf(group)} ${group.length}{elects itself|elect themselves}`
-      : say`${namesOf(group)} waited for ${expect} servers`,
+      ? msg`${namesOf(group)} ${group.length}{elects itself|elect themselves}`
+      : msg`${namesOf(group)} waited for ${expect} servers`,
   );
   return {
     certainty: "possible",
-    evidence: say`${joined(words, "; ")}: servers of one cluster have the same number in \`bootstrap_expect\``,
+    evidence: msg`${joinMessages(words, "; ")}: servers of one cluster have the same number in \`bootstrap_expect\``,
     foreign: complete.slice(1).flatMap(([, group]) => group),
   };
 }
@@ -266,7 +266,7 @@ function unlikeNames(pool: Pool, name: string, raft: readonly RaftConfiguration[
   const isOneRaft = stateBetween(own, foreign, raft) === "merged";
   return {
     certainty: !named.areEnvironments ? "possible" : isOneRaft ? "certain" : "likely",
-    evidence: say`${listed(named.sets.map(({ word, servers: set }) => say`${set.length}{one server|# servers} of ${word}`))}, by name: each may be a whole set`,
+    evidence: msg`${listed(named.sets.map(({ word, servers: set }) => msg`${set.length}{one server|# servers} of ${word}`))}, by name: each may be a whole set`,
     foreign,
   };
 }
@@ -279,7 +279,7 @@ function ownClients(pool: Pool, servers: readonly SeenMember[]): Signal | undefi
   if (own === undefined || other === undefined) return undefined;
   return {
     certainty: "possible",
-    evidence: say`${own.word} and ${other.word} each have servers and clients of their own, by name`,
+    evidence: msg`${own.word} and ${other.word} each have servers and clients of their own, by name`,
     foreign: other.servers,
   };
 }
@@ -302,10 +302,10 @@ function findingOf(
   const isNomad = pool.product === "nomad";
   const readRaft = isNomad ? "nomadRaftBothSides" : "raftBothSides";
   const sets = isNomad
-    ? say`Two server sets are in region ${name} of one Nomad pool.`
+    ? msg`Two server sets are in region ${name} of one Nomad pool.`
     : name === ""
-      ? say`Two server sets are in the LAN pool.`
-      : say`Two server sets are in the LAN pool of ${name}.`;
+      ? msg`Two server sets are in the LAN pool.`
+      : msg`Two server sets are in the LAN pool of ${name}.`;
   // Who knows when they started knows whether they had a Raft of their own; who was there at the first look may be older.
   const began = firstSeen(pool.members);
   const arrived = foreign.filter(({ firstSeenMs = -Infinity }) => firstSeenMs > (began ?? Infinity));
@@ -314,10 +314,10 @@ function findingOf(
     id: `mix/${isApart ? "P" : "R"}/${name}`,
     kind: isApart ? "P" : "R",
     ...sureness(pool, certainty, isOpen ? [readRaft, question] : [question]),
-    sentence: joined([sets, STATE_WORDS[state]]),
+    sentence: joinMessages([sets, STATE_WORDS[state]]),
     evidence: [
       ...signals.map((signal) => signal.evidence),
-      say`${pool.from}: servers ${namedAll(servers)}`,
+      msg`${pool.from}: servers ${namedAll(servers)}`,
       ...(state === "unread" ? [RAFT_UNREAD] : []),
     ],
     step: firstStepOf(isNomad, state, certainty, servers.length),
@@ -335,8 +335,8 @@ function firstStepOf(isNomad: boolean, state: RaftState, certainty: Certainty, s
 }
 
 const STATE_WORDS: Readonly<Record<RaftState, Sentence>> = {
-  unread: say`They may share one Raft cluster.`,
-  oneSide: say`One side's Raft names only its own servers, and the other side's was not read.`,
-  apart: say`Their Raft clusters are separate, as of these lists.`,
-  merged: say`One Raft configuration names servers of both.`,
+  unread: msg`They may share one Raft cluster.`,
+  oneSide: msg`One side's Raft names only its own servers, and the other side's was not read.`,
+  apart: msg`Their Raft clusters are separate, as of these lists.`,
+  merged: msg`One Raft configuration names servers of both.`,
 };

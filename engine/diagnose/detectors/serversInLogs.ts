@@ -2,7 +2,7 @@
  * From logs: servers of two datacenters in one LAN pool (kind P), servers named for two environments in one datacenter (kind R),
  * or a member that is no Consul agent (kind B).
  */
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { Finding } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
@@ -32,12 +32,12 @@ function* foreignServers(from: string, facts: readonly LogFact[]): Generator<Fin
     id: `mix/P/${datacenters.join("/")}`,
     kind: "P",
     certainty: "likely",
-    sentence: say`Servers of ${listed(datacenters)} are in one LAN pool.`,
+    sentence: msg`Servers of ${listed(datacenters)} are in one LAN pool.`,
     evidence: [
-      say`${from}, line ${first?.line ?? 0}: ${first?.name ?? ""} of ${first?.datacenter ?? ""}`,
+      msg`${from}, line ${first?.line ?? 0}: ${first?.name ?? ""} of ${first?.datacenter ?? ""}`,
       RAFT_UNREAD,
     ],
-    checks: [say`run \`consul members -detailed\` on this agent`],
+    checks: [msg`run \`consul members -detailed\` on this agent`],
     step: "readRaft",
     members: [],
     sinceMs: first?.atMs,
@@ -82,18 +82,18 @@ function* unlikeNames(log: AgentLog): Generator<Finding> {
   const [foreign] = named?.sets[1]?.servers ?? [];
   if (named === undefined || foreign === undefined) return;
   const sets = named.sets.map(
-    ({ word, servers: set }) => say`${set.length}{one server|# servers} of ${word}`,
+    ({ word, servers: set }) => msg`${set.length}{one server|# servers} of ${word}`,
   );
   yield {
     id: `mix/R/${place}`,
     kind: "R",
     certainty: named.areEnvironments ? "likely" : "possible",
     sentence: isNomad
-      ? say`Two server sets are in region ${place} of one Nomad pool.`
-      : say`Two server sets are in the LAN pool of ${place}; whether they share one Raft cluster was not read.`,
+      ? msg`Two server sets are in region ${place} of one Nomad pool.`
+      : msg`Two server sets are in the LAN pool of ${place}; whether they share one Raft cluster was not read.`,
     evidence: [
-      say`${listed(sets)}, by name: each may be a whole set`,
-      say`${from}, line ${foreign.line}: ${foreign.name} (${foreign.ip})`,
+      msg`${listed(sets)}, by name: each may be a whole set`,
+      msg`${from}, line ${foreign.line}: ${foreign.name} (${foreign.ip})`,
       RAFT_UNREAD,
     ],
     checks: [isNomad ? "nomadRaftBothSides" : "raftBothSides", "lanes"],
@@ -121,10 +121,10 @@ function* setCame(log: AgentLog): Generator<Finding> {
     id: `mix/R/${from}`,
     kind: "R",
     certainty: "likely",
-    sentence: say`${servers.size} servers and their clients joined a pool that had a leader, all at once: two pools merged.`,
+    sentence: msg`${servers.size} servers and their clients joined a pool that had a leader, all at once: two pools merged.`,
     evidence: [
-      say`${from}, line ${led.line}: ${led.leader} leads`,
-      say`line ${first.line}: ${listed([...servers])} joined together`,
+      msg`${from}, line ${led.line}: ${led.leader} leads`,
+      msg`line ${first.line}: ${listed([...servers])} joined together`,
       RAFT_UNREAD,
     ],
     checks: ["raftBothSides", "lanes"],
@@ -146,11 +146,11 @@ function* unplaced(from: string, facts: readonly LogFact[]): Generator<Finding> 
       id: `mix/B/${fact.name}`,
       kind: "B",
       certainty: "certain",
-      sentence: say`${fact.name} (${fact.ip}) in this Consul pool isn't a Consul agent.`,
+      sentence: msg`${fact.name} (${fact.ip}) in this Consul pool isn't a Consul agent.`,
       evidence: [
         fact.role === ""
-          ? say`${from}, line ${fact.line}: the leader skips it, its role is not set`
-          : say`${from}, line ${fact.line}: the leader skips it, its role is ${fact.role}`,
+          ? msg`${from}, line ${fact.line}: the leader skips it, its role is not set`
+          : msg`${from}, line ${fact.line}: the leader skips it, its role is ${fact.role}`,
       ],
       checks: [],
       step: "stopBridge",
@@ -164,14 +164,14 @@ function* unplaced(from: string, facts: readonly LogFact[]): Generator<Finding> 
 function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> {
   for (const fact of facts) {
     if (fact.kind !== "serverElsewhere" && fact.kind !== "nonServer") continue;
-    const evidence = [say`${from}, line ${fact.line}: the agent warns of it`];
+    const evidence = [msg`${from}, line ${fact.line}: the agent warns of it`];
     const known = { certainty: "likely", evidence, members: [], sinceMs: fact.atMs } as const;
     if (fact.kind === "serverElsewhere")
       yield {
         ...known,
         id: `mix/P/${from}/${fact.datacenter}`,
         kind: "P",
-        sentence: say`${fact.server}, a server of ${fact.datacenter}, is in the LAN pool of another datacenter.`,
+        sentence: msg`${fact.server}, a server of ${fact.datacenter}, is in the LAN pool of another datacenter.`,
         checks: ["membersBothSides"],
         step: "readRaft",
       };
@@ -180,7 +180,7 @@ function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> 
         ...known,
         id: `mix/M/${from}`,
         kind: "M",
-        sentence: say`${fact.member} isn't a server, but is in a WAN pool, where only servers belong.`,
+        sentence: msg`${fact.member} isn't a server, but is in a WAN pool, where only servers belong.`,
         checks: ["membersDetailed"],
         step: "readWan",
       };
@@ -189,7 +189,7 @@ function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> 
         ...known,
         id: `mix/B/${fact.member}`,
         kind: "B",
-        sentence: say`${fact.member} in this Nomad pool isn't a Nomad server.`,
+        sentence: msg`${fact.member} in this Nomad pool isn't a Nomad server.`,
         checks: ["nomadBothSides"],
         step: "stopBridge",
       };

@@ -1,5 +1,5 @@
 /** Members that advertise one address, or none: each is probed in the other's place, and both seem to fail and return. */
-import { listed, say, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
@@ -39,12 +39,12 @@ export function* sharedAddress({ pools, evidence }: Pools): Generator<Finding> {
         certainty: isNowhere || sharing.filter(isPresent).length > 1 ? "certain" : "likely",
         sentence: isNowhere
           ? nowhere(namesOf(sharing), sharing.length, first.ip)
-          : say`${namesOf(sharing)} advertise one address, ${first.ip}.`,
+          : msg`${namesOf(sharing)} advertise one address, ${first.ip}.`,
         evidence: [from],
         checks:
           isNowhere || sharing.filter(isPresent).length > 1
             ? []
-            : [say`check whether the failed one still runs: its host may have taken the name of the other`],
+            : [msg`check whether the failed one still runs: its host may have taken the name of the other`],
         step: "ownAddress",
         members: sharing,
         sinceMs: firstSeen(sharing),
@@ -63,7 +63,7 @@ function* onLoopback({ members, present, from }: Pool): Generator<Finding> {
     id: `address/${first.ip}`,
     kind: "sharedAddress",
     certainty: "likely",
-    sentence: say`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
+    sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
     evidence: [from],
     checks: [],
     step: "ownAddress",
@@ -72,8 +72,8 @@ function* onLoopback({ members, present, from }: Pool): Generator<Finding> {
   };
 }
 
-function nowhere(names: Words, count: number, ip: string): Words {
-  return say`${names} ${count}{advertises|advertise} ${ip}, where no member can be reached.`;
+function nowhere(names: Message, count: number, ip: string): Message {
+  return msg`${names} ${count}{advertises|advertise} ${ip}, where no member can be reached.`;
 }
 
 /** A log names no ports, so that only addresses that no member can have are a sign. */
@@ -94,7 +94,7 @@ function* inLog({ from, facts }: AgentLog): Generator<Finding> {
       certainty: isNowhere ? "certain" : "likely",
       sentence: isNowhere
         ? nowhere(listed([...sharing]), sharing.size, ip)
-        : say`${listed([...sharing])} advertise one address of Docker's bridge, ${ip}.`,
+        : msg`${listed([...sharing])} advertise one address of Docker's bridge, ${ip}.`,
       evidence: [from],
       checks: isNowhere ? [] : ["someMembers"],
       step: "ownAddress",

@@ -2,7 +2,7 @@
  * Servers that belong together, but each began a Raft of its own: all were told to elect themselves, or one came back with
  * an empty disk. It is no mix, and there is no other side to cut off.
  */
-import { listed, say } from "../../base/sentence.ts";
+import { listed, msg } from "../../base/message.ts";
 import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
 import { isInLane } from "../verdict/lane.ts";
@@ -74,10 +74,10 @@ function findingOf(
     certainty: isAllRead ? "certain" : "likely",
     sentence:
       alone.length === 1
-        ? say`${namesOf(alone)} has a Raft of its own: it elected itself instead of joining the other servers of ${name}.`
-        : say`${namesOf(alone)} each have a Raft of their own: they elected themselves instead of joining the other servers of ${name}.`,
+        ? msg`${namesOf(alone)} has a Raft of its own: it elected itself instead of joining the other servers of ${name}.`
+        : msg`${namesOf(alone)} each have a Raft of their own: they elected themselves instead of joining the other servers of ${name}.`,
     evidence: [
-      say`Raft was read as ${listed(
+      msg`Raft was read as ${listed(
         distinctRafts(raft).map(
           ({ peers, from }) => `${peers.map(({ node, address }) => node || address).join(" + ")} (${from})`,
         ),

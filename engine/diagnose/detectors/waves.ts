@@ -1,6 +1,6 @@
 /** Finds members that arrived at the same time: a joined pool arrives as a whole, a new machine alone. */
 import { utcText } from "../../base/time.ts";
-import { listed, say, term } from "../../base/sentence.ts";
+import { listed, msg, term } from "../../base/message.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import type { MemberList, SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
@@ -35,7 +35,7 @@ export function startQuestion(product: Product, newcomers: readonly SeenMember[]
   const [first] = newcomers;
   if (first?.firstSeenMs === undefined) return [];
   return [
-    say`run \`ps -o lstart= -C ${term(product)}\` on ${first.name}: if that agent started long before ${utcText(first.firstSeenMs)}, another pool came with it`,
+    msg`run \`ps -o lstart= -C ${term(product)}\` on ${first.name}: if that agent started long before ${utcText(first.firstSeenMs)}, another pool came with it`,
   ];
 }
 
@@ -108,10 +108,10 @@ function* inPool(pool: Pool): Generator<Finding> {
     id: `mix/P/${subnets.sort().join("/")}`,
     kind: "P",
     certainty: "possible",
-    sentence: say`${newcomers.length} members of ${listed(subnets)} joined the pool at once. Two pools may have merged.`,
+    sentence: msg`${newcomers.length} members of ${listed(subnets)} joined the pool at once. Two pools may have merged.`,
     evidence: [
-      say`first seen within seconds of each other: ${namesOf(newcomers)}`,
-      say`no member of ${listed(subnets)} was in the pool of ${earlier.length} before`,
+      msg`first seen within seconds of each other: ${namesOf(newcomers)}`,
+      msg`no member of ${listed(subnets)} was in the pool of ${earlier.length} before`,
     ],
     checks: [startQuestion(pool.product, newcomers)[0] ?? "serfBothSides"],
     step: "cut",

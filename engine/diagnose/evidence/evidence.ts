@@ -2,10 +2,10 @@
  * All that is known about pools, in one form, whether it comes from a watched pool, an API or pasted text, and from one
  * side of a mix or from both. Missing information is never guessed, and nothing here judges.
  */
-import type { Words } from "../../base/sentence.ts";
+import type { Message } from "../../base/message.ts";
 import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { Origin } from "../../view/columns.ts";
-import type { MemberId, MemberState, Plane, RaftPeer, StrayInstance } from "../../view/view.ts";
+import type { MemberId, MemberState, PoolType, RaftPeer, StrayInstance } from "../../view/view.ts";
 import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
 
 export { ALL_READ, type Coverage, type TextLine };
@@ -43,7 +43,7 @@ export interface MemberList {
   /** Name of the agent whose list it is, "" when not known. */
   readonly teller: string;
   /** As the command or the port says. The members' names can overrule it. */
-  readonly plane: Plane | undefined;
+  readonly plane: PoolType | undefined;
   /** Filtered or cut off: there may be members that it does not list. */
   readonly isPartial: boolean;
   /** Rows without a header or a command: the lists of several agents may follow each other in it. */
@@ -80,7 +80,7 @@ export interface NameClaim {
   readonly name: string;
   readonly addresses: readonly string[];
   /** Who says so, in words. */
-  readonly evidence: readonly Words[];
+  readonly evidence: readonly Message[];
   readonly id: MemberId | undefined;
   readonly sinceMs: number | undefined;
 }
@@ -100,7 +100,7 @@ export interface Return {
 /** How many members an agent counts in a pool, whoever may read their names. */
 export interface MemberCount {
   readonly from: string;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly members: number;
   /** No agent's count: so many Alertmanagers run or are configured as peers. */
   readonly isDeployed?: true;
@@ -159,7 +159,7 @@ export function isPresent({ state }: Pick<SeenMember, "state">): boolean {
 
 // Who belonged to which of two pools that met while they were watched, as the pool's clock tells.
 
-export interface MetSides<Member> {
+export interface SidesByOrigin<Member> {
   readonly own: readonly Member[];
   readonly came: readonly Member[];
   /** They joined when both were one already: nobody but the user knows to which side they belong. */
@@ -170,9 +170,9 @@ const CAME: readonly SeenMember["origin"][] = ["elsewhere", "bridge", "ahead"];
 const EITHER: readonly SeenMember["origin"][] = ["either", "unheard"];
 
 /** Undefined if nobody came from another pool. */
-export function sidesOfMet<Member extends { readonly origin?: SeenMember["origin"] }>(
+export function sidesByOrigin<Member extends { readonly origin?: SeenMember["origin"] }>(
   members: readonly Member[],
-): MetSides<Member> | undefined {
+): SidesByOrigin<Member> | undefined {
   const came = members.filter(({ origin }) => CAME.includes(origin));
   if (came.length === 0) return undefined;
   return {

@@ -1,6 +1,6 @@
 /** What a line of an agent's log says about who is in which pool. */
 import type { Product } from "../../protocol/products/agentFacts.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 
 /** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */
 export type Refusal =
@@ -21,7 +21,7 @@ interface At {
   /** ms since 1970, or since the beginning of its year or day if the line has no more; undefined without a time. */
   readonly atMs: number | undefined;
   /** LAN or WAN pool, if the line says so. */
-  readonly plane: Plane | undefined;
+  readonly plane: PoolType | undefined;
 }
 
 export type LogFact = At &

@@ -1,7 +1,7 @@
 /** Explains each log line or error of a text. Says so if a message is not known, and names the most similar known ones. */
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
-import { say, withFacts, type Sentence, type Words } from "../../base/sentence.ts";
+import { msg, mapArguments, type Sentence, type Message } from "../../base/message.ts";
 import {
   continuationEnd,
   hostColumnOf,
@@ -24,8 +24,8 @@ export interface Filled<Of extends Explanation | Cause> {
   readonly of: Of;
   /** The member that the line is about; undefined if it names none. */
   readonly member: string | undefined;
-  readonly means: Words;
-  readonly todo: Words;
+  readonly means: Message;
+  readonly todo: Message;
 }
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
@@ -168,8 +168,8 @@ function withoutSecrets(
   const hideFact = (fact: string): string => (message.includes(fact) ? fact : hide(fact));
   const hidden = <Of extends Explanation | Cause>(filled: Filled<Of>): Filled<Of> => ({
     ...filled,
-    means: withFacts(filled.means, hideFact),
-    todo: withFacts(filled.todo, hideFact),
+    means: mapArguments(filled.means, hideFact),
+    todo: mapArguments(filled.todo, hideFact),
   });
   return {
     entry: { ...entry, message, more: entry.more.map(hide) },
@@ -238,8 +238,8 @@ function causesIn(text: string): Matched<Cause>[] {
 const PLACE = /(?:\{\w+(?:\|[\w ]+)?\})+/g;
 
 /** A text of the catalog as a sentence; `factOf` gives what a line has under a name. */
-export function sentenceOf(text: string, factOf: (name: string) => Words = () => ""): Sentence {
-  const facts: Words[] = [];
+export function sentenceOf(text: string, factOf: (name: string) => Message = () => ""): Sentence {
+  const facts: Message[] = [];
   const pattern = text.replace(PLACE, (place) => {
     const [names = "", otherwise] = place.slice(1, -1).split("|");
     const found = names
@@ -247,7 +247,7 @@ export function sentenceOf(text: string, factOf: (name: string) => Words = () =>
       .map(factOf)
       .find((fact) => fact !== "");
     facts.push(
-      found ?? (otherwise === undefined ? say`(not in this line)` : { pattern: otherwise, facts: [] }),
+      found ?? (otherwise === undefined ? msg`(not in this line)` : { pattern: otherwise, facts: [] }),
     );
     return `{${facts.length - 1}}`;
   });
@@ -258,7 +258,7 @@ function fill<Of extends Explanation | Cause>(
   { of, match: { groups } }: Matched<Of>,
   { isRing, logger }: Writer,
 ): Filled<Of> {
-  const factOf = (name: string): Words => {
+  const factOf = (name: string): Message => {
     if (name === "saveRaft") return FIRST[/^nomad\b/.test(logger) ? "saveNomadRaft" : "saveRaft"];
     const found = groups?.[name]?.trim() ?? "";
     return name.startsWith("url") ? addressInUrl(found) : found;

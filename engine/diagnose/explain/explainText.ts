@@ -1,16 +1,16 @@
 /** Prints explanations as text for a terminal and as Markdown for an editor: what matters first, routine lines last. */
 import { markdownText } from "../../base/markdown.ts";
-import { say, series, t, textOf, type Words } from "../../base/sentence.ts";
+import { msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING, type Explanation } from "./explanation.ts";
 
 interface Group {
   readonly holds: (one: Explained) => boolean;
-  readonly heading: Words;
+  readonly heading: Message;
   /** Its messages in the summary. */
-  readonly counted: (count: number) => Words;
+  readonly counted: (count: number) => Message;
   /** Kinds of messages that a long text lists. */
   readonly listedMax: number;
 }
@@ -19,36 +19,36 @@ interface Group {
 const GROUPS: readonly Group[] = [
   {
     holds: (one) => weightOf(one) === "act",
-    heading: say`Look into`,
-    counted: (count) => say`${count} to look into`,
+    heading: msg`Look into`,
+    counted: (count) => msg`${count} to look into`,
     listedMax: Infinity,
   },
   {
     holds: ({ answer, causes }) => answer.kind === "unknown" && causes.length > 0,
-    heading: say`Unknown line with a known reason`,
-    counted: (count) => say`${count} with only the reason known`,
+    heading: msg`Unknown line with a known reason`,
+    counted: (count) => msg`${count} with only the reason known`,
     listedMax: Infinity,
   },
   {
     holds: (one) => weightOf(one) === "watch",
-    heading: say`Look into if it repeats`,
-    counted: (count) => say`${count} to look into if they repeat`,
+    heading: msg`Look into if it repeats`,
+    counted: (count) => msg`${count} to look into if they repeat`,
     listedMax: Infinity,
   },
   {
     holds: ({ answer, causes }) =>
       answer.kind === "known" && (answer.explanation.of.todo !== NOTHING || causes.length > 0),
-    heading: say`Normal if expected`,
-    counted: (count) => say`${count} normal if expected`,
+    heading: msg`Normal if expected`,
+    counted: (count) => msg`${count} normal if expected`,
     listedMax: Infinity,
   },
   {
     holds: ({ answer }) => answer.kind === "unknown",
-    heading: say`Unknown: Lanekeeper has no explanation`,
-    counted: (count) => say`${count} unknown`,
+    heading: msg`Unknown: Lanekeeper has no explanation`,
+    counted: (count) => msg`${count} unknown`,
     listedMax: 10,
   },
-  { holds: () => true, heading: say`Routine`, counted: (count) => say`${count} routine`, listedMax: 0 },
+  { holds: () => true, heading: msg`Routine`, counted: (count) => msg`${count} routine`, listedMax: 0 },
 ];
 /** A text with so few kinds of messages is explained as a whole. */
 const FEW_KINDS = 3;
@@ -58,7 +58,7 @@ interface Marks {
   readonly heading: (text: string) => string;
   readonly line: (text: string) => string;
   readonly item: (name: string, text: string) => string;
-  readonly foreign: (words: Words) => string;
+  readonly foreign: (words: Message) => string;
 }
 
 function terminalMarks(terminal: Terminal): Marks {
@@ -66,7 +66,7 @@ function terminalMarks(terminal: Terminal): Marks {
     heading: (text) => headline(text.toUpperCase(), terminal),
     line: (text) => wrapped("> ", text, terminal),
     item: (name, text) => wrapped(`  ${name.padEnd(7)} `, text, terminal),
-    foreign: (words) => visible(textOf(words)),
+    foreign: (words) => escapeControlChars(textOf(words)),
   };
 }
 
@@ -94,7 +94,7 @@ function report(text: ExplainedText, marks: Marks, all: boolean): string {
     kinds: explained.filter((one) => GROUPS.find(({ holds }) => holds(one)) === group),
   })).filter(({ kinds }) => kinds.length > 0);
   const parts = messages > 1 ? [summary(text, groups.map(countText))] : [];
-  const left: Words[] = [];
+  const left: Message[] = [];
   for (const { heading, counted, listedMax, kinds } of groups) {
     const listed = all || explained.length <= FEW_KINDS ? kinds : kinds.slice(0, listedMax);
     const rest = kinds.slice(listed.length);
@@ -106,13 +106,13 @@ function report(text: ExplainedText, marks: Marks, all: boolean): string {
   return `${parts.join("\n\n")}\n`;
 }
 
-function countText({ counted, kinds }: Pick<Group, "counted"> & { kinds: readonly Explained[] }): Words {
+function countText({ counted, kinds }: Pick<Group, "counted"> & { kinds: readonly Explained[] }): Message {
   return counted(kinds.reduce((sum, { count }) => sum + count, 0));
 }
 
 function summary(
   { explained, messages, unknown, isCutOff }: ExplainedText,
-  counts: readonly Words[],
+  counts: readonly Message[],
 ): string {
   return isCutOff
     ? t`${messages} messages, ${unknown} unknown. Incomplete: only the first ${explained.length} kinds of messages are explained.`

@@ -1,13 +1,13 @@
 /** What a reader of pasted text returns for a line, and what it is told about the lines before. */
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence/evidence.ts";
-import type { Plane, RaftPeer } from "../../view/view.ts";
+import type { PoolType, RaftPeer } from "../../view/view.ts";
 
 /** The command whose output follows. */
 export interface Command {
   /** Host of the shell prompt or of `-http-addr`, "" when not seen. */
   readonly host: string;
-  readonly plane: Plane | undefined;
+  readonly plane: PoolType | undefined;
   /** Its output is a list of members. */
   readonly isMembers: boolean;
   /** Its output was filtered. */

@@ -1,11 +1,11 @@
 /** Reads single log lines. Texts: memberlist state.go, net.go; serf serf.go; consul agent/consul; raft, raft-autopilot. */
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { LogFact, Refusal } from "../evidence/logFact.ts";
 
 /** A fact without its place; distributes over the union. */
 export type BareFact = LogFact extends infer Fact
   ? Fact extends LogFact
-    ? Omit<Fact, "line" | "atMs" | "plane"> & { readonly plane?: Plane }
+    ? Omit<Fact, "line" | "atMs" | "plane"> & { readonly plane?: PoolType }
     : never
   : never;
 
@@ -36,12 +36,12 @@ const READERS: readonly Reader[] = [
   ],
   [
     /\((LAN|WAN)\) joining: (?:\w+=)?\[(.*?)\]/,
-    ([pool = "", list = ""]) => ({ kind: "joinStarted", addresses: words(list), plane: planeOf(pool) }),
+    ([pool = "", list = ""]) => ({ kind: "joinStarted", addresses: words(list), plane: poolTypeOf(pool) }),
   ],
   [/\bjoining: \[(.*?)\] replay/, ([list = ""]) => ({ kind: "joinStarted", addresses: words(list) })],
   [
     /\((LAN|WAN)\) joined: number_of_nodes=[1-9]|cluster=(LAN|WAN) num_agents=[1-9]/,
-    ([pool = "", other = ""]) => ({ kind: "joinSucceeded", plane: planeOf(pool || other) }),
+    ([pool = "", other = ""]) => ({ kind: "joinSucceeded", plane: poolTypeOf(pool || other) }),
   ],
   [
     /^agent: joined: [1-9]\d* nodes|Successfully joined cluster by contacting [1-9]/,
@@ -232,7 +232,7 @@ function words(list: string): string[] {
     .slice(0, 100);
 }
 
-function planeOf(pool: string): Plane {
+function poolTypeOf(pool: string): PoolType {
   return pool === "WAN" ? "wan" : "lan";
 }
 

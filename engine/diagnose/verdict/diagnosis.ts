@@ -2,16 +2,16 @@
  * Judges text that was pasted from one side or both: which kind of mix it shows, what is missing and which command tells it,
  * and the first safe step. Needs no gossip key and no network.
  */
-import { listed, say, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { joinEvidence, type SeenMember, type TextLine } from "../evidence/evidence.ts";
 import { readPaste, type Paste } from "../input/paste.ts";
 import { observers, refusals, type Note } from "../detectors/refusals.ts";
 import { mayBeRing } from "../detectors/ringSystems.ts";
-import { isMix, type Finding } from "./finding.ts";
+import { isMerge, type Finding } from "./finding.ts";
 import { askMembers, gapsIn, isTelling, type Gap } from "./gaps.ts";
 import { isInLane, parseLane, type Lane } from "./lane.ts";
-import { findMixes } from "./mix.ts";
+import { findMerges } from "./findMerges.ts";
 import { byDatacenter, hasRaft, mayHide, poolsOf, type Pools } from "./pools.ts";
 import { inWords, type Confirmation } from "./steps.ts";
 import { lanesHere } from "./words.ts";
@@ -63,7 +63,7 @@ export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = 
 export function diagnoseRead(pastes: readonly ReadText[], lanes: readonly Lane[] = []): Diagnosis {
   const evidence = joinEvidence(pastes.map((paste) => paste.evidence));
   const pools = poolsOf(evidence, lanes);
-  const findings = findMixes(evidence, lanes);
+  const findings = findMerges(evidence, lanes);
   const gaps = gapsIn(pools, pastes);
   return {
     verdict: verdictOf(findings, gaps),
@@ -86,7 +86,7 @@ export function diagnoseRead(pastes: readonly ReadText[], lanes: readonly Lane[]
 
 /** The sides of the first mix, if the members make up two lanes and its own members are one of these, or both. */
 function sidesOf({ pools, lanes }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
-  const [mix] = findings.filter(isMix);
+  const [mix] = findings.filter(isMerge);
   const all = pools.flatMap(({ present }) => present);
   if (all.some(({ ip }) => ip === "")) return undefined;
   const [a = "", b = "", ...others] =
@@ -112,14 +112,14 @@ export type Verdict = "mix" | "problem" | "apart" | "unknown";
  * No finding is no all-clear: while there is a gap, a mix may stand in what is missing.
  */
 function verdictOf(findings: readonly Finding[], gaps: readonly Gap[]): Verdict {
-  if (findings.some(isMix)) return "mix";
+  if (findings.some(isMerge)) return "mix";
   if (findings.length > 0) return "problem";
   return gaps.length > 0 ? "unknown" : "apart";
 }
 
 export interface Unknown {
   /** One sentence: what is not known. */
-  readonly what: Words;
+  readonly what: Message;
   /** How to find out. */
   readonly check: Confirmation;
 }
@@ -134,8 +134,8 @@ export function unknowns(pools: Pools, findings: readonly Finding[]): Unknown[] 
 
 /** Option that makes each product's table show the members' tags. */
 const DETAILS = [
-  ["consul", say`add \`-detailed\` to \`consul members\``],
-  ["nomad", say`add \`-verbose\` to \`nomad server members\``],
+  ["consul", msg`add \`-detailed\` to \`consul members\``],
+  ["nomad", msg`add \`-verbose\` to \`nomad server members\``],
 ] as const;
 
 function* lists({ pools, evidence }: Pools, findings: readonly Finding[]): Generator<Unknown> {
@@ -144,14 +144,14 @@ function* lists({ pools, evidence }: Pools, findings: readonly Finding[]): Gener
       evidence.logs.length > 0 &&
       evidence.logs.every(({ product, program }) => product === "ring" && program === undefined);
     yield {
-      what: say`No member list was given, so the current members are unknown.`,
+      what: msg`No member list was given, so the current members are unknown.`,
       check: isRing ? "ringPages" : inWords(askMembers(evidence)),
     };
   }
   const hiding = pools.filter((pool) => pool.members.length > 0 && mayHide(pool)).map(({ from }) => from);
   if (findings.length === 0 && hiding.length > 0) {
     yield {
-      what: say`ACLs may hide members from ${listed(hiding)}. Members that are missing there may be in the pool.`,
+      what: msg`ACLs may hide members from ${listed(hiding)}. Members that are missing there may be in the pool.`,
       check: "allNames",
     };
   }
@@ -161,7 +161,7 @@ function* lists({ pools, evidence }: Pools, findings: readonly Finding[]): Gener
     );
     if (known.has("type") && !known.has("tags"))
       yield {
-        what: say`Node IDs, and the number of servers that each server waits for, were not given.`,
+        what: msg`Node IDs, and the number of servers that each server waits for, were not given.`,
         check,
       };
   }
@@ -173,7 +173,7 @@ function* raft(pools: Pools): Generator<Unknown> {
     pools.pools.some(({ present }) =>
       present.some(({ agent }) => agent.product === product && agent.role === "server"),
     );
-  const what = say`Raft was not read, so it may be merged.`;
+  const what = msg`Raft was not read, so it may be merged.`;
   const hasLog = (of: Product): boolean => pools.evidence.logs.some(({ product }) => product === of);
   if (hasServers("consul") || hasLog("consul")) yield { what, check: "raftBothSides" };
   if (hasServers("nomad") || hasLog("nomad")) yield { what, check: "nomadRaftBothSides" };
@@ -190,7 +190,7 @@ function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Genera
   const [first, ...others] = pools.filter(({ plane, product }) => plane === "lan" || product === "nomad");
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0) {
     yield {
-      what: say`Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.`,
+      what: msg`Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.`,
       check: first.ring !== undefined || mayBeRing(first) ? "ringPages" : BOTH_SIDES[first.product],
     };
   }
@@ -199,7 +199,7 @@ function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Genera
   );
   if (isPlain && findings.length === 0) {
     yield {
-      what: say`These members have no datacenter, so it is unknown which of them belong together.`,
+      what: msg`These members have no datacenter, so it is unknown which of them belong together.`,
       check: "lanes",
     };
   }
@@ -207,9 +207,9 @@ function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Genera
 
 /** Tags have only the datacenter's name, and many clusters are called dc1. */
 function* names({ pools, evidence, lanes }: Pools, findings: readonly Finding[]): Generator<Unknown> {
-  if (lanes.length > 0 || findings.some(isMix)) return;
+  if (lanes.length > 0 || findings.some(isMerge)) return;
   const has = (product: Product): boolean => pools.some((pool) => pool.product === product);
   if (has("consul") || evidence.logs.some(({ product }) => product === "consul"))
-    yield { what: say`Two clusters can have the same datacenter name.`, check: "lanes" };
-  else if (has("nomad")) yield { what: say`Two clusters can have the same region name.`, check: "lanes" };
+    yield { what: msg`Two clusters can have the same datacenter name.`, check: "lanes" };
+  else if (has("nomad")) yield { what: msg`Two clusters can have the same region name.`, check: "lanes" };
 }

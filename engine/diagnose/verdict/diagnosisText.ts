@@ -1,13 +1,22 @@
 /** Writes a diagnosis as text for a terminal or as Markdown for an editor. Only the markup differs. */
 import { markdownSentence } from "../../base/markdown.ts";
-import { joined, listed, say, series, t, textOf, type Sentence, type Words } from "../../base/sentence.ts";
-import { typedWord } from "../../base/shell.ts";
+import {
+  joinMessages,
+  listed,
+  msg,
+  series,
+  t,
+  textOf,
+  type Sentence,
+  type Message,
+} from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { CERTAINTY_WORDS } from "../../view/words.ts";
 import type { Diagnosis, Verdict } from "./diagnosis.ts";
-import { isMix, type Finding } from "./finding.ts";
+import { isMerge, type Finding } from "./finding.ts";
 import { askAll } from "./gaps.ts";
 import { CHECKED_BY, checkText, FIRST, type FirstStep } from "./steps.ts";
 import { capital } from "./words.ts";
@@ -19,7 +28,7 @@ interface Marks {
   /** A line with its name in front, such as `Evidence`. */
   readonly row: (name: string, text: string, isCommand: boolean, isRepeated: boolean) => string;
   readonly command: (text: string) => string;
-  readonly foreign: (words: Words) => string;
+  readonly foreign: (words: Message) => string;
 }
 
 function terminalMarks(terminal: Terminal): Marks {
@@ -28,8 +37,8 @@ function terminalMarks(terminal: Terminal): Marks {
     item: (text) => wrapped("  - ", text, terminal),
     row: (name, text, isCommand, isRepeated) =>
       wrapped(`  ${(isRepeated ? "" : name).padEnd(8)}  `, text, isCommand ? PIPE : terminal),
-    command: (text) => `    ${visible(text)}`,
-    foreign: (words) => visible(textOf(words)),
+    command: (text) => `    ${escapeControlChars(text)}`,
+    foreign: (words) => escapeControlChars(textOf(words)),
   };
 }
 
@@ -37,40 +46,40 @@ const MARKDOWN: Marks = {
   title: (text) => `## ${text}`,
   item: (text) => `- ${text}`,
   row: (name, text) => `- **${name}:** ${text}`,
-  command: (text) => `    ${visible(text)}`,
+  command: (text) => `    ${escapeControlChars(text)}`,
   foreign: markdownSentence,
 };
 
 /** Headline of each kind. */
 const KIND_WORDS: Readonly<Record<Finding["kind"], Sentence>> = {
-  P: say`Merged pools`,
-  R: say`Merged pools, with Raft merged or at risk`,
-  W: say`Federation`,
-  M: say`LAN and WAN pools merged`,
-  H: say`One-sided merge`,
-  B: say`A member that doesn't belong here`,
-  nameConflict: say`One name, two agents`,
-  deadNameReturns: say`A removed name comes back`,
-  splitRaft: say`One cluster, several Raft clusters`,
-  foreignJoin: say`A refused join or connection`,
-  sharedAddress: say`An address that can't be right`,
-  raftStranger: say`A Raft peer that isn't a member`,
-  strayInstance: say`Unhealthy instances in a ring`,
+  P: msg`Merged pools`,
+  R: msg`Merged pools, with Raft merged or at risk`,
+  W: msg`Federation`,
+  M: msg`LAN and WAN pools merged`,
+  H: msg`One-sided merge`,
+  B: msg`A member that doesn't belong here`,
+  nameConflict: msg`One name, two agents`,
+  deadNameReturns: msg`A removed name comes back`,
+  splitRaft: msg`One cluster, several Raft clusters`,
+  foreignJoin: msg`A refused join or connection`,
+  sharedAddress: msg`An address that can't be right`,
+  raftStranger: msg`A Raft peer that isn't a member`,
+  strayInstance: msg`Unhealthy instances in a ring`,
 };
 
 export function findingTitle({
   kind,
   certainty,
   sentence,
-}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Words {
-  const words: Readonly<Partial<Record<string, Words>>> = { ...KIND_WORDS, onePool: KIND_WORDS.P };
-  return say`${words[kind] ?? kind} (${CERTAINTY_WORDS[certainty]}): ${sentence}`;
+}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
+  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.P };
+  return msg`${words[kind] ?? kind} (${CERTAINTY_WORDS[certainty]}): ${sentence}`;
 }
 
 const VERDICT_WORDS: Readonly<Record<Exclude<Verdict, "mix">, Sentence>> = {
-  problem: say`No merged pools seen in this text, but the problem above does not go away by itself.`,
-  apart: say`Separate, as far as this text shows: no merged pools seen.`,
-  unknown: say`Unknown: this text does not show whether pools have merged.`,
+  problem: msg`No merged pools seen in this text, but the problem above does not go away by itself.`,
+  apart: msg`Separate, as far as this text shows: no merged pools seen.`,
+  unknown: msg`Unknown: this text does not show whether pools have merged.`,
 };
 
 /** `files` are the words that gave the texts on the command line; with them, the next commands are ready to paste. */
@@ -104,7 +113,7 @@ function lines(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): st
   const checks = unknowns
     .filter(({ check }) => !asked.has(check))
     .map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
-  const first = findings.find(isMix);
+  const first = findings.find(isMerge);
   return [
     ...findings.flatMap((finding) =>
       findingLines(finding, finding === first ? nextCommands(finding, diagnosis, files) : undefined, marks),
@@ -114,7 +123,7 @@ function lines(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): st
     ...(verdict === "apart" ? items(checks.slice(0, 1), marks) : []),
     ...section(
       t`Not a merge by itself`,
-      notes.map(({ sentence, evidence }) => say`${sentence} (${joined(evidence, "; ")})`),
+      notes.map(({ sentence, evidence }) => msg`${sentence} (${joinMessages(evidence, "; ")})`),
       marks,
     ),
     ...(verdict === "mix" || verdict === "problem"
@@ -129,21 +138,23 @@ function lines(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): st
 function readLines({ read, unread, unreadCount }: Diagnosis, marks: Marks): string[] {
   const { lines: count, lists, raftConfigurations, logs } = read;
   const found = [
-    ...(lists === 0 ? [] : [say`${lists}{one member list|# member lists}`]),
+    ...(lists === 0 ? [] : [msg`${lists}{one member list|# member lists}`]),
     ...(raftConfigurations === 0
       ? []
-      : [say`${raftConfigurations}{one Raft configuration|# Raft configurations}`]),
-    ...(logs === 0 ? [] : [say`${logs}{one log|# logs}`]),
+      : [msg`${raftConfigurations}{one Raft configuration|# Raft configurations}`]),
+    ...(logs === 0 ? [] : [msg`${logs}{one log|# logs}`]),
   ];
   const places = [...new Set(unread.map(({ from }) => from))].map((name) => {
     const numbers = unread.flatMap(({ from, line }) => (from === name ? [line] : []));
-    return say`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;
+    return msg`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;
   });
-  const all = joined([
+  const all = joinMessages([
     found.length === 0
-      ? say`Read: ${count}{one line|# lines}.`
-      : say`Read: ${count}{one line|# lines} with ${listed(found)}.`,
-    unreadCount === 0 ? "" : say`Not understood: ${unreadCount}{one line|# lines} (${joined(places, "; ")}).`,
+      ? msg`Read: ${count}{one line|# lines}.`
+      : msg`Read: ${count}{one line|# lines} with ${listed(found)}.`,
+    unreadCount === 0
+      ? ""
+      : msg`Not understood: ${unreadCount}{one line|# lines} (${joinMessages(places, "; ")}).`,
   ]);
   return [marks.foreign(all), ""];
 }
@@ -160,7 +171,7 @@ function closing({ gaps }: Diagnosis, marks: Marks): string[] {
   return [marks.title(title), "", marks.command(command)];
 }
 
-type Row = readonly [name: string, text: Words, isCommand?: boolean];
+type Row = readonly [name: string, text: Message, isCommand?: boolean];
 
 /** First steps that a runbook with two sides begins with too. */
 const BEFORE_A_RUNBOOK: ReadonlySet<FirstStep> = new Set([
@@ -181,8 +192,8 @@ function nextCommands(
 ): Readonly<Record<"confirm" | "plan", string>> | undefined {
   if (sides === undefined || gaps.length > 0 || files.length === 0 || !BEFORE_A_RUNBOOK.has(step))
     return undefined;
-  const [a, b] = sides.map(typedWord);
-  const from = files.map(typedWord).join(" ");
+  const [a, b] = sides.map(quoteIfNeeded);
+  const from = files.map(quoteIfNeeded).join(" ");
   return {
     confirm: `lanekeeper diagnose --lane ${a ?? ""} --lane ${b ?? ""} ${from}`,
     plan: `lanekeeper unmix plan ${step === "labelRings" ? "--ring " : ""}--a ${a ?? ""} --b ${b ?? ""} --from ${from} --output unmix`,
@@ -214,10 +225,10 @@ function findingLines(
   ];
 }
 
-function section(title: string, texts: readonly Words[], marks: Marks): string[] {
+function section(title: string, texts: readonly Message[], marks: Marks): string[] {
   return texts.length === 0 ? [] : [marks.title(title), "", ...items(texts, marks)];
 }
 
-function items(texts: readonly Words[], marks: Marks): string[] {
+function items(texts: readonly Message[], marks: Marks): string[] {
   return texts.length === 0 ? [] : [...texts.map((text) => marks.item(marks.foreign(text))), ""];
 }

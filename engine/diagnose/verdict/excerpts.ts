@@ -2,7 +2,7 @@
  * What an all-clear from logs alone rests on. A log tells of a member only when it comes or goes, so it shows the whole pool only
  * from the agent's start on. These rules ask what the text accounts for, not how it was shaped: what a reader missed fails them.
  */
-import { listed, say, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { burstFrom, LOG_WAVE_MS, sightings, STARTING_MS } from "../detectors/poolCame.ts";
 import { namedSets } from "../detectors/serverNames.ts";
@@ -14,7 +14,7 @@ import { subnetOf } from "./words.ts";
 const BURST_MAX = 3;
 
 /** The first doubt about each text. With lanes, the user has said which networks belong together. */
-export function doubtsAbout(logs: readonly AgentLog[], hasLanes: boolean): Words[] {
+export function doubtsAbout(logs: readonly AgentLog[], hasLanes: boolean): Message[] {
   return [...grouped(logs, ({ from }) => from)].flatMap(
     ([from, own]) =>
       filtered(from, own) ??
@@ -24,9 +24,9 @@ export function doubtsAbout(logs: readonly AgentLog[], hasLanes: boolean): Words
   );
 }
 
-function filtered(from: string, logs: readonly AgentLog[]): Words | undefined {
+function filtered(from: string, logs: readonly AgentLog[]): Message | undefined {
   return logs.some(({ isPartial }) => isPartial)
-    ? say`Filtered or incomplete: ${from}. Members that are missing there may still be in the pool.`
+    ? msg`Filtered or incomplete: ${from}. Members that are missing there may still be in the pool.`
     : undefined;
 }
 
@@ -64,14 +64,14 @@ function rolledOver(log: AgentLog): ReadonlySet<string> {
 }
 
 /** Everybody of whom the text speaks must have joined in it, or be rolled over. */
-function unaccounted(from: string, logs: readonly AgentLog[]): Words | undefined {
+function unaccounted(from: string, logs: readonly AgentLog[]): Message | undefined {
   const arrivals = logs.flatMap(({ facts }) => facts.filter(isArrival));
   const hasStart = logs.some((log) => log.hasStart);
   // Swarm's names are random, and one speaker of MetalLB may be any cluster's.
   const isOne = arrivals.every(({ name }) => name === arrivals[0]?.name);
   const saysNothing = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isOne));
   if (arrivals.length === 0 || (saysNothing && !hasStart))
-    return say`Nothing in ${from} shows the members of a pool.`;
+    return msg`Nothing in ${from} shows the members of a pool.`;
   const known = new Set(arrivals.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
   const unknown = logs.flatMap((log) => {
     const back = rolledOver(log);
@@ -90,12 +90,12 @@ function unaccounted(from: string, logs: readonly AgentLog[]): Words | undefined
   });
   const [first] = unknown;
   return (
-    first && say`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`
+    first && msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`
   );
 }
 
 /** Several networks are one pool's if an agent met them when it started, or one by one. Only a start and times show that. */
-function unplaced(from: string, logs: readonly AgentLog[]): Words | undefined {
+function unplaced(from: string, logs: readonly AgentLog[]): Message | undefined {
   const isWhole = (log: AgentLog): boolean =>
     log.hasStart && sightings(log).every(({ atMs }) => atMs !== undefined);
   const networksOf = (some: readonly AgentLog[]): Set<string> =>
@@ -106,13 +106,13 @@ function unplaced(from: string, logs: readonly AgentLog[]): Words | undefined {
     return sightings(log).every(({ name }) => rolled.has(name));
   };
   if (all.size > 1 && all.size > placed.size && !(logs.length === 1 && logs.every(isRolling)))
-    return say`${from}: members of ${listed([...all])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
+    return msg`${from}: members of ${listed([...all])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
   const burst = logs
     .map((log) => (log.hasStart || joinsAlone(log) ? [] : burstFrom(sightings(log), 0)))
     .find(({ length }) => length > BURST_MAX);
   return (
     burst &&
-    say`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`
+    msg`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`
   );
 }
 
@@ -127,7 +127,7 @@ function joinsAlone(log: AgentLog): boolean {
 }
 
 /** Two sets of servers in one network. */
-function doubled(from: string, logs: readonly AgentLog[]): Words | undefined {
+function doubled(from: string, logs: readonly AgentLog[]): Message | undefined {
   const names = logs.map((log) => serversAtOnce(log).map(({ name }) => name)).find(mayBeTwoSets);
   return names && twoSets(from, names);
 }
@@ -138,6 +138,6 @@ export function mayBeTwoSets(names: readonly string[]): boolean {
   return names.length === 6 || names.length > 7 || namedSets(servers) !== undefined;
 }
 
-export function twoSets(from: string, names: readonly string[]): Words {
-  return say`${from}: ${names.length} servers are named, ${listed(names)}. Some may be about to replace the others, or belong to another cluster.`;
+export function twoSets(from: string, names: readonly string[]): Message {
+  return msg`${from}: ${names.length} servers are named, ${listed(names)}. Some may be about to replace the others, or belong to another cluster.`;
 }

@@ -1,14 +1,14 @@
 /** What a detection returns: a sentence, how certain it is and why, and the first safe step. */
-import type { Words } from "../../base/sentence.ts";
+import type { Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
-import { MIX_KINDS, type MixKind } from "../../view/view.ts";
+import { MERGE_KINDS, type MergeKind } from "../../view/view.ts";
 import type { Confirmation, FirstStep } from "./steps.ts";
 
-export { isMix, type MixKind } from "../../view/view.ts";
+export { isMerge, type MergeKind } from "../../view/view.ts";
 
 /** The mixes, and findings that are no mix by themselves. */
 export const FINDING_KINDS = [
-  ...MIX_KINDS,
+  ...MERGE_KINDS,
   "nameConflict",
   "deadNameReturns",
   /** Servers of one cluster that each elected themselves. */
@@ -23,7 +23,7 @@ export const FINDING_KINDS = [
 ] as const;
 
 /** As people type them. JSON, metrics and stored runbooks have the letters. */
-export const KIND_NAMES: Readonly<Record<MixKind, string>> = {
+export const KIND_NAMES: Readonly<Record<MergeKind, string>> = {
   P: "pools",
   R: "raft",
   W: "federation",
@@ -41,8 +41,8 @@ export interface Finding {
   readonly id: string;
   readonly kind: (typeof FINDING_KINDS)[number];
   readonly certainty: Certainty;
-  readonly sentence: Words;
-  readonly evidence: readonly Words[];
+  readonly sentence: Message;
+  readonly evidence: readonly Message[];
   /** What would make the finding certain; nothing if it already is. */
   readonly checks: readonly Confirmation[];
   /** The first safe step; `FIRST` of `steps.ts` has its words. */

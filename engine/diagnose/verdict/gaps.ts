@@ -1,7 +1,7 @@
 /** What the texts lack, so that nobody can say whether pools are apart. Each gap has the command that closes it. */
 import { parseIp } from "../../base/address.ts";
-import { either, listed, say, type Words } from "../../base/sentence.ts";
-import { typedWord } from "../../base/shell.ts";
+import { either, listed, msg, type Message } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import type { Coverage, Evidence, TextLine } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isAlertmanager } from "../../view/ring.ts";
@@ -18,7 +18,7 @@ import { lanesHere, namesOf, wouldMatch } from "./words.ts";
 
 export interface Gap {
   /** One sentence: what is missing. */
-  readonly what: Words;
+  readonly what: Message;
   readonly ask: Ask;
 }
 
@@ -45,10 +45,10 @@ export function gapsIn(pools: Pools, texts: readonly TextEvidence[]): Gap[] {
     ...unread(pools, ask),
     ...texts
       .filter(({ isCutOff }) => isCutOff)
-      .map(({ name }) => ({ what: say`${name} has more lines or lists than are read.`, ask })),
+      .map(({ name }) => ({ what: msg`${name} has more lines or lists than are read.`, ask })),
     ...texts
       .filter(isSilent)
-      .map(({ name }) => ({ what: say`Nothing in ${name} shows the members of a pool.`, ask })),
+      .map(({ name }) => ({ what: msg`Nothing in ${name} shows the members of a pool.`, ask })),
     ...(hasRingMembers ? [] : singleRings(pools)),
     ...hidden(pools, ask),
     ...maskedTwins(pools, ask),
@@ -151,10 +151,10 @@ function* unread({ evidence, lanes }: Pools, askList: Ask): Generator<Gap> {
   const shortened = logs.find(({ isShortened }) => isShortened);
   if (shortened !== undefined)
     yield {
-      what: say`${shortened.from} has too many starts, hosts, or member events. Only the first and the last were compared.`,
+      what: msg`${shortened.from} has too many starts, hosts, or member events. Only the first and the last were compared.`,
       ask: {
         command: `${askLog.command} --since -1h`,
-        where: say`on one server (with the time of the trouble)`,
+        where: msg`on one server (with the time of the trouble)`,
       },
     };
 }
@@ -169,8 +169,8 @@ function* unreadGap(rows: readonly TextLine[], ask: Ask): Generator<Gap> {
   const { from, line, text } = first;
   const what =
     rows.length === 1
-      ? say`${from}, line ${line} may name a member, but was not read completely: "${text}".`
-      : say`${from}, line ${line} may name a member, but was not read completely, like ${rows.length - 1}{one other|# others}: "${text}".`;
+      ? msg`${from}, line ${line} may name a member, but was not read completely: "${text}".`
+      : msg`${from}, line ${line} may name a member, but was not read completely, like ${rows.length - 1}{one other|# others}: "${text}".`;
   yield { what, ask };
 }
 
@@ -181,20 +181,20 @@ function* hidden({ pools, evidence: { counts } }: Pools, askList: Ask): Generato
     const most = Math.max(...lists.map(({ members }) => members.length));
     if (lists.length > 0 && most < all)
       yield {
-        what: say`${from}: the agent knows ${all} members, but lists ${most}. ACLs hide the others from this token.`,
+        what: msg`${from}: the agent knows ${all} members, but lists ${most}. ACLs hide the others from this token.`,
         ask: ASK.allMembers,
       };
   }
   const serverless = pools.filter(lacksServers).map(({ from }) => from);
   if (serverless.length > 0)
     yield {
-      what: say`No servers are in ${listed(serverless)}, but every datacenter has some. ACLs may hide them, and other members too.`,
+      what: msg`No servers are in ${listed(serverless)}, but every datacenter has some. ACLs may hide them, and other members too.`,
       ask: ASK.allMembers,
     };
   const cut = pools.filter(({ isPartial, coverage }) => isPartial && coverage.unread.length === 0);
   if (cut.length > 0)
     yield {
-      what: say`Filtered or incomplete: ${listed(cut.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
+      what: msg`Filtered or incomplete: ${listed(cut.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
       ask: askList,
     };
 }
@@ -206,7 +206,7 @@ function* maskedTwins({ pools }: Pools, ask: Ask): Generator<Gap> {
     for (const [address, members] of shown)
       if (members.length > 1)
         yield {
-          what: say`${from}: ${namesOf(members)} are all shown at ${address}. They may advertise one address.`,
+          what: msg`${from}: ${namesOf(members)} are all shown at ${address}. They may advertise one address.`,
           ask,
         };
   }
@@ -217,7 +217,7 @@ function singleRings({ pools }: Pools): Gap[] {
   return pools
     .filter(({ ring }) => ring === "instances")
     .map(({ from }) => ({
-      what: say`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
+      what: msg`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
       ask: ASK.ringMembers,
     }));
 }
@@ -245,8 +245,8 @@ function* doubled(pools: Pools): Generator<Gap> {
     const { servers, name } = group;
     const log = pool.product === "nomad" ? ASK.nomadLog : ASK.consulLog;
     yield {
-      what: say`${pool.from}: ${servers.length} servers are in ${name}, and each waited for ${servers[0]?.agent.expect ?? 0}. Some may be about to replace the others, or belong to another cluster.`,
-      ask: { ...log, where: say`on one of the newer servers` },
+      what: msg`${pool.from}: ${servers.length} servers are in ${name}, and each waited for ${servers[0]?.agent.expect ?? 0}. Some may be about to replace the others, or belong to another cluster.`,
+      ask: { ...log, where: msg`on one of the newer servers` },
     };
   }
 }
@@ -264,7 +264,7 @@ function* grown({ pools, lanes }: Pools): Generator<Gap> {
     const came = last.present.filter(({ name }) => !before.has(name));
     if (came.length < 2 || last.present.length - came.length < first.present.length) continue;
     yield {
-      what: say`${namesOf(came)} are in ${last.from} and not yet in ${first.from}. They may be new, or another cluster.`,
+      what: msg`${namesOf(came)} are in ${last.from} and not yet in ${first.from}. They may be new, or another cluster.`,
       ask: ASK.collect,
     };
   }
@@ -278,13 +278,13 @@ function* unclear(pools: Pools): Generator<Gap> {
     const missing = leaderMissing(log);
     if (missing !== undefined)
       yield {
-        what: say`${log.from}, line ${missing.line}: Raft follows a leader that isn't a known server here. It may have just started, or belong to another cluster.`,
+        what: msg`${log.from}, line ${missing.line}: Raft follows a leader that isn't a known server here. It may have just started, or belong to another cluster.`,
         ask: ASK.consulRaft,
       };
     const other = log.facts.find((fact) => fact.kind === "expectDiffers");
     if (other !== undefined)
       yield {
-        what: say`${log.from}, line ${other.line}: ${other.server} waits for another number of servers than this one. It may have a wrong setting, or belong to another cluster.`,
+        what: msg`${log.from}, line ${other.line}: ${other.server} waits for another number of servers than this one. It may have a wrong setting, or belong to another cluster.`,
         ask: log.product === "nomad" ? ASK.nomadMembers : ASK.consulMembers,
       };
     const wave = unclearServers(log);
@@ -292,8 +292,8 @@ function* unclear(pools: Pools): Generator<Gap> {
     const [names, line] = [listed(wave.strangers.map(({ name }) => name)), wave.strangers[0]?.line ?? 0];
     yield {
       what: wave.isHidden
-        ? say`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once. They may be replacements, or another cluster.`
-        : say`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once, from other networks. They may be replacements, or another cluster.`,
+        ? msg`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once. They may be replacements, or another cluster.`
+        : msg`${log.from}, line ${line}: ${names} joined a pool of ${wave.before} at once, from other networks. They may be replacements, or another cluster.`,
       ask:
         askProgram([log]) ??
         { consul: ASK.consulRaft, nomad: ASK.nomadRaft, serf: ASK.serfMembers, ring: ASK.ringMembers }[
@@ -311,8 +311,8 @@ function* unlistedPeers({ pools, evidence: { raft } }: Pools): Generator<Gap> {
     const unlisted = peers.filter(({ address, voter }) => voter && !ips.has(ipOf(address)));
     if (unlisted.length === 0 || unlisted.length === peers.length) continue;
     yield {
-      what: say`${from}: Raft counts on ${listed(unlisted.map(({ address }) => address))}, but the member list was filtered.`,
-      ask: { ...ASK.consulMembers, where: say`without a filter` },
+      what: msg`${from}: Raft counts on ${listed(unlisted.map(({ address }) => address))}, but the member list was filtered.`,
+      ask: { ...ASK.consulMembers, where: msg`without a filter` },
     };
   }
 }
@@ -329,8 +329,8 @@ function* emptyLanes({ lanes, pools, evidence }: Pools, texts: readonly TextEvid
     ...texts.map(({ name, argument = name }) => argument),
   ];
   yield {
-    what: say`No member is in lane ${either(empty.map(({ name }) => name))}. ${wouldMatch(outside)}`,
-    ask: { command: `lanekeeper diagnose ${words.map(typedWord).join(" ")}`, where: "" },
+    what: msg`No member is in lane ${either(empty.map(({ name }) => name))}. ${wouldMatch(outside)}`,
+    ask: { command: `lanekeeper diagnose ${words.map(quoteIfNeeded).join(" ")}`, where: "" },
   };
 }
 

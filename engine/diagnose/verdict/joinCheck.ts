@@ -2,7 +2,7 @@
  * What a join would do, from the member lists of both sides: two clusters become one, nothing, or what was meant. Where the
  * lists don't show it, the answer is "unknown", never "fine".
  */
-import { joined, listed, say, term, type Words } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { isPresent, NO_EVIDENCE, type MemberList, type SeenMember } from "../evidence/evidence.ts";
@@ -30,9 +30,9 @@ export interface JoinAnswer {
   /** What the join would do; `refused` by the agents themselves, as long as their settings stay as they are. */
   readonly effect: "nothing" | "adds" | "federates" | "merges" | "refused" | "unknown";
   /** The whole answer in one or two sentences. */
-  readonly sentence: Words;
+  readonly sentence: Message;
   /** What to do; "" if nothing is left to do. */
-  readonly advice: Words;
+  readonly advice: Message;
 }
 
 type Side = JoinSide & { readonly pool: Pool };
@@ -64,25 +64,25 @@ function lists({ pool }: Side, member: SeenMember | undefined): boolean {
 
 /** Each lists the other as present, or, where one of them can't be found, the lists are the same. */
 function together(a: Side, b: Side): JoinAnswer | undefined {
-  const already = (why: Words): JoinAnswer => ({
+  const already = (why: Message): JoinAnswer => ({
     verdict: "oneCluster",
     effect: "nothing",
-    sentence: say`One cluster already: ${why}.`,
+    sentence: msg`One cluster already: ${why}.`,
     advice: "",
   });
   if (a.self !== undefined && b.self !== undefined && isSame(a.self, b.self))
-    return already(say`both addresses belong to ${a.self.name}`);
-  if (lists(a, b.self) && lists(b, a.self)) return already(say`${a.place} and ${b.place} list each other`);
+    return already(msg`both addresses belong to ${a.self.name}`);
+  if (lists(a, b.self) && lists(b, a.self)) return already(msg`${a.place} and ${b.place} list each other`);
   const isOneFound = lists(a, b.self) || lists(b, a.self);
   const isSelfUnknown = a.self === undefined || b.self === undefined;
   const shared = sharedBy(a, b);
   const isEqual = shared.length === a.pool.present.length && shared.length === b.pool.present.length;
   const haveIds = shared.some(({ agent }) => agent.nodeId !== "");
   if (!isSelfUnknown || !isEqual || shared.length === 0) return undefined;
-  if (isOneFound || haveIds) return already(say`both list the same ${shared.length}{one member|# members}`);
+  if (isOneFound || haveIds) return already(msg`both list the same ${shared.length}{one member|# members}`);
   return unknown(
-    say`Can't tell, because both list the same names and addresses, but neither ${a.place} nor ${b.place} is among them.`,
-    say`Ask each side at an address that its members know, not at a forwarded port.`,
+    msg`Can't tell, because both list the same names and addresses, but neither ${a.place} nor ${b.place} is among them.`,
+    msg`Ask each side at an address that its members know, not at a forwarded port.`,
   );
 }
 
@@ -98,8 +98,8 @@ function overlapping(a: Side, b: Side): JoinAnswer | undefined {
   );
   if (others.length === 0) return undefined;
   return unknown(
-    say`Can't tell, because both sides list ${listed(others.map(({ name }) => name))}, but not each other. They may be merging right now, or an agent is in both.`,
-    say`Ask again in a minute. If the answer stays the same, save \`members\` of both sides and run lanekeeper diagnose.`,
+    msg`Can't tell, because both sides list ${listed(others.map(({ name }) => name))}, but not each other. They may be merging right now, or an agent is in both.`,
+    msg`Ask again in a minute. If the answer stays the same, save \`members\` of both sides and run lanekeeper diagnose.`,
   );
 }
 
@@ -108,8 +108,8 @@ function hidden(a: Side, b: Side): JoinAnswer | undefined {
   const partial = [a, b].find(({ list }) => list.isPartial);
   if (partial === undefined) return undefined;
   return unknown(
-    say`Can't tell, because ${partial.place} doesn't show all members to this token.`,
-    say`Use a token that can read every node, or ask the gossip port.`,
+    msg`Can't tell, because ${partial.place} doesn't show all members to this token.`,
+    msg`Use a token that can read every node, or ask the gossip port.`,
   );
 }
 
@@ -117,23 +117,23 @@ function hidden(a: Side, b: Side): JoinAnswer | undefined {
 function strange(a: Side, b: Side): JoinAnswer | undefined {
   const [x, y] = [kindOf(a), kindOf(b)];
   if (x === y) return undefined;
-  const isMingle = a.pool.product === "consul" && b.pool.product === "consul";
+  const isLanWanMerge = a.pool.product === "consul" && b.pool.product === "consul";
   return {
     verdict: "twoClusters",
     effect: "merges",
-    sentence: say`Two clusters of different kinds: ${a.place} is ${KINDS[x]}, ${b.place} is ${KINDS[y]}. The join would merge them.`,
-    advice: isMingle
-      ? say`Don't join them. For \`consul join -wan\`, check both sides with --plane wan.`
-      : say`Don't join them.`,
+    sentence: msg`Two clusters of different kinds: ${a.place} is ${KINDS[x]}, ${b.place} is ${KINDS[y]}. The join would merge them.`,
+    advice: isLanWanMerge
+      ? msg`Don't join them. For \`consul join -wan\`, check both sides with --plane wan.`
+      : msg`Don't join them.`,
   };
 }
 
 const KINDS = {
-  ring: say`a ring of Loki, Tempo or Mimir`,
+  ring: msg`a ring of Loki, Tempo or Mimir`,
   nomad: term("Nomad"),
   serf: term("Serf"),
-  lan: say`Consul's LAN pool`,
-  wan: say`Consul's WAN pool`,
+  lan: msg`Consul's LAN pool`,
+  wan: msg`Consul's WAN pool`,
 };
 
 function kindOf({ pool: { product, plane }, isRing }: Side): keyof typeof KINDS {
@@ -150,9 +150,9 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
   if (own.length === 0 || others.length === 0)
     return unknown(
       isNomad
-        ? say`Can't tell, because no region names were seen on one side.`
-        : say`Can't tell, because no datacenter names were seen on one side.`,
-      say`Ask a server of each side.`,
+        ? msg`Can't tell, because no region names were seen on one side.`
+        : msg`Can't tell, because no datacenter names were seen on one side.`,
+      msg`Ask a server of each side.`,
     );
   const both = own.filter((name) => others.includes(name));
   if (both.length > 0) return undefined;
@@ -162,9 +162,9 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
     verdict: "meant",
     effect: "federates",
     sentence: isNomad
-      ? say`A federation: the join connects region ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`
-      : say`A federation: the join connects datacenter ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`,
-    advice: say`If ${listed(own)} and ${listed(others)} shouldn't reach each other, don't join them.`,
+      ? msg`A federation: the join connects region ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`
+      : msg`A federation: the join connects datacenter ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`,
+    advice: msg`If ${listed(own)} and ${listed(others)} shouldn't reach each other, don't join them.`,
   };
 }
 
@@ -176,16 +176,16 @@ function clusters(a: Side, b: Side): JoinAnswer {
     const [alone, pool] = x === "new" ? [a, b] : [b, a];
     const name = alone.self?.name ?? alone.place;
     if (refusal !== undefined)
-      return refused(say`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
+      return refused(msg`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
     const isServer = alone.self?.agent.role === "server";
     return {
       verdict: "meant",
       effect: "adds",
       sentence: isServer
-        ? say`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
-        : say`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
+        ? msg`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
+        : msg`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
       // A pool keeps failed members for days. An agent that answers at such an address connects that pool with its new one.
-      advice: say`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
+      advice: msg`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
     };
   }
   const unsure = x === "unknown" ? a : y === "unknown" ? b : undefined;
@@ -196,32 +196,32 @@ function clusters(a: Side, b: Side): JoinAnswer {
   const [merge, mergeIfSameKey] =
     a.leader !== undefined && b.leader !== undefined
       ? [
-          say`The join would make them one with two leaders.`,
-          say`The join would make them one with two leaders if they share a gossip key.`,
+          msg`The join would make them one with two leaders.`,
+          msg`The join would make them one with two leaders if they share a gossip key.`,
         ]
-      : [say`The join would make them one.`, say`The join would make them one if they share a gossip key.`];
+      : [msg`The join would make them one.`, msg`The join would make them one if they share a gossip key.`];
   return {
     verdict: "twoClusters",
     effect: "merges",
-    sentence: joined([both, isSealed ? mergeIfSameKey : merge]),
-    advice: say`Don't join them. Find out which of the two this agent belongs to, and join a member of that one.`,
+    sentence: joinMessages([both, isSealed ? mergeIfSameKey : merge]),
+    advice: msg`Don't join them. Find out which of the two this agent belongs to, and join a member of that one.`,
   };
 }
 
-function twoClusters(a: Side, b: Side): Words {
-  return say`Two clusters: ${describe(a)}, and ${describe(b)}.`;
+function twoClusters(a: Side, b: Side): Message {
+  return msg`Two clusters: ${describe(a)}, and ${describe(b)}.`;
 }
 
 function mayBeNew({ place, pool, self, isRing }: Side): JoinAnswer {
   const name = self?.name ?? place;
   if (isRing)
     return unknown(
-      say`Can't tell, because ${name} is alone: either it is new, or it is a whole system in one process.`,
-      say`If ${name} has never stored data of its own, join it.`,
+      msg`Can't tell, because ${name} is alone: either it is new, or it is a whole system in one process.`,
+      msg`If ${name} has never stored data of its own, join it.`,
     );
   return unknown(
-    say`Can't tell, because ${name} is alone, but gossip doesn't show whether it has Raft data of another cluster.`,
-    say`Give its HTTP API instead, such as http://${self?.ip ?? place}:${pool.product === "nomad" ? NOMAD_PORTS.http : 8500}.`,
+    msg`Can't tell, because ${name} is alone, but gossip doesn't show whether it has Raft data of another cluster.`,
+    msg`Give its HTTP API instead, such as http://${self?.ip ?? place}:${pool.product === "nomad" ? NOMAD_PORTS.http : 8500}.`,
   );
 }
 
@@ -241,43 +241,43 @@ function newcomer({ pool, self, isRing, leader, hasRaftData }: Side): "new" | "u
 type Refusal = Pick<JoinAnswer, "sentence" | "advice">;
 
 function refusalOf(a: Side, b: Side): Refusal | undefined {
-  const labelOf = ({ label }: Side): Words => (label === "" ? say`none` : `"${label}"`);
+  const labelOf = ({ label }: Side): Message => (label === "" ? msg`none` : `"${label}"`);
   if (a.label !== b.label)
     return {
-      sentence: say`The join would fail, because their labels differ: ${labelOf(a)} and ${labelOf(b)}.`,
-      advice: say`Don't join them. If they are two clusters, never make their labels equal.`,
+      sentence: msg`The join would fail, because their labels differ: ${labelOf(a)} and ${labelOf(b)}.`,
+      advice: msg`Don't join them. If they are two clusters, never make their labels equal.`,
     };
   const sealed = [a, b].find(({ isEncrypted }) => isEncrypted === true);
   if (sealed !== undefined && [a, b].some(({ isEncrypted }) => isEncrypted === false))
     return {
-      sentence: say`The join would fail, because only ${sealed.place} encrypts its gossip.`,
-      advice: say`Don't join them. If they are two clusters, never make their keys equal.`,
+      sentence: msg`The join would fail, because only ${sealed.place} encrypts its gossip.`,
+      advice: msg`Don't join them. If they are two clusters, never make their keys equal.`,
     };
   if (a.pool.product !== "consul" || a.pool.plane !== "lan") return undefined;
   const [x = "", y = ""] = [a, b].map(({ pool }) => [...byDatacenter(pool.present).keys()].sort().join(", "));
   if (x === y) return undefined;
   return {
-    sentence: say`The join would fail, because Consul doesn't accept members of ${y} in the LAN pool of ${x}.`,
-    advice: say`Don't join them. To federate the datacenters, join their WAN pools: \`consul join -wan\`.`,
+    sentence: msg`The join would fail, because Consul doesn't accept members of ${y} in the LAN pool of ${x}.`,
+    advice: msg`Don't join them. To federate the datacenters, join their WAN pools: \`consul join -wan\`.`,
   };
 }
 
-function refused(what: Words, { sentence, advice }: Refusal): JoinAnswer {
-  return { verdict: "twoClusters", effect: "refused", sentence: joined([what, sentence]), advice };
+function refused(what: Message, { sentence, advice }: Refusal): JoinAnswer {
+  return { verdict: "twoClusters", effect: "refused", sentence: joinMessages([what, sentence]), advice };
 }
 
-function unknown(sentence: Words, advice: Words): JoinAnswer {
+function unknown(sentence: Message, advice: Message): JoinAnswer {
   return { verdict: "unknown", effect: "unknown", sentence, advice };
 }
 
 /** `dc1 with 12 members (leader s1)`. */
-function describe({ place, pool, leader }: Side): Words {
+function describe({ place, pool, leader }: Side): Message {
   const names = [...(pool.product === "nomad" ? byRegion : byDatacenter)(pool.present).keys()];
   const present = pool.members.filter(isPresent).length;
-  const name = names.length === 0 ? place : say`${listed(names)} at ${place}`;
+  const name = names.length === 0 ? place : msg`${listed(names)} at ${place}`;
   return leader === undefined
-    ? say`${name} (${present}{one member|# members})`
-    : say`${name} (${present}{one member|# members}, leader ${leader})`;
+    ? msg`${name} (${present}{one member|# members})`
+    : msg`${name} (${present}{one member|# members}, leader ${leader})`;
 }
 
 /** The answer when a side could not be read, with the problem's own words. */
@@ -285,5 +285,5 @@ export function unreadSide(
   place: string,
   { message, advice }: Pick<PoolProblem, "message" | "advice">,
 ): JoinAnswer {
-  return unknown(say`Can't tell, because ${place} couldn't be read. ${message}`, advice);
+  return unknown(msg`Can't tell, because ${place} couldn't be read. ${message}`, advice);
 }

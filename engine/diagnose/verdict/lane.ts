@@ -1,7 +1,7 @@
 /** A lane: the members that the user declares to be one pool, by address ranges, by datacenter or by their names. */
 import { cidrContains, parseCidr, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 
 export interface Lane {
   readonly name: string;

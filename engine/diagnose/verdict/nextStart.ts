@@ -1,5 +1,5 @@
 /** Whom an agent rejoins when it starts, as its data folder says, and whether they belong together. */
-import { listed, t, textOf, type Words } from "../../base/sentence.ts";
+import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { isInLane, withOthers, type Lane } from "./lane.ts";
 import type { Verdict } from "./diagnosis.ts";
@@ -24,7 +24,7 @@ export function nextStart(
 
 interface Trouble {
   readonly path: string;
-  readonly sentence: Words;
+  readonly sentence: Message;
 }
 
 function troubleOf(
@@ -97,6 +97,6 @@ function rows(members: readonly StartMember[]): string[] {
     : shown;
 }
 
-function namesOf(members: readonly StartMember[]): Words {
+function namesOf(members: readonly StartMember[]): Message {
   return listed(members.map(({ name, ip }) => `${name} (${ip})`));
 }

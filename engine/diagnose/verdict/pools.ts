@@ -3,13 +3,13 @@ import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/names.ts";
 import { isPresent, type Evidence, type SeenMember, type MemberList } from "../evidence/evidence.ts";
 import { isNamedAtStart } from "../../view/ring.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { Finding } from "./finding.ts";
 import { withOthers, type Lane } from "./lane.ts";
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may suggest the wrong one. */
 export interface Pool extends Omit<MemberList, "plane"> {
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
@@ -28,7 +28,7 @@ export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
 
 function poolOf(list: MemberList): Pool {
   const present = list.members.filter((member) => isPresent(member) && member.known !== "nothing");
-  return { ...list, plane: planeOf(list, present), product: productOf(present), present };
+  return { ...list, plane: poolTypeOf(list, present), product: productOf(present), present };
 }
 
 /** Whether ACLs may hide members of a list that does not say so. Serf and Nomad show all or none. */
@@ -49,7 +49,7 @@ export function isLanSelf(member: SeenMember): boolean {
 }
 
 /** A WAN pool has no clients, and a LAN pool never has WAN names only. Otherwise the command or the port decides. */
-function planeOf({ plane }: MemberList, present: readonly SeenMember[]): Plane {
+function poolTypeOf({ plane }: MemberList, present: readonly SeenMember[]): PoolType {
   const wanSelves = present.filter(isWanSelf).length;
   const others = present.filter(({ agent }) => agent.product === "consul").length - wanSelves;
   if (present.some(({ agent }) => agent.product === "nomad") && others + wanSelves === 0) return "wan";

@@ -1,5 +1,5 @@
 /** Commands that tell more, and first safe steps, as findings name them. Source: test/netns, on real agents. */
-import { say, type Sentence, type Words } from "../../base/sentence.ts";
+import { msg, type Sentence, type Message } from "../../base/message.ts";
 import type { PoolKind } from "../../view/view.ts";
 
 /** Prints Raft's configuration as the asked server has it, with a leader or without. */
@@ -11,59 +11,59 @@ export function listPeers(kind: PoolKind): string {
 export interface Ask {
   readonly command: string;
   /** Such as `on a server of each side`; "" for here. */
-  readonly where: Words;
+  readonly where: Message;
 }
 
-const EACH_AGENT = say`on an agent of each side`;
-const EACH_SERVER = say`on a server of each side`;
+const EACH_AGENT = msg`on an agent of each side`;
+const EACH_SERVER = msg`on a server of each side`;
 
 export const ASK = {
   consulMembers: { command: "consul members -detailed", where: EACH_AGENT },
   allMembers: {
     command: "consul members -detailed -token-file=FILE",
-    where: say`with a token that has node_prefix "" { policy = "read" }`,
+    where: msg`with a token that has node_prefix "" { policy = "read" }`,
   },
   serfMembers: { command: "serf members", where: EACH_AGENT },
   nomadMembers: { command: "nomad server members -verbose", where: EACH_SERVER },
   ringMembers: {
     command: "curl http://MEMBER/memberlist",
-    where: say`for one member of each side (Alertmanager: /api/v2/status)`,
+    where: msg`for one member of each side (Alertmanager: /api/v2/status)`,
   },
   alertmanagerPeers: {
     command: "curl http://MEMBER:9093/api/v2/status",
-    where: say`for one peer of each side`,
+    where: msg`for one peer of each side`,
   },
-  consulLog: { command: "journalctl -u consul --no-pager", where: say`on that host` },
-  nomadLog: { command: "journalctl -u nomad --no-pager", where: say`on that host` },
-  swarmLog: { command: "journalctl -u docker --no-pager", where: say`on a node of each side` },
-  metallbLog: { command: "kubectl -n metallb-system logs SPEAKER", where: say`for one speaker of each side` },
+  consulLog: { command: "journalctl -u consul --no-pager", where: msg`on that host` },
+  nomadLog: { command: "journalctl -u nomad --no-pager", where: msg`on that host` },
+  swarmLog: { command: "journalctl -u docker --no-pager", where: msg`on a node of each side` },
+  metallbLog: { command: "kubectl -n metallb-system logs SPEAKER", where: msg`for one speaker of each side` },
   consulRaft: { command: listPeers("consul"), where: EACH_SERVER },
   nomadRaft: { command: listPeers("nomad"), where: EACH_SERVER },
   /** What the above show of Consul, Nomad and Serf, and what a token hides. */
-  collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: say`for a server of each side` },
+  collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: msg`for a server of each side` },
 } as const satisfies Readonly<Record<string, Ask>>;
 
 export function inWords({ command, where }: Ask): Sentence {
-  return where === "" ? say`run \`${command}\`` : say`run \`${command}\` ${where}`;
+  return where === "" ? msg`run \`${command}\`` : msg`run \`${command}\` ${where}`;
 }
 
 /** What answers questions that are still open, in words. */
 export const RUN = {
   raftBothSides: inWords(ASK.consulRaft),
   nomadRaftBothSides: inWords(ASK.nomadRaft),
-  raftEach: inWords({ ...ASK.consulRaft, where: say`on every server` }),
-  nomadRaftEach: inWords({ ...ASK.nomadRaft, where: say`on every server` }),
+  raftEach: inWords({ ...ASK.consulRaft, where: msg`on every server` }),
+  nomadRaftEach: inWords({ ...ASK.nomadRaft, where: msg`on every server` }),
   nomadBothSides: inWords(ASK.nomadMembers),
   membersBothSides: inWords(ASK.consulMembers),
-  someMembers: say`run \`consul members -detailed\` (or \`serf members\`) on an agent of each side`,
+  someMembers: msg`run \`consul members -detailed\` (or \`serf members\`) on an agent of each side`,
   serfBothSides: inWords(ASK.serfMembers),
-  ringPages: say`open the page /memberlist of one member of each side (\`curl http://MEMBER/memberlist\`); for Alertmanager, open /api/v2/status`,
-  ringLive: say`run \`lanekeeper observe --ring --once MEMBER:7946\`, which reads the heartbeats in the rings`,
-  wanLists: say`run \`consul members -wan -detailed\` on a server of each datacenter`,
-  membersDetailed: say`run \`consul members -detailed\` and \`consul members -wan -detailed\` on one server`,
-  allNames: say`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
-  oneList: say`run \`consul members -detailed\` or \`serf members -format=json\` once, and paste the output with its command line, because rows of several agents may have run together here`,
-  lanes: say`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
+  ringPages: msg`open the page /memberlist of one member of each side (\`curl http://MEMBER/memberlist\`); for Alertmanager, open /api/v2/status`,
+  ringLive: msg`run \`lanekeeper observe --ring --once MEMBER:7946\`, which reads the heartbeats in the rings`,
+  wanLists: msg`run \`consul members -wan -detailed\` on a server of each datacenter`,
+  membersDetailed: msg`run \`consul members -detailed\` and \`consul members -wan -detailed\` on one server`,
+  allNames: msg`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
+  oneList: msg`run \`consul members -detailed\` or \`serf members -format=json\` once, and paste the output with its command line, because rows of several agents may have run together here`,
+  lanes: msg`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
 } as const;
 
 /** One of these, or a check with the names of its case. */
@@ -74,45 +74,45 @@ export function checkText(check: Confirmation): Sentence {
 }
 
 /** As JSON and views have them. */
-export function checksText(checks: readonly Confirmation[]): Words {
+export function checksText(checks: readonly Confirmation[]): Message {
   const [first, ...others] = checks.map(checkText);
-  return first === undefined ? "" : others.reduce((before, next) => say`${before}; and ${next}`, first);
+  return first === undefined ? "" : others.reduce((before, next) => msg`${before}; and ${next}`, first);
 }
 
 /** For users who ask for what only Serf has. */
-export const RING_WAY = say`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
+export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is cut before Raft was read. */
 export const FIRST = {
-  cut: say`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
-  confirm: say`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
-  readRaft: say`Don't apply firewall rules or force-leave any member yet. First run \`consul operator raft list-peers -stale\` on a server of each side.`,
-  readWan: say`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
-  askOwners: say`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
-  saveRaft: say`Run \`consul snapshot save backup.snap\` on a server of each side. Don't block port 8300 and don't force-leave a server yet, because that can cost both sides their quorum.`,
-  saveNomadRaft: say`Run \`nomad operator snapshot save backup.snap\` on a server of each side. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
-  keepOneRaft: say`Don't apply firewall rules, because these servers belong together. Run \`consul snapshot save backup.snap\` on each of them, and keep the server that has your data. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`retry_join\`.`,
-  keepOneNomadRaft: say`Don't apply firewall rules, because these servers belong together. Run \`nomad operator snapshot save backup.snap\` on each of them, and keep the server that has your jobs. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`server_join\`.`,
-  compareKeys: say`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key: restart it with the current one. If it doesn't, correct the join addresses that connect them, and keep the keys different.`,
-  findSender: say`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
-  removeJoin: say`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,
-  removeRingJoin: say`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
-  ownAddress: say`Give each agent its own address that the others can reach: \`advertise_addr\` (\`-advertise\`), or the host's network for a container. Then restart it. No firewall rules are needed.`,
-  askRaftPeer: say`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`operator raft remove-peer -id=ID\` of \`consul\` or \`nomad\`.`,
-  reopenRpc: say`If the servers' RPC port was just blocked (Consul 8300, Nomad 4647), open it again and wait for a leader before you do anything else. Don't force-leave any member.`,
-  stopTogether: say`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
-  labelRings: say`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/ring\`), or writes keep failing. No firewall rules are needed.`,
-  labelAlertmanagers: say`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
-  readRings: say`Don't change anything yet. Open the page /memberlist (Alertmanager: /api/v2/status) of one member of each side, and check that it lists all members of its own cluster and no others.`,
-  forgetInstances: say`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
-  renameInRing: say`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
-  labelOrCut: say`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
-  correctSetting: say`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
-  stopBridge: say`Stop that agent on its host, and keep it from starting again. Only then can it be removed from each pool. It needs no firewall rules.`,
-  removeWanJoins: say`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
-  removeNomadJoins: say`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
-  renameOne: say`Rename one of the two agents before you force-leave anything. A force-leave of the shared name hits whichever agent the pool knows.`,
-  askKeepers: say`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
+  cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
+  confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
+  readRaft: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul operator raft list-peers -stale\` on a server of each side.`,
+  readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
+  askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
+  saveRaft: msg`Run \`consul snapshot save backup.snap\` on a server of each side. Don't block port 8300 and don't force-leave a server yet, because that can cost both sides their quorum.`,
+  saveNomadRaft: msg`Run \`nomad operator snapshot save backup.snap\` on a server of each side. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
+  keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`consul snapshot save backup.snap\` on each of them, and keep the server that has your data. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`retry_join\`.`,
+  keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`nomad operator snapshot save backup.snap\` on each of them, and keep the server that has your jobs. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`server_join\`.`,
+  compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key: restart it with the current one. If it doesn't, correct the join addresses that connect them, and keep the keys different.`,
+  findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
+  removeJoin: msg`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,
+  removeRingJoin: msg`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
+  ownAddress: msg`Give each agent its own address that the others can reach: \`advertise_addr\` (\`-advertise\`), or the host's network for a container. Then restart it. No firewall rules are needed.`,
+  askRaftPeer: msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`operator raft remove-peer -id=ID\` of \`consul\` or \`nomad\`.`,
+  reopenRpc: msg`If the servers' RPC port was just blocked (Consul 8300, Nomad 4647), open it again and wait for a leader before you do anything else. Don't force-leave any member.`,
+  stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
+  labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/ring\`), or writes keep failing. No firewall rules are needed.`,
+  labelAlertmanagers: msg`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
+  readRings: msg`Don't change anything yet. Open the page /memberlist (Alertmanager: /api/v2/status) of one member of each side, and check that it lists all members of its own cluster and no others.`,
+  forgetInstances: msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
+  renameInRing: msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
+  labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
+  correctSetting: msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
+  stopBridge: msg`Stop that agent on its host, and keep it from starting again. Only then can it be removed from each pool. It needs no firewall rules.`,
+  removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
+  removeNomadJoins: msg`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
+  renameOne: msg`Rename one of the two agents before you force-leave anything. A force-leave of the shared name hits whichever agent the pool knows.`,
+  askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const;
 
 export type FirstStep = keyof typeof FIRST;

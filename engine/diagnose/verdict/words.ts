@@ -1,15 +1,15 @@
 /** Names, counts and addresses in sentences. */
 import { formatAddress, networkBase, parseIp } from "../../base/address.ts";
-import { joined, listed, say, series, term, type Words } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, series, term, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { Placed } from "./lane.ts";
 
-export const PLANES = { lan: term("LAN"), wan: term("WAN") } as const;
+export const POOL_TYPES = { lan: term("LAN"), wan: term("WAN") } as const;
 
-export const RAFT_UNREAD = say`Raft was not read, so it may be merged too`;
-export const RAFT_UNREAD_ON_A_SIDE = say`Raft was not read on each side, so it may be merged too`;
+export const RAFT_UNREAD = msg`Raft was not read, so it may be merged too`;
+export const RAFT_UNREAD_ON_A_SIDE = msg`Raft was not read on each side, so it may be merged too`;
 
-export function namesOf(members: readonly SeenMember[]): Words {
+export function namesOf(members: readonly SeenMember[]): Message {
   return listed(members.map(({ name }) => name));
 }
 
@@ -18,7 +18,7 @@ export function named({ name, ip, port }: SeenMember): string {
   return ip === "" ? name : `${name} (${formatAddress({ ip, port })})`;
 }
 
-export function namedAll(members: readonly SeenMember[]): Words {
+export function namedAll(members: readonly SeenMember[]): Message {
   return listed(members.map(named));
 }
 
@@ -34,12 +34,12 @@ export function capital(sentence: string): string {
 }
 
 /** What a lane or a side could be called by to match these members: datacenters, ranges, and patterns of names. */
-export function wouldMatch(members: readonly Placed[]): Words {
+export function wouldMatch(members: readonly Placed[]): Message {
   const { places, ranges, names } = callable(members);
-  return joined([
-    places.length === 0 ? "" : say`Datacenters here: ${series(places, 10)}.`,
-    ranges.length === 0 ? "" : say`Ranges: ${series(ranges, 10)}.`,
-    names.length === 0 ? "" : say`Names: ${series(names, 10)}.`,
+  return joinMessages([
+    places.length === 0 ? "" : msg`Datacenters here: ${series(places, 10)}.`,
+    ranges.length === 0 ? "" : msg`Ranges: ${series(ranges, 10)}.`,
+    names.length === 0 ? "" : msg`Names: ${series(names, 10)}.`,
   ]);
 }
 

@@ -1,5 +1,5 @@
 /** Says in words why a file operation failed. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 
 export function reasonOf(error: unknown): string {
   const code = (error as NodeJS.ErrnoException).code;

@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync, writeSync } from "node:fs";
 import { access, constants, open, readFile, realpath, rm, stat, writeFile } from "node:fs/promises";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { reasonOf } from "./fileReason.ts";
 
 /** Characters that are gathered before they are written. */

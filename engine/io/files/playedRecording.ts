@@ -1,8 +1,8 @@
 /** A recording that somebody looks at: it is read once for its index, and then shows any moment, or plays. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { LineCursor } from "./files.ts";
 import { Player, type Move } from "../../observe/recording/player.ts";
-import { TapeIndex } from "../../observe/recording/tapeIndex.ts";
+import { RecordingIndex } from "../../observe/recording/recordingIndex.ts";
 import type { RecordingReply } from "../../observe/recording/recordingProtocol.ts";
 
 /** Lines between two looks at the clock. */
@@ -24,7 +24,7 @@ export class PlayedRecording {
     private readonly everyMs: number,
     private readonly reply: (message: RecordingReply) => void,
   ) {
-    this.read(new TapeIndex(lines, INDEX_BYTES_MAX));
+    this.read(new RecordingIndex(lines, INDEX_BYTES_MAX));
   }
 
   moveTo(atMs: number): void {
@@ -78,7 +78,7 @@ export class PlayedRecording {
     reply({ kind: "playback", playback: player.playback(this.speed) });
   }
 
-  private read(index: TapeIndex): void {
+  private read(index: RecordingIndex): void {
     const until = performance.now() + READ_MS;
     let isMore = true;
     while (isMore && performance.now() < until) isMore = index.readSome(LINES_AT_ONCE);
@@ -87,7 +87,7 @@ export class PlayedRecording {
     else this.opened(index);
   }
 
-  private opened(index: TapeIndex): void {
+  private opened(index: RecordingIndex): void {
     if (index.checkpoints.length === 0) {
       const why = index.report ?? t`It has no view of a pool.`;
       return this.reply({ kind: "failed", message: `${this.path}: ${why}` });

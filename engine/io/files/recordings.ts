@@ -1,12 +1,12 @@
 /** Recordings on disk: writes one of a watched pool, or reads one. */
 import { randomBytes } from "node:crypto";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { say, t, textOf } from "../../base/sentence.ts";
+import { msg, t, textOf } from "../../base/message.ts";
 import { LineCursor, LineFile, type WriteBytes } from "./files.ts";
 import { LINE_LENGTH_MAX } from "../../observe/recording/line.ts";
 import { RecordingReader } from "../../observe/recording/reader.ts";
 import { Redactor } from "../../observe/recording/redact.ts";
-import type { Tape, TapeEntry, WatchedSource } from "../../observe/recording/tape.ts";
+import type { UpdateSink, RecordedUpdate, WatchedSource } from "../../observe/recording/updateSink.ts";
 import type { RecordingWish } from "../../observe/recording/recordingProtocol.ts";
 import { RECORDING_LENGTH_MAX, RecordingWriter } from "../../observe/recording/writer.ts";
 import type { PoolView } from "../../view/view.ts";
@@ -22,7 +22,7 @@ export interface RunningRecording {
   readonly path: string;
   readonly redacted: boolean;
   /** Writes what it hears; the first entry must be a view. */
-  readonly tape: Tape;
+  readonly tape: UpdateSink;
   /** Characters written so far. */
   readonly length: () => number;
   /** Ends the file properly. */
@@ -97,7 +97,7 @@ export function startRecording(
 export interface OpenRecording {
   readonly first: PoolView;
   /** The entries after the first view; they can be read only once. */
-  readonly rest: Iterable<TapeEntry>;
+  readonly rest: Iterable<RecordedUpdate>;
   readonly redacted: boolean;
   /** What is wrong with the part that was read so far, though it can be shown; undefined if nothing is. */
   readonly report: () => string | undefined;
@@ -120,10 +120,10 @@ export function openRecording(path: string): Result<OpenRecording, string> {
   return fail(`${path}: ${reader.report ?? textOf(NO_VIEW)}`);
 }
 
-const NO_VIEW = say`It has no view of a pool.`;
+const NO_VIEW = msg`It has no view of a pool.`;
 
 /** All entries up to the end or the first problem. */
-function* entriesOf(lines: LineCursor, reader: RecordingReader): Generator<TapeEntry, void> {
+function* entriesOf(lines: LineCursor, reader: RecordingReader): Generator<RecordedUpdate, void> {
   for (let text = lines.next(); text !== undefined; text = lines.next()) {
     const entry = reader.push(text);
     if (entry !== undefined) yield entry;

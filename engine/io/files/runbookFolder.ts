@@ -4,7 +4,7 @@ import path from "node:path";
 import * as v from "valibot";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { DIALECT_IDS, type RuleFile } from "../../remediate/firewall/dialect.ts";
+import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
 import { reasonOf } from "./fileReason.ts";
 import { inTime, JOURNAL_VERSION, STEP_IDS, type Journal } from "../../remediate/runbook/journal.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
@@ -71,7 +71,7 @@ const runbookCase = v.object({
     v.array(member),
     v.check((members) => members.every(({ id }, at) => id === at), "each id must be its member's position"),
   ),
-  dialect: v.picklist(DIALECT_IDS),
+  dialect: v.picklist(FIREWALL_FORMAT_IDS),
   findings: v.array(v.string()),
   openedAtMs: whole,
 });

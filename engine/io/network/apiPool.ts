@@ -1,6 +1,6 @@
 /** A pool as one agent's API reports it. The agent is asked at an interval; an `Observer` folds its answers into a view. */
 import { fail, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";

@@ -3,7 +3,7 @@ import { parseIp, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
@@ -39,16 +39,16 @@ export function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
-  return request.api === undefined ? attachShadow(request, trace) : attachApi(request, request.api);
+  return request.api === undefined ? attachGuest(request, trace) : attachApi(request, request.api);
 }
 
 /** Attaches as a guest; `trace` gets a line for everything that goes over its sockets. */
-export function attachShadow(
+export function attachGuest(
   request: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<GuestPool, PoolProblem>> {
   return firstThatAnswers(request, async (ip) => {
-    const pool = shadowOf(request, ip, trace);
+    const pool = guestOf(request, ip, trace);
     return { pool, problem: await firstAnswer(pool) };
   });
 }
@@ -132,7 +132,7 @@ async function firstThatAnswers<Pool extends PoolSource>(
   return fail(last ?? { kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
 }
 
-function shadowOf(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
+function guestOf(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
   const { keys, label } = request;
   const keyring =
     keys.length === 0
@@ -264,7 +264,7 @@ export async function planMember(
   if (pool !== undefined) return fail(pool);
   const seed = await seedOf(request);
   if (!seed.ok) return seed;
-  const looked = await attachShadow({ ...request, confirmedCidrs: [] });
+  const looked = await attachGuest({ ...request, confirmedCidrs: [] });
   if (!looked.ok) return looked;
   const seen = looked.value.snapshot();
   await looked.value.detach();

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { reasonOf } from "../files/fileReason.ts";
-import type { Plane, PoolInfo } from "../../view/view.ts";
+import type { PoolType, PoolInfo } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { parseKeyFile } from "../../protocol/wire/encryption.ts";
 import { apiPlace, type ApiFlags, type Environment } from "./apiAccess.ts";
@@ -12,7 +12,7 @@ import { decodeText, readStream } from "../files/decodeText.ts";
 export interface PoolAccess extends ApiFlags {
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** The pool belongs to Loki, Tempo or Mimir. */
   readonly ring?: boolean;
   readonly cidr: readonly string[];

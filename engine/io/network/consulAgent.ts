@@ -14,7 +14,7 @@ import {
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
-import type { Plane, PoolProblem } from "../../view/view.ts";
+import type { PoolType, PoolProblem } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import { FailedQuestions, type ApiAgent } from "./apiPool.ts";
 
@@ -33,7 +33,7 @@ export class ConsulAgent implements ApiAgent {
 
   constructor(
     private readonly http: ConsulHttp,
-    private readonly plane: Plane,
+    private readonly plane: PoolType,
   ) {}
 
   get vantage(): string {

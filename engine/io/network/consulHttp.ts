@@ -5,7 +5,7 @@
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
-import { say, textOf } from "../../base/sentence.ts";
+import { msg, textOf } from "../../base/message.ts";
 import {
   readCoordinates,
   readHasRaftData,
@@ -28,7 +28,7 @@ import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
-import type { Plane, PoolProblem } from "../../view/view.ts";
+import type { PoolType, PoolProblem } from "../../view/view.ts";
 import { HttpClient, type HttpAnswer } from "./http.ts";
 import type { HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
 
@@ -146,8 +146,8 @@ export class ConsulHttp {
     const leader = await this.leader();
     const isRefused = kind === "forbidden";
     const why = isRefused
-      ? say`${this.url} doesn't show them to this token (403).`
-      : say`${this.url} doesn't show them. ${message}`;
+      ? msg`${this.url} doesn't show them to this token (403).`
+      : msg`${this.url} doesn't show them. ${message}`;
     return raftUnknown(why, leader.ok ? leader.value : undefined, isNomad, isRefused ? undefined : advice);
   }
 
@@ -156,14 +156,14 @@ export class ConsulHttp {
   }
 
   /** The agent's gossip counters of its last full interval of ten seconds. */
-  async metrics(plane: Plane): Promise<Result<AgentMetrics, PoolProblem>> {
+  async metrics(plane: PoolType): Promise<Result<AgentMetrics, PoolProblem>> {
     const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
     const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
     return read.ok ? ok({ agent: this.url, ...read.value }) : read;
   }
 
   /** Makes the servers query every member. The body has the keys, so it is not kept. */
-  async keyring(plane: Plane): Promise<KeyringAnswer> {
+  async keyring(plane: PoolType): Promise<KeyringAnswer> {
     const answer = await this.ask(
       `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
       KEYRING_TIMEOUT_MS,

@@ -1,13 +1,13 @@
 /** A live pool watched as a guest: a `Guest` machine runs on sockets, and an `Observer` folds its events into a view. */
 import { parseCidr, type Address, type Cidr } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
 import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client/budget.ts";
-import { GuestDoor } from "../../observe/client/door.ts";
+import { GuestTransport } from "../../observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../observe/client/observer.ts";
 import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
@@ -46,7 +46,7 @@ export class GuestPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
   protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
-  private readonly door: GuestDoor;
+  private readonly door: GuestTransport;
   private readonly budget: GuestBudget;
   private readonly tap: WireTap;
   private packetsUnasked = 0;
@@ -64,7 +64,7 @@ export class GuestPool extends FedPool implements PoolSource {
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName = seedName === undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs);
-    this.door = new GuestDoor(security, [seed], confirmed, info.kind === "ring");
+    this.door = new GuestTransport(security, [seed], confirmed, info.kind === "ring");
     this.observer = new Observer(info, options.membersMax);
     this.feed = new PoolFeed(
       this.observer.ledger,

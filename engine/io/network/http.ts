@@ -13,7 +13,7 @@ import {
 } from "node:http";
 import { Agent as TlsAgent, request as tlsRequest, type AgentOptions } from "node:https";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { say, type Words } from "../../base/sentence.ts";
+import { msg, type Message } from "../../base/message.ts";
 import type { HostFailure } from "../../observe/client/apiProblems.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -21,7 +21,7 @@ import type { PoolProblem } from "../../view/view.ts";
 /** Why there is no answer; `message` is the system's own text, without headers or tokens. */
 export interface HostError {
   readonly kind: HostFailure;
-  readonly message: Words;
+  readonly message: Message;
 }
 
 export interface HttpAnswer {
@@ -77,7 +77,7 @@ export class HttpClient {
       };
       const request = this.request(path, headers, (response) => this.collect(response, end));
       const timer = setTimeout(
-        () => end(fail({ kind: "timeout", message: say`no whole answer in ${timeoutMs / 1_000} s` })),
+        () => end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
         timeoutMs,
       );
       request.on("error", (error: NodeJS.ErrnoException) => {
@@ -127,7 +127,7 @@ export class HttpClient {
       size += chunk.length;
       this.traffic.bytesIn += chunk.length;
       if (size <= this.limits.bodyBytesMax) chunks.push(chunk);
-      else end(fail({ kind: "tooLarge", message: say`it is longer than ${this.limits.bodyBytesMax} bytes` }));
+      else end(fail({ kind: "tooLarge", message: msg`it is longer than ${this.limits.bodyBytesMax} bytes` }));
     });
     response.on("error", (error: NodeJS.ErrnoException) => {
       const failure = hostError(error, this.isTls);
@@ -137,7 +137,7 @@ export class HttpClient {
       end(
         response.complete
           ? ok({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) })
-          : fail({ kind: "cutOff", message: say`the answer was cut off` }),
+          : fail({ kind: "cutOff", message: msg`the answer was cut off` }),
       ),
     );
   }
@@ -199,36 +199,36 @@ export function tlsProblem(
   nowMs: number,
 ): PoolProblem | undefined {
   if (ca !== undefined && certificateIn(ca) === undefined)
-    return problem(say`The CA file has no PEM certificate.`, say`Give the certificate of the CA as PEM.`);
+    return problem(msg`The CA file has no PEM certificate.`, msg`Give the certificate of the CA as PEM.`);
   if (clientCertificate === undefined && clientKey === undefined) return undefined;
   if (clientCertificate === undefined)
-    return problem(say`A client key was given without its certificate.`, say`Give both.`);
+    return problem(msg`A client key was given without its certificate.`, msg`Give both.`);
   if (clientKey === undefined)
-    return problem(say`A client certificate was given without its key.`, say`Give both.`);
+    return problem(msg`A client certificate was given without its key.`, msg`Give both.`);
   const certificate = certificateIn(clientCertificate);
   if (certificate === undefined)
     return problem(
-      say`The client certificate file has no PEM certificate.`,
-      say`Give the certificate as PEM.`,
+      msg`The client certificate file has no PEM certificate.`,
+      msg`Give the certificate as PEM.`,
     );
   const key = keyIn(clientKey);
   if (key === undefined)
     return problem(
-      say`The client key file has no PEM key, or the key has a passphrase.`,
-      say`Give a PEM key without a passphrase.`,
+      msg`The client key file has no PEM key, or the key has a passphrase.`,
+      msg`Give a PEM key without a passphrase.`,
     );
   if (!certificate.checkPrivateKey(key))
     return problem(
-      say`The client key does not belong to the client certificate.`,
-      say`Give the key that belongs to this certificate.`,
+      msg`The client key does not belong to the client certificate.`,
+      msg`Give the key that belongs to this certificate.`,
     );
   const { validFrom, validTo } = certificate;
   if (Date.parse(validTo) < nowMs)
-    return problem(say`Your client certificate has expired: it was valid until ${validTo}.`, say`Renew it.`);
+    return problem(msg`Your client certificate has expired: it was valid until ${validTo}.`, msg`Renew it.`);
   return Date.parse(validFrom) > nowMs
     ? problem(
-        say`Your client certificate is not valid before ${validFrom}.`,
-        say`Check this machine's clock.`,
+        msg`Your client certificate is not valid before ${validFrom}.`,
+        msg`Check this machine's clock.`,
       )
     : undefined;
 }
@@ -249,6 +249,6 @@ function keyIn(pem: string): KeyObject | undefined {
   }
 }
 
-function problem(message: Words, advice: Words): PoolProblem {
+function problem(message: Message, advice: Message): PoolProblem {
   return { kind: "tls", message, advice };
 }

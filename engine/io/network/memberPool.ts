@@ -5,7 +5,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { say, type Words } from "../../base/sentence.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { laneGuard } from "../../protocol/products/merge.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
@@ -114,7 +114,7 @@ export class MemberPool extends FedPool implements PoolSource {
       return ok(undefined);
     }
     this.member.end();
-    return fail(notJoined(this.options.seed, failures[0]?.reason ?? say`no answer`));
+    return fail(notJoined(this.options.seed, failures[0]?.reason ?? msg`no answer`));
   }
 
   wireMessages(wish: WireWish): WireAnswer {
@@ -201,9 +201,9 @@ export class MemberPool extends FedPool implements PoolSource {
   /** Another member has our name, and the pool's vote gave the name to it. Our node has already gone silent. */
   private loseName(): void {
     this.hasWithdrawn = true;
-    const message = say`Another member has the name ${this.options.wish.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
+    const message = msg`Another member has the name ${this.options.wish.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
     this.observer.setPoolProblems([
-      { kind: "quarantined", message, advice: say`Stop observing, and join under another name.` },
+      { kind: "quarantined", message, advice: msg`Stop observing, and join under another name.` },
     ]);
     this.goneNow();
     this.feed.notify();
@@ -213,8 +213,8 @@ export class MemberPool extends FedPool implements PoolSource {
   private withdraw(reason: string): void {
     if (this.hasWithdrawn) return;
     this.hasWithdrawn = true;
-    const message = say`A member of another pool appeared: ${reason}. Lanekeeper stopped exchanging states and is leaving the pool.`;
-    const advice = say`Stop observing, then observe as a guest to see how it came in.`;
+    const message = msg`A member of another pool appeared: ${reason}. Lanekeeper stopped exchanging states and is leaving the pool.`;
+    const advice = msg`Stop observing, then observe as a guest to see how it came in.`;
     this.observer.setPoolProblems([{ kind: "quarantined", message, advice }]);
     this.member.command({ kind: "withdraw" });
     this.feed.notify();
@@ -245,18 +245,18 @@ export class MemberPool extends FedPool implements PoolSource {
 }
 
 /** Describes the event without its payload, which belongs to the applications. */
-function userEventText({ name, payload, time }: UserEvent): Words {
-  return say`${name}, ${payload.length} bytes, Lamport time ${time}`;
+function userEventText({ name, payload, time }: UserEvent): Message {
+  return msg`${name}, ${payload.length} bytes, Lamport time ${time}`;
 }
 
 function noListener(address: Address, error: unknown): PoolProblem {
-  const message = say`Cannot listen at ${formatAddress(address)}: ${error instanceof Error ? error.message : String(error)}.`;
-  return { kind: "refused", message, advice: say`Choose an address of this machine and a free port.` };
+  const message = msg`Cannot listen at ${formatAddress(address)}: ${error instanceof Error ? error.message : String(error)}.`;
+  return { kind: "refused", message, advice: msg`Choose an address of this machine and a free port.` };
 }
 
-function notJoined(seed: Address, reason: Words): PoolProblem {
-  const message = say`Didn't join through ${formatAddress(seed)}: ${reason}. The pool received nothing from Lanekeeper.`;
-  return { kind: "refused", message, advice: say`Observe it as a guest to see who is in it.` };
+function notJoined(seed: Address, reason: Message): PoolProblem {
+  const message = msg`Didn't join through ${formatAddress(seed)}: ${reason}. The pool received nothing from Lanekeeper.`;
+  return { kind: "refused", message, advice: msg`Observe it as a guest to see who is in it.` };
 }
 
 // A member of a live Serf or Consul pool: a `SerfNode` on sockets.

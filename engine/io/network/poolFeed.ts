@@ -1,6 +1,6 @@
 /** Serves the readers of a pool from its ledger: a snapshot, then deltas, and one call when there is news. */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
-import type { Ledger } from "../../observe/client/ledger.ts";
+import type { ViewBuilder } from "../../observe/client/viewBuilder.ts";
 import type { SerfNode } from "../../protocol/serf/node.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { ViewDelta } from "../../view/delta.ts";
@@ -21,7 +21,7 @@ export class PoolFeed {
   private isNotified = false;
 
   constructor(
-    private readonly ledger: Ledger,
+    private readonly ledger: ViewBuilder,
     private readonly traffic: () => OwnTraffic,
     /** Absent for a pool that counts no messages. */
     private readonly vitals?: () => Vitals,

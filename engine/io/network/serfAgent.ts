@@ -3,7 +3,7 @@ import { createConnection, type Socket } from "node:net";
 import { formatAddress, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { readClock } from "../../protocol/products/agentJson.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import { apiFailure, notSerfRpc, rpcRefusal, type HostFailure } from "../../observe/client/apiProblems.ts";
@@ -38,7 +38,7 @@ export class SerfAgent implements ApiAgent {
     const told = await connection.value.call({ command: "stats" });
     if (!told.ok) return told;
     if (listed.value.kind !== "members" || told.value.kind !== "stats")
-      return fail(notSerfRpc(this.vantage, say`its answers do not fit the questions`));
+      return fail(notSerfRpc(this.vantage, msg`its answers do not fit the questions`));
     const { members } = listed.value;
     const { stats } = told.value;
     const encrypted = stats.get("serf.encrypted");

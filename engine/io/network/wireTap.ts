@@ -4,9 +4,9 @@
  */
 import { formatAddress, parseHostPort, type Address } from "../../base/address.ts";
 import type { Json, JsonObject } from "../../base/json.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import {
   WIRE_PATIENCE_MS,
   type WireAnswer,
@@ -211,7 +211,7 @@ function shortBytes(object: JsonObject, hex: string, depth: number): Json {
 
 function shortText(text: string): string {
   const short = text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
-  return visible(short);
+  return escapeControlChars(short);
 }
 
 function isObject(value: readonly Json[] | JsonObject): value is JsonObject {

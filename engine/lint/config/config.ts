@@ -1,6 +1,6 @@
 /** What `lanekeeper.yaml` may say, and its reader: every mistake is a problem with its place; what is right still counts. */
 import { newerFormat } from "../../base/newerFormat.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { NO_SETTINGS, type FleetSettings } from "../model/facts.ts";
 import type { ConfigNode, ConfigEntry, ObjectNode, Parsed, SyntaxProblem } from "../parse/tree.ts";
 import { nearest, type RuleNames } from "./ruleNames.ts";

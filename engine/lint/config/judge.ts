@@ -1,10 +1,10 @@
 /** What becomes of all findings, in an editor and on the command line alike. */
 import picomatch from "picomatch";
 import { hideSecrets, hiding, secretsIn } from "../../base/hideSecrets.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { byPlace, type LintFinding, type PlacedFix, type Severity } from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
-import { addTo, remembered, rememberedByText } from "../../base/collections.ts";
+import { addTo, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Source, SourceOf } from "../model/source.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
@@ -52,8 +52,8 @@ export function refined(
 }
 
 /** After an edit, most files and most sentences are the same as before. */
-const secretsOf = remembered(({ saved }: Source) => secretsIn(saved));
-const hiddenOnce = rememberedByText(20_000, hideSecrets);
+const secretsOf = memoize(({ saved }: Source) => secretsIn(saved));
+const hiddenOnce = memoizeByText(20_000, hideSecrets);
 
 /** The sentences quote the files, and go to terminals, build logs and services that keep them. Edits stay as they are. */
 function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {

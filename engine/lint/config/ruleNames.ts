@@ -1,5 +1,5 @@
 /** Rules by id and by code, and those without a `check` of their own: syntax, comments that disable, live pools. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { LintFinding } from "../finding.ts";
 import type { Source } from "../model/source.ts";
 import type { Span } from "../parse/tree.ts";
@@ -68,28 +68,28 @@ function changesBetween(a: string, b: string): number {
 export const SYNTAX: ReportedRule = {
   id: "syntax",
   code: "GM001",
-  summary: say`The agent can't parse this file`,
+  summary: msg`The agent can't parse this file`,
   severity: "error",
 };
 
 export const UNUSED_SUPPRESSION: ReportedRule = {
   id: "unused-suppression",
   code: "GM011",
-  summary: say`A comment disables a rule that finds nothing here`,
+  summary: msg`A comment disables a rule that finds nothing here`,
   severity: "information",
 };
 
 export const INVALID_SUPPRESSION: ReportedRule = {
   id: "invalid-suppression",
   code: "GM012",
-  summary: say`A comment that should disable a rule has no effect`,
+  summary: msg`A comment that should disable a rule has no effect`,
   severity: "warning",
 };
 
 export const DIFFERS_FROM_LIVE_POOL: ReportedRule = {
   id: "differs-from-live-pool",
   code: "GM021",
-  summary: say`A join address or gossip key doesn't match the live pool`,
+  summary: msg`A join address or gossip key doesn't match the live pool`,
   severity: "warning",
 };
 

@@ -8,7 +8,7 @@
  *
  * A rule is named by its id or its code.
  */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { LintFinding, PlacedFix, TextEdit } from "../finding.ts";
 import type { Source } from "../model/source.ts";
 import type { Comment, Span } from "../parse/tree.ts";

@@ -5,7 +5,7 @@ import type { Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import type { SourceOf, Where } from "../model/source.ts";
+import type { SourceOf, Location } from "../model/source.ts";
 import type { FindingPlace, FleetSummary, LaneConflict, LaneLens, LaneSummary } from "./lintProtocol.ts";
 
 /** Plain data about the fleet and its findings. */
@@ -122,7 +122,7 @@ function foreignLane(lane: ConfigLane, lanes: readonly ConfigLane[]): ConfigLane
 /** One code lens for each file, at its cluster's name, or else at its first seed. */
 function lensesOf({ id, agents }: ConfigLane, sourceOf: SourceOf): LaneLens[] {
   const lenses = new Map<string, LaneLens>();
-  const add = ({ path, span }: Where): void => {
+  const add = ({ path, span }: Location): void => {
     const place = lenses.has(path) ? undefined : sourceOf(path)?.place(span);
     if (place !== undefined) lenses.set(path, Object.assign(place, { laneId: id }));
   };

@@ -1,7 +1,7 @@
 /** Finds the join entries that lead from one side of a merged pool to a member of another. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
-import { t } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { t } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import type { JoinLines, MergedPool, MergedSide } from "../../view/remediation.ts";
 import { removeJoin } from "../edits.ts";
 import { isAsAnnounced, readingOf } from "../effect.ts";
@@ -54,7 +54,7 @@ export function joinLines(
     lines: [...crossings.values()].slice(0, LINES_MAX).flatMap((each) => lineOf(each, fleet, sourceOf) ?? []),
     count: crossings.size,
     uncheckedCount: unchecked.size,
-    unseenSides: [...unseen].map(({ name }) => visible(name)),
+    unseenSides: [...unseen].map(({ name }) => escapeControlChars(name)),
   };
 }
 
@@ -106,8 +106,8 @@ function lineOf({ join, from, to }: Crossing, fleet: Fleet, sourceOf: SourceOf):
   const edit = removeJoin(join, fleet);
   const isProven = edit.path === path && isAsAnnounced(readingOf(source), [edit]);
   const removal = isProven ? source.place(edit.span) : undefined;
-  const address = visible(hideSecrets(join.text));
-  const sentence = visible(
+  const address = escapeControlChars(hideSecrets(join.text));
+  const sentence = escapeControlChars(
     t`${join.written} of ${from.name} has ${address}, which is ${to.name} of ${to.side.name}.`,
   );
   return { ...source.place(span), address, sentence, removal, isRemovable: removal !== undefined };

@@ -4,10 +4,10 @@
  */
 import type { JoinLine, JoinLines, MergedPool } from "../../view/remediation.ts";
 import type { LintFinding, FindingPlace, PlacedFix, Severity } from "../finding.ts";
-import type { LaneCut } from "../laneCut.ts";
+import type { LaneIsolation } from "../laneIsolation.ts";
 import type { LiveLane, LivePool } from "../live/comparison.ts";
 
-export type { LintFinding, FindingPlace, LaneCut, LiveLane, LivePool };
+export type { LintFinding, FindingPlace, LaneIsolation, LiveLane, LivePool };
 
 /** A finding with one fix that was tried and holds; it may be one of its choices. */
 export type FixedFinding = LintFinding & { readonly fix: PlacedFix };
@@ -154,6 +154,6 @@ export type LintReply =
   | { readonly kind: "rehearsal"; readonly id: number; readonly markdown: string; readonly verdict: string }
   | { readonly kind: "joinLines"; readonly id: number; readonly found: JoinLines<EditorJoinLine> }
   /** undefined: one of the lanes is gone. */
-  | { readonly kind: "cut"; readonly id: number; readonly cut: LaneCut | undefined }
+  | { readonly kind: "cut"; readonly id: number; readonly cut: LaneIsolation | undefined }
   /** Something about the workspace that isn't a finding, such as a baseline that can't be read. */
   | { readonly kind: "trouble"; readonly message: string };

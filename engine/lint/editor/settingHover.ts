@@ -1,11 +1,11 @@
 /** What a hover says about a setting: its merged value, the file that won, the files that share the key, its lane. */
 import { hideSecrets, isSecretName } from "../../base/hideSecrets.ts";
-import { joined, say, series, t, textOf } from "../../base/sentence.ts";
+import { joinMessages, msg, series, t, textOf } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
-import { isSamePlace, type SourceOf, type Where } from "../model/source.ts";
+import { isSamePlace, type SourceOf, type Location } from "../model/source.ts";
 import type { SettingHover } from "./lintProtocol.ts";
 
 /** File names shown in one sentence. */
@@ -56,7 +56,7 @@ function settingAt(
   return best?.assignment.node.kind === "object" ? undefined : best;
 }
 
-function length({ span }: Where): number {
+function length({ span }: Location): number {
   return span.end - span.start;
 }
 
@@ -76,10 +76,13 @@ function valueLines(agent: Agent, { key, node }: Assignment): string[] {
   if (value === undefined || winner === undefined || files.length < 2) return [];
   const isSecret = isSecretName(key) || /(?:^|[._])key$/i.test(key);
   const shown = !value.known ? value.text : isSecret ? undefined : JSON.stringify(value.value);
-  const what = shown === undefined ? "" : say`The agent uses ${shown}.`;
+  const what = shown === undefined ? "" : msg`The agent uses ${shown}.`;
   return [
     textOf(
-      joined([what, say`Set in ${series(files, FILES_MAX)}. ${winner.entry.path} is read last and wins.`]),
+      joinMessages([
+        what,
+        msg`Set in ${series(files, FILES_MAX)}. ${winner.entry.path} is read last and wins.`,
+      ]),
     ),
   ];
 }

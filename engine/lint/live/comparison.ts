@@ -1,7 +1,7 @@
 /** A fleet compared with live pools: as facts, as findings, for each lane, and as a page. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
-import { say, series, t, textOf, type Words } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
@@ -9,12 +9,12 @@ import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import { known, type Source, type Where } from "../model/source.ts";
-import { memberRow, type MemberState, type Plane, type PoolView } from "../../view/view.ts";
+import { known, type Source, type Location } from "../model/source.ts";
+import { memberRow, type MemberState, type PoolType, type PoolView } from "../../view/view.ts";
 import { durationText } from "../../view/words.ts";
 
 export interface LiveFact {
-  readonly at: Where;
+  readonly at: Location;
   /** `hint` where file and pool agree. */
   readonly severity: Severity;
   readonly message: string;
@@ -70,7 +70,7 @@ function seedFact(
   return {
     at,
     severity: "warning",
-    message: t`No member of ${own.name} has the address \`${visible(text)}\` (list of ${askedText(own)}, ${seenAgo(own.atMs, nowMs)}).`,
+    message: t`No member of ${own.name} has the address \`${escapeControlChars(text)}\` (list of ${askedText(own)}, ${seenAgo(own.atMs, nowMs)}).`,
   };
 }
 
@@ -85,7 +85,7 @@ function hitFact(
   const { name, state, datacenter, lastSeenMs } = member;
   const noun = clusterNoun(product);
   const place = datacenter === "" ? pool.name : datacenter;
-  const is = t`\`${visible(text)}\` is ${visible(name)}, ${state} in ${visible(place)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
+  const is = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(place)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
   if (list === "lan" && GUARDED.has(product)) {
     const isOther =
       datacenter === ""
@@ -207,7 +207,7 @@ export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: nu
     poolName: pool.name,
     alive: alive.filter((member) => member.datacenter === "" || isOf(lane, member)).length,
     isMatch: differences.length === 0,
-    text: visible(text),
+    text: escapeControlChars(text),
     details: [
       t`${alive.length} alive, as reported by ${pool.askedOf[0] ?? "?"}, ${seenAgo(pool.atMs, nowMs)}`,
     ],
@@ -259,11 +259,11 @@ function seedIps(lane: ConfigLane): ReadonlySet<string> {
   );
 }
 
-const WORDS: Readonly<Record<Severity, Words>> = {
-  error: say`**wrong**`,
-  warning: say`**look**`,
-  information: say`note`,
-  hint: say`ok`,
+const WORDS: Readonly<Record<Severity, Message>> = {
+  error: msg`**wrong**`,
+  warning: msg`**look**`,
+  information: msg`note`,
+  hint: msg`ok`,
 };
 
 export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: number): string {
@@ -294,7 +294,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
 
 /** Escapes Markdown, except backticks, which our own messages use. */
 function text(words: string): string {
-  return visible(hideSecrets(words)).replace(/[\\<>[\]*_|!#&~]/g, (character) => `\\${character}`);
+  return escapeControlChars(hideSecrets(words)).replace(/[\\<>[\]*_|!#&~]/g, (character) => `\\${character}`);
 }
 
 // What the linter needs to know of a live pool: its members, and when and by whom they were seen.
@@ -314,7 +314,7 @@ export interface LivePoolMember {
 export interface LivePool {
   readonly id: string;
   readonly name: string;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** When the view was taken, ms since 1970. */
   readonly atMs: number;
   /** Whether the member list is complete: every agent that answered sent all that it knows. */

@@ -3,11 +3,11 @@
  * Cortex). Every setting knows where it was written; one that nobody wrote is `undefined`. Only `cluster`, `isServer`
  * and `ports` include the product's defaults.
  */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { scalarOf, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";
-import { known, type Known, type Located, type Scalar, type SettingPlace, type Where } from "./source.ts";
+import { known, type Known, type Located, type Scalar, type SettingPlace, type Location } from "./source.ts";
 
 export type GossipProduct = "consul" | "nomad" | "serf" | "memberlist";
 
@@ -20,7 +20,7 @@ export interface Agent {
   /** In the order in which they are merged; later files win. */
   readonly files: readonly string[];
   /** Stands for the agent as a whole: the start of its first file, or its command line. */
-  readonly home: Where;
+  readonly home: Location;
   /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
   readonly isClosed: boolean;
   /** `-dev`: owns its addresses, but gets no findings. */
@@ -90,7 +90,7 @@ export interface AgentAddress {
   readonly scope: string;
   /** Docker's networks on which containers of other Compose projects reach it too. */
   readonly networks?: readonly string[];
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** A file or folder of the workspace that the agent sees under another path. */
@@ -99,7 +99,7 @@ export interface Mount {
   readonly from: string;
   readonly isVolume: boolean;
   readonly to: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** Its node name, else a name under which others find it, else its file's name with its folder. */
@@ -141,12 +141,12 @@ export function isSerf({ product }: Agent): boolean {
 }
 
 /** Where the cluster's name is written, or else the agent as a whole. */
-export function clusterPlace({ cluster, home }: Agent): Where {
+export function clusterPlace({ cluster, home }: Agent): Location {
   return cluster.kind === "implicit" ? home : (cluster.setting?.at ?? home);
 }
 
 /** The key of a setting, or the flag's name. */
-export function keyPlace({ entry, written }: SettingPlace): Where {
+export function keyPlace({ entry, written }: SettingPlace): Location {
   const { start, end } = entry.span;
   const name = written.split(" › ").at(-1) ?? written;
   return { path: entry.path, span: { start, end: Math.min(end, start + name.length) } };

@@ -1,6 +1,6 @@
 /** `serf_lan_allowed_cidrs` and its WAN sibling: which addresses a pool lets in. Source: memberlist config.go. */
 import { ipToBytes, parseIp } from "../../base/address.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Agent } from "./agent.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
 import { known, type SettingPlace } from "./source.ts";

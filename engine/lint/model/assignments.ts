@@ -2,14 +2,14 @@
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
 import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
-import type { Located, Scalar, SettingPlace, Source, Where } from "./source.ts";
+import type { Located, Scalar, SettingPlace, Source, Location } from "./source.ts";
 
 /** A tree with the place of each part in the file; it is made from a whole file, a string in it, or a command line. */
 export interface Document {
   /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
   readonly text: string;
   readonly root: ObjectNode;
-  place(span: Span): Where;
+  place(span: Span): Location;
 }
 
 /** The tree of a whole file. */
@@ -31,7 +31,7 @@ export function innerSpan(text: string, { start, end }: Span): Span {
 export function scalarOf(
   node: ConfigNode,
   document: Document,
-  entry: Where,
+  entry: Location,
   written: string,
 ): Located<Scalar> | undefined {
   const at = document.place(innerSpan(document.text, node.span));
@@ -63,7 +63,7 @@ export interface Assignment extends SettingPlace {
 export interface ListItem {
   readonly value: Located<Scalar>;
   /** The whole list with its brackets; `undefined` if the item is not in a list. */
-  readonly inList: Where | undefined;
+  readonly inList: Location | undefined;
   readonly from: Assignment["from"];
 }
 

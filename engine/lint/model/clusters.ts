@@ -5,7 +5,14 @@
  */
 import { folderOf } from "../fileNames.ts";
 import { agentName, type Agent } from "./agent.ts";
-import { addTo, areSame, circlesOf, flattened, remembered, UnionFind } from "../../base/collections.ts";
+import {
+  addTo,
+  areSame,
+  stronglyConnectedComponents,
+  flattened,
+  memoize,
+  UnionFind,
+} from "../../base/collections.ts";
 import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
 import { understandEachOther } from "./gossip.ts";
 import type { Join } from "./join.ts";
@@ -33,7 +40,7 @@ export interface Crossing {
 }
 
 /** Two agents of one name, by their places in a list, that something connects. */
-interface Bond {
+interface Edge {
   readonly ends: readonly [number, number];
   /** Only their folder does. */
   readonly isByFolder: boolean;
@@ -131,7 +138,7 @@ export class Clusters {
   }
 
   private divide(members: readonly Agent[]): Omit<Division, "contacts"> {
-    const bonds = this.bondsOf(members);
+    const bonds = this.edgesOf(members);
     const isNamed = members[0]?.cluster.kind !== "unknown";
     const inside = bonds.filter(
       ({ ends: [a, b], isByFolder }) => !this.areStrange(members[a], members[b]) && (isNamed || !isByFolder),
@@ -154,10 +161,10 @@ export class Clusters {
     return { sets: [...groups.values()].flatMap((group) => this.apart(group)), components, joined };
   }
 
-  private bondsOf(members: readonly Agent[]): readonly Bond[] {
+  private edgesOf(members: readonly Agent[]): readonly Edge[] {
     const index = new Map(members.map((agent, at) => [agent, at]));
     const first = new Map<string, Map<string, number>>();
-    const bonds: Bond[] = [];
+    const bonds: Edge[] = [];
     const bind = (at: number, other: number, isByFolder: boolean): void => {
       const last = bonds.at(-1);
       // The seeds of one list mostly bind an agent to the same other one, and so does its folder.
@@ -196,7 +203,7 @@ export class Clusters {
   }
 
   /** Servers in the folders of two environments that can elect a leader only together are one cluster. */
-  private joinHalves(members: readonly Agent[], bonds: readonly Bond[], links: UnionFind): void {
+  private joinHalves(members: readonly Agent[], bonds: readonly Edge[], links: UnionFind): void {
     const groups = new Map<number, Agent[]>();
     members.forEach((agent, at) => addTo(groups, links.find(at), agent));
     const lacking = new Set([...groups].flatMap(([root, group]) => (this.lacksServers(group) ? [root] : [])));
@@ -263,7 +270,7 @@ export class Clusters {
   /** Sets of servers that elect a leader without the others: all reach each other, and they are as many as they wait for. */
   private serverSets(group: readonly Agent[]): Agent[][] {
     const servers = group.filter(isElector);
-    const circles = circlesOf(servers, (server) =>
+    const circles = stronglyConnectedComponents(servers, (server) =>
       flattened(this.contacts.of(server), ({ owners }) => owners),
     ).flatMap(byPlace);
     const users = new Map<string, number>();
@@ -325,7 +332,7 @@ export class Clusters {
 }
 
 /** The seeds that its agents name, and whether all the agents that they join are its own. */
-const reachOf = remembered(({ contacts, components }: Division) => {
+const reachOf = memoize(({ contacts, components }: Division) => {
   const all = flattened(contacts, (each) => each);
   return {
     seeds: [...new Set(all.map(({ seed }) => seed))].filter((seed) => seed !== undefined),
@@ -333,7 +340,7 @@ const reachOf = remembered(({ contacts, components }: Division) => {
   };
 });
 
-function linked(members: readonly Agent[], bonds: readonly Bond[]): UnionFind {
+function linked(members: readonly Agent[], bonds: readonly Edge[]): UnionFind {
   const links = new UnionFind(members.length);
   for (const { ends } of bonds) links.join(...ends);
   return links;

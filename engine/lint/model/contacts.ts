@@ -1,7 +1,7 @@
 /** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
-import { addTo, areSame, flattened, remembered } from "../../base/collections.ts";
+import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
@@ -217,7 +217,7 @@ export interface JoinContact {
 }
 
 /** An agent's LAN joins, with their seeds as marks that are equal only within one product and one fleet. */
-const seedsOf = remembered((agent: Agent): readonly Omit<JoinContact, "owners">[] =>
+const seedsOf = memoize((agent: Agent): readonly Omit<JoinContact, "owners">[] =>
   agent.joins
     .filter(({ list }) => list !== "wan")
     .map((join) => {

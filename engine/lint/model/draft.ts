@@ -2,18 +2,18 @@
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import { addTo, areSame, flattened, remembered } from "../../base/collections.ts";
+import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, placesByName, placesOf, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import { hostFolderOf } from "./relation.ts";
-import type { Where } from "./source.ts";
+import type { Location } from "./source.ts";
 
 export interface AgentDraft {
   readonly id: string;
   readonly product: GossipProduct;
   readonly system: string;
   readonly files: readonly string[];
-  readonly home: Where;
+  readonly home: Location;
   /** In the order of merging. */
   readonly assignments: readonly Assignment[];
   readonly isClosed: boolean;
@@ -284,7 +284,7 @@ const DRAFTS = new WeakMap<
   { readonly files: readonly Fragment[]; readonly drafts: readonly AgentDraft[] }
 >();
 
-const folderIdOf = remembered(({ id, path, writtenTo }: Fragment): string => {
+const folderIdOf = memoize(({ id, path, writtenTo }: Fragment): string => {
   if (writtenTo !== undefined) return `${path}#${folderOf(writtenTo)}`;
   return id === path ? folderOf(path) : id;
 });

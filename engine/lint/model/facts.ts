@@ -3,7 +3,7 @@ import type { CommandLine } from "../sources/commandLine.ts";
 import type { SyntaxProblem } from "../parse/tree.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import type { Source, Where } from "./source.ts";
+import type { Source, Location } from "./source.ts";
 
 export interface FileFacts {
   readonly source: Source;
@@ -25,12 +25,12 @@ export interface Rejoin {
   readonly name: string;
   readonly host: string;
   readonly port: number;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** A place that may configure or start an agent, in a form that has no reader. */
 export interface Unread {
-  readonly at: Where;
+  readonly at: Location;
   /** Why, for people: `a value that is computed`. */
   readonly what: string;
 }
@@ -45,7 +45,7 @@ export interface Fragment {
   /** `loki`, `tempo`, … where the product is memberlist; else the product. */
   readonly system: string;
   readonly assignments: readonly Assignment[];
-  readonly home: Where;
+  readonly home: Location;
   /** Whether it is an agent without other files: a Helm release is, a ConfigMap's entry needs a pod that mounts it. */
   readonly alone: "agent" | "closedAgent" | "part";
   readonly names?: readonly AgentAddress[];
@@ -74,7 +74,7 @@ export interface Launch {
   readonly names: readonly AgentAddress[];
   readonly nameScope: string;
   readonly host: string | undefined;
-  readonly home: Where;
+  readonly home: Location;
   /** Whether it reads config that isn't in the workspace, beside what its command line names. */
   readonly hasUnknownConfig: boolean;
 }
@@ -84,11 +84,11 @@ export interface NameRecord {
   readonly name: string;
   readonly ip: string;
   readonly nameScope: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** A launch of which only the command lines are known. */
-export function launchOf(path: string, lines: readonly CommandLine[], home: Where): Launch {
+export function launchOf(path: string, lines: readonly CommandLine[], home: Location): Launch {
   const none = { embedded: [], configDirs: [], mounts: [], configMaps: [], names: [] };
   return { path, lines, home, ...none, nameScope: "", host: undefined, hasUnknownConfig: false };
 }
@@ -101,7 +101,7 @@ export interface HeadlessService {
   readonly namespace: string | undefined;
   readonly selector: PodLabels;
   /** Its selector. */
-  readonly at: Where;
+  readonly at: Location;
 }
 
 export interface LabelledPods {
@@ -110,7 +110,7 @@ export interface LabelledPods {
   readonly namespace: string | undefined;
   readonly labels: PodLabels;
   /** The name of the workload. */
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** Whether the service's name leads to the pods. A selector without labels selects nothing. */

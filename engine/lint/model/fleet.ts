@@ -9,7 +9,7 @@ import { Federation, lanesOf, type ConfigLane } from "./lane.ts";
 import { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
 import { environmentWord, exampleOfSite } from "./site.ts";
-import { known, type Source, type Where } from "./source.ts";
+import { known, type Source, type Location } from "./source.ts";
 
 export interface Fleet {
   /** In the order of their first files' paths; includes `-dev` agents. */
@@ -41,9 +41,9 @@ export interface Fleet {
   /** How many clusters of its product, by name and site, are beside the agent. Another example's are not. */
   clusterCount(agent: Agent): number;
   /** `dc1/server.hcl:4`, for a sentence. */
-  describe(where: Where): string;
+  describe(where: Location): string;
   /** The text at a place, for a fix that copies it. */
-  textAt(where: Where): string;
+  textAt(where: Location): string;
   /** All of a file, for a fix that must see what stands around a value. */
   text(path: string): string;
 }
@@ -78,7 +78,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
     const key = countedWith(lane);
     counts.set(key, (counts.get(key) ?? new Set()).add(`${lane.name}|${lane.site}`));
   }
-  const positionOf = ({ path, span }: Where): number => source(path)?.position(span.start).line ?? 1;
+  const positionOf = ({ path, span }: Location): number => source(path)?.position(span.start).line ?? 1;
   return {
     agents,
     index,

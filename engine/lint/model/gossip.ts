@@ -1,7 +1,7 @@
 /** How an agent gossips: sealed or not, and from which address. */
 import { addressRange, cidrContains, parseHostPort, type Cidr } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import type { LiteralKey } from "./gossipKey.ts";
 import { ipOfHost, isLoopbackHost, isUnspecified } from "./host.ts";
 import { known, located, type Known, type Located } from "./source.ts";
@@ -51,7 +51,7 @@ export function letsIn(joined: Agent, joiner: Agent): boolean {
   return canRead(ownSeal(joined), ownSeal(joiner));
 }
 
-const ownSeal = remembered((agent: Agent) => sealOf(agent));
+const ownSeal = memoize((agent: Agent) => sealOf(agent));
 
 /** Whether each reads what the other says, as members of one pool must. */
 export function understandEachOther(one: Agent, other: Agent): boolean {
@@ -107,13 +107,13 @@ export function advertisedAddress(agent: Agent): Located<string> | undefined {
 }
 
 /** The first bound address other than 0.0.0.0 and ::, which count only if there is no other. */
-export const boundAddress = remembered((agent: Agent): Located<string> | undefined => {
+export const boundAddress = memoize((agent: Agent): Located<string> | undefined => {
   const bound = BOUND[agent.product].flatMap((key) => firstSetting(agent, [key]) ?? []);
   return bound.find((address) => !isUnspecified(ipOfSetting(address) ?? "")) ?? bound[0];
 });
 
 /** The gossip address as a literal IP that others can reach: neither 0.0.0.0 or :: nor loopback. */
-export const reachableIp = remembered((agent: Agent): Known<string> | undefined => {
+export const reachableIp = memoize((agent: Agent): Known<string> | undefined => {
   const address = gossipAddress(agent);
   const ip = ipOfSetting(address);
   if (address === undefined || ip === undefined || isUnspecified(ip) || isLoopbackHost(ip)) return undefined;

@@ -1,9 +1,9 @@
 /** A gossip key found in a file: compared, measured, never shown. */
 import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { sha256 } from "../../base/sha256.ts";
-import { rememberedByText } from "../../base/collections.ts";
+import { memoizeByText } from "../../base/collections.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
 import type { Located, Scalar, SettingPlace } from "./source.ts";
 
@@ -35,7 +35,7 @@ export function readGossipKey(setting: Located<Scalar> | undefined): GossipKey |
 }
 
 /** Many files hold the same key. */
-const factsOf = rememberedByText(1_000, (text): Omit<LiteralKey, "kind" | "setting"> => {
+const factsOf = memoizeByText(1_000, (text): Omit<LiteralKey, "kind" | "setting"> => {
   const decoded = bytesFromBase64(text);
   return {
     identity: hex(sha256(new TextEncoder().encode(`lanekeeper gossip key text\0${text}`))),

@@ -1,6 +1,6 @@
 /** Brings hosts into one spelling, so that they can be compared. */
 import { parseIp } from "../../base/address.ts";
-import { rememberedByText } from "../../base/collections.ts";
+import { memoizeByText } from "../../base/collections.ts";
 
 /** Canonical IP literal without brackets, or a name in lower case without the dot at its end. */
 export function canonicalHost(text: string): { readonly host: string; readonly isName: boolean } {
@@ -48,7 +48,7 @@ export function isAnsweredNearby(host: string): boolean {
 }
 
 /** One fleet has few hosts and names each of them often. */
-const ipOf = rememberedByText(20_000, (text) => {
+const ipOf = memoizeByText(20_000, (text) => {
   const ip = /^[0-9a-fA-F:.[\]]+$/.test(text) ? parseIp(text) : undefined;
   return ip?.ok === true ? ip.value : undefined;
 });

@@ -1,10 +1,10 @@
 /** One entry of a join list: an address that an agent contacts to enter its pool. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { ListItem } from "./assignments.ts";
 import { looksLikeAutoJoin, readAutoJoin, type AutoJoin } from "./autoJoin.ts";
 import { canonicalHost, ipOfHost } from "./host.ts";
 import { isPlaceholderAddress, isSockaddrTemplate } from "./placeholder.ts";
-import type { SettingPlace, Where } from "./source.ts";
+import type { SettingPlace, Location } from "./source.ts";
 
 export type JoinTarget =
   /** `host` canonical as in `AgentAddress`; the port as written. */
@@ -37,7 +37,7 @@ export interface Join extends SettingPlace {
   readonly text: string;
   readonly target: JoinTarget;
   /** The whole list with its brackets; undefined if the entry is not in a list. */
-  readonly inList: Where | undefined;
+  readonly inList: Location | undefined;
 }
 
 /** Reads an item of a join list. `mustBeList`: the product wants a list here, and the file has none. */

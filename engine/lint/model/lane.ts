@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
 import type { Division } from "./clusters.ts";
-import { addTo, flattened, remembered, UnionFind } from "../../base/collections.ts";
+import { addTo, flattened, memoize, UnionFind } from "../../base/collections.ts";
 import { seedOf, type Ownership } from "./contacts.ts";
 import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";
@@ -25,7 +25,7 @@ export interface ConfigLane {
 }
 
 /** The lanes of the agents of one name. */
-export const lanesOf = remembered(({ components }: Division): readonly ConfigLane[] => {
+export const lanesOf = memoize(({ components }: Division): readonly ConfigLane[] => {
   const groups = new Map<string, Agent[]>();
   for (const [agent, component] of components)
     if (!agent.isDev) addTo(groups, `${component}|${agent.site}`, agent);
@@ -99,7 +99,7 @@ export class Federation {
 }
 
 /** Nomad has one pool for all regions, so each of its server joins counts as a WAN join. */
-const wanJoinsOf = remembered(({ product, agents }: ConfigLane) => {
+const wanJoinsOf = memoize(({ product, agents }: ConfigLane) => {
   const list = product === "nomad" ? "lan" : "wan";
   return flattened(agents, (agent) =>
     agent.joins.filter((join) => join.list === list).map((join) => ({ join, agent })),
@@ -114,13 +114,13 @@ function marksOf(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
   return lane.product === "consul" && hasMeshGateways(lane) ? [...seeds, `mesh gateways ${centre}`] : seeds;
 }
 
-const hasMeshGateways = remembered(({ agents }: ConfigLane): boolean =>
+const hasMeshGateways = memoize(({ agents }: ConfigLane): boolean =>
   agents.some(
     ({ settings }) => known(settings.scalar("connect.enable_mesh_gateway_wan_federation")) === true,
   ),
 );
 
-const primaryNames = remembered(({ servers }: ConfigLane): readonly string[] => [
+const primaryNames = memoize(({ servers }: ConfigLane): readonly string[] => [
   ...new Set(servers.flatMap(({ primary }) => known(primary)?.toLowerCase() ?? [])),
 ]);
 

@@ -5,7 +5,7 @@
  *
  * An answer is kept by the function that was asked with: that must be a constant, and read nothing but its item.
  */
-import { addTo, changeBetween, remembered } from "../../base/collections.ts";
+import { addTo, changeBetween, memoize } from "../../base/collections.ts";
 
 type MarksOf<T> = (item: T) => readonly string[];
 
@@ -22,7 +22,7 @@ const PICKED = [""];
 /** Items never change, and none is there twice. All lists that it returns are in their order. */
 export class ListIndex<T> {
   private readonly answers: WeakMap<object, Answer<T>>;
-  readonly changeSince = remembered((old: readonly T[]) => changeBetween(old, this.items));
+  readonly changeSince = memoize((old: readonly T[]) => changeBetween(old, this.items));
   private positions: Map<T | undefined, number> | undefined;
 
   constructor(

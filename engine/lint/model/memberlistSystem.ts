@@ -1,5 +1,5 @@
 /** Loki, Tempo, Mimir and Cortex side by side: which memberlist blocks are one system, which are two. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";

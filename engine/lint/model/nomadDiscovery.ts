@@ -5,7 +5,7 @@ import type { Fleet } from "./fleet.ts";
 import { haveDifferentKeys } from "./gossip.ts";
 import { isLoopbackHost } from "./host.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
-import { known, type Where } from "./source.ts";
+import { known, type Location } from "./source.ts";
 
 const DEFAULT_ADDRESS = "127.0.0.1:8500";
 const DEFAULT_SERVICE = "nomad";
@@ -18,7 +18,7 @@ export interface Registration {
   /** The agent of Consul on the server's own machine, if it asks that one and files describe it. */
   readonly local: Agent | undefined;
   readonly service: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 export function registrationsOf(fleet: Fleet): Registration[] {

@@ -1,7 +1,7 @@
 /** What two agents have to do with each other, such as sharing a machine, and how sure that is. */
 import { folderOf } from "../fileNames.ts";
 import type { Agent } from "./agent.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { boundAddress, ipOfSetting } from "./gossip.ts";
 import { isLoopbackHost, isUnspecified } from "./host.ts";
 import { known } from "./source.ts";
@@ -68,7 +68,7 @@ export function mayBeOneAgent(one: Agent, other: Agent): boolean {
 }
 
 /** Agents on one machine have a mark in common, so only agents with equal marks need to be compared. */
-export const machineMarks = remembered((agent: Agent): readonly string[] => {
+export const machineMarks = memoize((agent: Agent): readonly string[] => {
   const ip = ipOfSetting(boundAddress(agent));
   const name = agent.host === undefined ? [] : [`${agent.site}|name ${agent.host}`];
   if (ip === undefined || isUnspecified(ip)) return name;

@@ -49,11 +49,11 @@ export class Source {
     this.text = saved.replaceAll(this.lineEnd, "\n").replaceAll("\r", " ");
   }
 
-  where(start: number, end: number): Where {
+  where(start: number, end: number): Location {
     return this.at({ start, end });
   }
 
-  at(span: Span): Where {
+  at(span: Span): Location {
     const { path, offsetOf } = this;
     return { path, span: offsetOf ? { start: offsetOf(span.start), end: offsetOf(span.end) } : span };
   }
@@ -142,7 +142,7 @@ export class Source {
   }
 
   /** Stands for the file as a whole. */
-  firstLine(): Where {
+  firstLine(): Location {
     const end = this.text.indexOf("\n");
     return this.where(0, end === -1 ? this.text.length : end);
   }
@@ -157,7 +157,7 @@ function lineStarts(text: string, end = "\n"): number[] {
 export type Scalar = string | number | boolean;
 
 /** A place in a file of the workspace. */
-export interface Where {
+export interface Location {
   /** Relative to the workspace, with `/`. */
   readonly path: string;
   readonly span: Span;
@@ -166,9 +166,9 @@ export interface Where {
 /** The place of a setting: of its value, and of the whole entry, which a fix may remove. */
 export interface SettingPlace {
   /** The value itself, without quotes where there are some. */
-  readonly at: Where;
+  readonly at: Location;
   /** From the first letter of the key or flag to the end of the value. */
-  readonly entry: Where;
+  readonly entry: Location;
   /** As written: `retry_join`, `-retry-join`, `server.extraConfig › retry_join`. */
   readonly written: string;
 }
@@ -198,6 +198,6 @@ export function located<T>(value: T, { at, entry, written }: SettingPlace): Know
 }
 
 /** Whether both begin at one place: several agents may read one file. */
-export function isSamePlace(one: Where, other: Where): boolean {
+export function isSamePlace(one: Location, other: Location): boolean {
   return one.path === other.path && one.span.start === other.span.start;
 }

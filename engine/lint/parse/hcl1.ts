@@ -6,7 +6,7 @@
  * one `}` more, so that it takes `a { b = }}`.
  * Source: hashicorp/hcl v1.0.0, hcl/parser/parser.go, decoder.go.
  */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { Hcl1Lexer } from "./hcl1Lexer.ts";
 import { heredocValue, numberValue, unquote } from "./hcl1Literals.ts";
 import { parseJsonConfig } from "./json.ts";

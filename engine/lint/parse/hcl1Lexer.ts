@@ -2,7 +2,7 @@
  * The lexer of HCL 1; it collects comments separately. A word that the original refuses is reported, but still gets a
  * kind, so that the parser can go on. Source: hashicorp/hcl v1.0.0, hcl/scanner/scanner.go.
  */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { isDecimal, isHexadecimal, isLetter, isNamePart, isWhitespace } from "./hcl1Literals.ts";
 import type { Comment, Problems } from "./tree.ts";
 

@@ -3,7 +3,7 @@
  * problems, because Go refuses a file with them.
  */
 import { createScanner, type JSONScanner } from "jsonc-parser";
-import { say, t, textOf, type Words } from "../../base/sentence.ts";
+import { msg, t, textOf, type Message } from "../../base/message.ts";
 import {
   Problems,
   shortened,
@@ -40,14 +40,14 @@ const BLANK = 15;
 const END = 17;
 
 const DEPTH_MAX = 200;
-const SCAN_ERRORS: readonly Words[] = [
+const SCAN_ERRORS: readonly Message[] = [
   "",
-  say`This comment has no */ at its end.`,
-  say`This string has no closing quote.`,
-  say`This number is not complete.`,
-  say`After \\u four hexadecimal digits are expected.`,
-  say`JSON knows no such escape; a backslash itself is \\\\.`,
-  say`A string can't hold this character; write it as an escape.`,
+  msg`This comment has no */ at its end.`,
+  msg`This string has no closing quote.`,
+  msg`This number is not complete.`,
+  msg`After \\u four hexadecimal digits are expected.`,
+  msg`JSON knows no such escape; a backslash itself is \\\\.`,
+  msg`A string can't hold this character; write it as an escape.`,
 ];
 
 /** Reads one JSON object. */
@@ -255,7 +255,7 @@ class JsonParser {
     return { start: this.start, end: this.end };
   }
 
-  private problem(message: Words): void {
+  private problem(message: Message): void {
     this.problems.add(textOf(message), this.start, this.end);
   }
 }

@@ -16,7 +16,7 @@ import {
   type Scalar,
   type YAMLMap,
 } from "yaml";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import {
   Problems,
   type Comment,

@@ -1,5 +1,5 @@
 /** What every format is made from: the findings of a run, and what is known about the rules behind them. */
-import type { Words } from "../../base/sentence.ts";
+import type { Message } from "../../base/message.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
 
@@ -7,7 +7,7 @@ import { addTo } from "../../base/collections.ts";
 export interface ReportedRule {
   readonly id: string;
   readonly code: string;
-  readonly summary: Words;
+  readonly summary: Message;
   readonly severity: Severity;
   /** The rule's page in Markdown, where there is one. */
   readonly page?: string | undefined;

@@ -8,7 +8,7 @@ import type {
   ReportingDescriptor,
   Result as SarifResult,
 } from "sarif";
-import { t, textOf } from "../../base/sentence.ts";
+import { t, textOf } from "../../base/message.ts";
 import type { LintFinding, FindingPlace, Fix, Severity } from "../finding.ts";
 import type { LintReport, ReportedRule } from "./report.ts";
 

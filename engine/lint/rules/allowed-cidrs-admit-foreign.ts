@@ -1,6 +1,6 @@
 /** GM602: an allow list that lets the other datacenter in as well. */
 import { ipToBytes } from "../../base/address.ts";
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterOf, type Agent, type AgentAddress } from "../model/agent.ts";
 import {
   allowListOf,
@@ -11,7 +11,7 @@ import {
 } from "../model/allowList.ts";
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
 
 const KEY = "serf_lan_allowed_cidrs";
@@ -19,7 +19,7 @@ const KEY = "serf_lan_allowed_cidrs";
 export const allowedCidrsAdmitForeign: Rule = {
   code: "GM602",
   id: "allowed-cidrs-admit-foreign",
-  summary: say`The LAN allow list lets in another datacenter, or any address`,
+  summary: msg`The LAN allow list lets in another datacenter, or any address`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
@@ -58,7 +58,7 @@ function* reportsOf(entry: AllowListEntry, fleet: Fleet, foreign: Foreigner | un
 
 interface Foreigner {
   readonly ip: string;
-  readonly at: Where;
+  readonly at: Location;
   readonly bytes: Uint8Array;
   readonly cluster: string;
 }

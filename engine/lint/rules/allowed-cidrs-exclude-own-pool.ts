@@ -1,5 +1,5 @@
 /** GM601: an allow list that shuts out those it is meant to let in. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import {
@@ -12,13 +12,13 @@ import {
 } from "../model/allowList.ts";
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { reachableIp } from "../model/gossip.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
 
 export const allowedCidrsExcludeOwnPool: Rule = {
   code: "GM601",
   id: "allowed-cidrs-exclude-own-pool",
-  summary: say`The LAN allow list locks out members of this agent's datacenter`,
+  summary: msg`The LAN allow list locks out members of this agent's datacenter`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -37,7 +37,7 @@ export const allowedCidrsExcludeOwnPool: Rule = {
 interface Expected {
   readonly ip: string;
   readonly what: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 function* reportsOf(

@@ -1,5 +1,5 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin, clusterNoun, type Agent } from "../model/agent.ts";
 import { dependsOnPlace, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -11,7 +11,7 @@ import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 export const autoJoinSelectorShared: Rule = {
   code: "GM503",
   id: "auto-join-selector-shared",
-  summary: say`Two datacenters use the same LAN auto-join selector`,
+  summary: msg`Two datacenters use the same LAN auto-join selector`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

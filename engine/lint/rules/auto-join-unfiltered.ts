@@ -1,5 +1,5 @@
 /** GM501: a provider string that finds more machines than those of one pool. */
-import { listed, say, t } from "../../base/sentence.ts";
+import { listed, msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { isKnownProvider, missingSelectors, type AutoJoin } from "../model/autoJoin.ts";
@@ -10,7 +10,7 @@ import type { Report, Rule, Texts } from "../rule.ts";
 export const autoJoinUnfiltered: Rule = {
   code: "GM501",
   id: "auto-join-unfiltered",
-  summary: say`An auto-join string has no filter, or can't work`,
+  summary: msg`An auto-join string has no filter, or can't work`,
   severity: "error",
   scope: "agent",
   *check({ joins, product }, texts) {

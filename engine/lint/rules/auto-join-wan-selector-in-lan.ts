@@ -1,16 +1,16 @@
 /** GM504: the selector that finds the servers of all datacenters, in a LAN list. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin } from "../model/agent.ts";
 import { isIncomparable } from "../model/autoJoin.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const autoJoinWanSelectorInLan: Rule = {
   code: "GM504",
   id: "auto-join-wan-selector-in-lan",
-  summary: say`A LAN join list uses the WAN pool's selector`,
+  summary: msg`A LAN join list uses the WAN pool's selector`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -34,8 +34,8 @@ export const autoJoinWanSelectorInLan: Rule = {
 };
 
 /** Selectors of WAN lists, each with its first use; empty while the workspace knows one datacenter only. */
-export const wanSelectors = remembered(({ index, lanes }: Fleet): ReadonlyMap<string, Where> => {
-  const found = new Map<string, Where>();
+export const wanSelectors = memoize(({ index, lanes }: Fleet): ReadonlyMap<string, Location> => {
+  const found = new Map<string, Location>();
   const datacenters = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   for (const { product, isDev, joins } of index.those(hasAutoJoin)) {
     if (product !== "consul" || isDev) continue;

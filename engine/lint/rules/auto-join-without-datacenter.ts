@@ -1,5 +1,5 @@
 /** GM502: a selector that would find the next datacenter's machines just as well. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin, type Agent } from "../model/agent.ts";
 import {
   isIncomparable,
@@ -17,7 +17,7 @@ import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 export const autoJoinWithoutDatacenter: Rule = {
   code: "GM502",
   id: "auto-join-without-datacenter",
-  summary: say`A LAN auto-join selector doesn't name the datacenter`,
+  summary: msg`A LAN auto-join selector doesn't name the datacenter`,
   severity: "information",
   scope: "fleet",
   *check(fleet) {

@@ -1,5 +1,5 @@
 /** GM305: servers that wait for different numbers of servers. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
@@ -10,7 +10,7 @@ import type { Rule } from "../rule.ts";
 export const bootstrapExpectMismatch: Rule = {
   code: "GM305",
   id: "bootstrap-expect-mismatch",
-  summary: say`Servers of one datacenter expect different numbers of servers`,
+  summary: msg`Servers of one datacenter expect different numbers of servers`,
   severity: "error",
   scope: "lane",
   *check(lane, fleet) {

@@ -1,15 +1,15 @@
 /** GM701: two agents of one machine keep their state in one place. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
-import { addTo, remembered } from "../../base/collections.ts";
+import { addTo, memoize } from "../../base/collections.ts";
 import { machineMarks, machineRelation } from "../model/relation.ts";
-import { known, type Where } from "../model/source.ts";
+import { known, type Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const dataDirShared: Rule = {
   code: "GM701",
   id: "data-dir-shared",
-  summary: say`Two agents on one host use the same data directory`,
+  summary: msg`Two agents on one host use the same data directory`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -33,10 +33,10 @@ export const dataDirShared: Rule = {
 interface StatePlace {
   readonly agent: Agent;
   readonly directory: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
-const statePlaces = remembered((agent: Agent): StatePlace[] => {
+const statePlaces = memoize((agent: Agent): StatePlace[] => {
   const setting = agent.settings.scalar(agent.product === "serf" ? "snapshot_path" : "data_dir");
   const directory = known(setting) ?? (setting === undefined ? DEFAULT_IN_IMAGE[agent.product] : undefined);
   if (agent.isDev || directory === undefined || directory === "") return [];

@@ -1,5 +1,5 @@
 /** GM301: datacenter names that Consul rejects or rewrites. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
 import type { Known } from "../model/source.ts";
@@ -8,7 +8,7 @@ import type { Report, Rule, Texts } from "../rule.ts";
 export const datacenterNameForm: Rule = {
   code: "GM301",
   id: "datacenter-name-form",
-  summary: say`Consul rejects or rewrites this datacenter name`,
+  summary: msg`Consul rejects or rewrites this datacenter name`,
   severity: "error",
   scope: "agent",
   *check(agent, texts) {

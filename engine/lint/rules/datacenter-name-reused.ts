@@ -1,5 +1,5 @@
 /** GM104: two clusters that nothing connects, under one name. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterNoun, clusterPlace, PRODUCT_NAME, type Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -12,7 +12,7 @@ import type { Rule } from "../rule.ts";
 export const datacenterNameReused: Rule = {
   code: "GM104",
   id: "datacenter-name-reused",
-  summary: say`Two separate clusters have the same datacenter name`,
+  summary: msg`Two separate clusters have the same datacenter name`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

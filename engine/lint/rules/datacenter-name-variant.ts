@@ -1,8 +1,8 @@
 /** GM302: two spellings of one datacenter name. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Known } from "../model/source.ts";
@@ -11,7 +11,7 @@ import type { Rule } from "../rule.ts";
 export const datacenterNameVariant: Rule = {
   code: "GM302",
   id: "datacenter-name-variant",
-  summary: say`One datacenter name is spelled in two ways`,
+  summary: msg`One datacenter name is spelled in two ways`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
@@ -63,7 +63,7 @@ function spellingMarks({ product, site, cluster, isDev }: Agent): string[] {
   return [`${product}|${site}|${cluster.setting.value}`];
 }
 
-const spellingOf = remembered((agents: readonly Agent[]): Spelling[] => {
+const spellingOf = memoize((agents: readonly Agent[]): Spelling[] => {
   const uses = agents.flatMap(({ cluster }) => (cluster.kind === "named" ? [cluster.setting] : []));
   const [[agent], [first]] = [agents, uses];
   if (agent === undefined || first === undefined) return [];

@@ -1,5 +1,5 @@
 /** GM107: an agent for trying things out that joins a real cluster. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { removeJoin } from "../edits.ts";
 import { agentName, clusterNoun, clusterOf } from "../model/agent.ts";
 import { letsIn } from "../model/gossip.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const devAgentJoinsCluster: Rule = {
   code: "GM107",
   id: "dev-agent-joins-cluster",
-  summary: say`An agent started with -dev joins a real cluster as a server`,
+  summary: msg`An agent started with -dev joins a real cluster as a server`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

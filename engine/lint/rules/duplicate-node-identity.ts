@@ -1,5 +1,5 @@
 /** GM303: two agents that their cluster takes for one. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -10,7 +10,7 @@ import type { Rule } from "../rule.ts";
 export const duplicateNodeIdentity: Rule = {
   code: "GM303",
   id: "duplicate-node-identity",
-  summary: say`Two agents of one cluster have the same node name or node ID`,
+  summary: msg`Two agents of one cluster have the same node name or node ID`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

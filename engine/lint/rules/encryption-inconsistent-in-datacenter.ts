@@ -1,16 +1,16 @@
 /** GM402: one pool, several keys. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { copyKey } from "../edits.ts";
 import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import type { SettingPlace, Where } from "../model/source.ts";
+import type { SettingPlace, Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionInconsistentInDatacenter: Rule = {
   code: "GM402",
   id: "encryption-inconsistent-in-datacenter",
-  summary: say`Agents of one LAN pool have different gossip keys, or only some have one`,
+  summary: msg`Agents of one LAN pool have different gossip keys, or only some have one`,
   severity: "error",
   scope: "lane",
   *check(lane, fleet) {
@@ -57,7 +57,7 @@ interface KeyUse {
   readonly identity: string;
   readonly fingerprint: string;
   readonly setting: SettingPlace | undefined;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** `gossip-key-invalid` reports unusable keys. A missing key counts only if the agent's whole config is known. */

@@ -1,5 +1,5 @@
 /** GM404: a federation whose datacenters cannot decrypt each other's gossip. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { copyKey } from "../edits.ts";
 import { clusterOf, clusterPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
@@ -9,7 +9,7 @@ import type { Rule } from "../rule.ts";
 export const encryptionKeyDiffersInFederation: Rule = {
   code: "GM404",
   id: "encryption-key-differs-in-federation",
-  summary: say`Federated datacenters have different gossip keys`,
+  summary: msg`Federated datacenters have different gossip keys`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

@@ -1,7 +1,7 @@
 /** GM403: one key for clusters that have nothing to do with each other. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { isSerf, clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";
@@ -12,7 +12,7 @@ import type { Rule } from "../rule.ts";
 export const encryptionKeySharedByUnrelatedClusters: Rule = {
   code: "GM403",
   id: "encryption-key-shared-by-unrelated-clusters",
-  summary: say`Clusters that aren't federated have the same gossip key`,
+  summary: msg`Clusters that aren't federated have the same gossip key`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
@@ -94,6 +94,4 @@ function mayBeFederated({ product, servers }: ConfigLane, fleet: Fleet): boolean
   );
 }
 
-const keyOf = remembered(({ servers }: ConfigLane) =>
-  servers.map(usableKey).find((key) => key !== undefined),
-);
+const keyOf = memoize(({ servers }: ConfigLane) => servers.map(usableKey).find((key) => key !== undefined));

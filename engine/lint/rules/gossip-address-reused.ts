@@ -1,5 +1,5 @@
 /** GM604: two clusters claim one gossip address. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -11,7 +11,7 @@ import type { Report, Rule } from "../rule.ts";
 export const gossipAddressReused: Rule = {
   code: "GM604",
   id: "gossip-address-reused",
-  summary: say`Agents of two clusters have the same gossip address`,
+  summary: msg`Agents of two clusters have the same gossip address`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

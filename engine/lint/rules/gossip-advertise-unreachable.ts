@@ -1,5 +1,5 @@
 /** GM605: the agent tells its peers an address at which they find themselves. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { BRIDGED } from "../sources/containers.ts";
 import { setValue } from "../edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
@@ -13,7 +13,7 @@ import type { Report, Rule, Texts } from "../rule.ts";
 export const gossipAdvertiseUnreachable: Rule = {
   code: "GM605",
   id: "gossip-advertise-unreachable",
-  summary: say`The agent advertises an address that other members can't reach`,
+  summary: msg`The agent advertises an address that other members can't reach`,
   severity: "warning",
   scope: "agent",
   *check(agent, texts) {

@@ -1,5 +1,5 @@
 /** GM401: a cluster whose gossip anybody may join. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { MISPLACED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
@@ -11,7 +11,7 @@ import type { Rule } from "../rule.ts";
 export const gossipEncryptionMissing: Rule = {
   code: "GM401",
   id: "gossip-encryption-missing",
-  summary: say`A server has no gossip key`,
+  summary: msg`A server has no gossip key`,
   severity: "information",
   scope: "fleet",
   *check(fleet) {

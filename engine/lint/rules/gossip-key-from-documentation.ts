@@ -1,11 +1,11 @@
 /** GM407: a key that everybody knows. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Rule } from "../rule.ts";
 
 export const gossipKeyFromDocumentation: Rule = {
   code: "GM407",
   id: "gossip-key-from-documentation",
-  summary: say`The gossip key is copied from public documentation`,
+  summary: msg`The gossip key is copied from public documentation`,
   severity: "warning",
   scope: "agent",
   *check(agent) {

@@ -1,5 +1,5 @@
 /** GM406: a key that no agent can use. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { rename } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import { keyPlace, type Agent, type GossipProduct } from "../model/agent.ts";
@@ -9,7 +9,7 @@ import type { Rule, Texts } from "../rule.ts";
 export const gossipKeyInvalid: Rule = {
   code: "GM406",
   id: "gossip-key-invalid",
-  summary: say`The gossip key is invalid, or has the name of another product's setting`,
+  summary: msg`The gossip key is invalid, or has the name of another product's setting`,
   severity: "error",
   scope: "agent",
   *check(agent, texts) {

@@ -1,5 +1,5 @@
 /** GM405: gossip without encryption is accepted or sent. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { removeEntry } from "../edits.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -10,7 +10,7 @@ import type { Report, Rule } from "../rule.ts";
 export const gossipVerificationOff: Rule = {
   code: "GM405",
   id: "gossip-verification-off",
-  summary: say`Gossip encryption isn't verified`,
+  summary: msg`Gossip encryption isn't verified`,
   severity: "warning",
   scope: "joins",
   check: reportsOf,
@@ -57,11 +57,11 @@ function refuserOf(agent: Agent, { contacts }: Fleet): Agent | undefined {
 const EFFECTS = [
   [
     "encrypt_verify_incoming",
-    say`\`encrypt_verify_incoming = false\` takes in agents that do not encrypt their gossip.`,
+    msg`\`encrypt_verify_incoming = false\` takes in agents that do not encrypt their gossip.`,
   ],
   [
     "encrypt_verify_outgoing",
-    say`\`encrypt_verify_outgoing = false\` sends gossip that is not encrypted, which a cluster without a key takes in.`,
+    msg`\`encrypt_verify_outgoing = false\` sends gossip that is not encrypted, which a cluster without a key takes in.`,
   ],
 ] as const;
 

@@ -1,5 +1,5 @@
 /** GM103: an agent that joins others under the default name. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { addBefore } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import { keyPlace, type Agent } from "../model/agent.ts";
@@ -12,7 +12,7 @@ import type { Rule } from "../rule.ts";
 export const implicitDatacenterJoin: Rule = {
   code: "GM103",
   id: "implicit-datacenter-join",
-  summary: say`An agent that joins others sets no datacenter`,
+  summary: msg`An agent that joins others sets no datacenter`,
   severity: "warning",
   scope: "joins",
   *check(agent, fleet) {

@@ -1,5 +1,5 @@
 /** GM212: a join entry that no agent can read as it is meant. */
-import { say, series, t } from "../../base/sentence.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { replaceJoin } from "../edits.ts";
 import { ipOfHost } from "../model/host.ts";
 import type { Fix } from "../finding.ts";
@@ -9,7 +9,7 @@ import type { Rule, Texts } from "../rule.ts";
 export const joinAddressMalformed: Rule = {
   code: "GM212",
   id: "join-address-malformed",
-  summary: say`A join address is malformed`,
+  summary: msg`A join address is malformed`,
   severity: "error",
   scope: "agent",
   *check(agent, texts) {

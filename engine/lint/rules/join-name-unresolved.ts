@@ -1,11 +1,11 @@
 /** GM213: a join address whose name has no address. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Rule } from "../rule.ts";
 
 export const joinNameUnresolved: Rule = {
   code: "GM213",
   id: "join-name-unresolved",
-  summary: say`A join address doesn't resolve`,
+  summary: msg`A join address doesn't resolve`,
   severity: "warning",
   scope: "joins",
   *check({ joins }, { settings }) {

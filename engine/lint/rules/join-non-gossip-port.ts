@@ -1,5 +1,5 @@
 /** GM211: a join to a port that serves no gossip. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setPort } from "../edits.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { portOf, type Join } from "../model/join.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const joinNonGossipPort: Rule = {
   code: "GM211",
   id: "join-non-gossip-port",
-  summary: say`A join address uses an RPC, HTTP, DNS, or gRPC port`,
+  summary: msg`A join address uses an RPC, HTTP, DNS, or gRPC port`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

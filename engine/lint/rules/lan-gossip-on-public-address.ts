@@ -1,5 +1,5 @@
 /** GM606: the LAN pool on an address that the whole Internet can call. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { rename } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -18,7 +18,7 @@ import type { Report, Rule, Texts } from "../rule.ts";
 export const lanGossipOnPublicAddress: Rule = {
   code: "GM606",
   id: "lan-gossip-on-public-address",
-  summary: say`LAN gossip uses a public address`,
+  summary: msg`LAN gossip uses a public address`,
   severity: "warning",
   scope: "agent",
   *check(agent, texts) {

@@ -1,5 +1,5 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, clusterOf, clusterPlace, isSpellingVariant, type Agent } from "../model/agent.ts";
@@ -11,7 +11,7 @@ import type { Rule } from "../rule.ts";
 export const lanJoinOtherDatacenter: Rule = {
   code: "GM101",
   id: "lan-join-other-datacenter",
-  summary: say`A LAN join address belongs to an agent of another datacenter`,
+  summary: msg`A LAN join address belongs to an agent of another datacenter`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

@@ -1,17 +1,17 @@
 /** GM106: a LAN join into another environment, which nothing but the network may hold. */
-import { joined, say, t, textOf } from "../../base/sentence.ts";
+import { joinMessages, msg, t, textOf } from "../../base/message.ts";
 import { clusterNoun, clusterOf } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { letsIn } from "../model/gossip.ts";
 import { areTwoEnvironments } from "../model/site.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinOtherEnvironment: Rule = {
   code: "GM106",
   id: "lan-join-other-environment",
-  summary: say`A LAN join address belongs to another environment, and can merge the two`,
+  summary: msg`A LAN join address belongs to another environment, and can merge the two`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
@@ -25,12 +25,12 @@ export const lanJoinOtherEnvironment: Rule = {
       yield {
         at: join.at,
         message: textOf(
-          joined([
-            say`\`${join.text}\` is ${what} of ${other.site} (${fleet.describe(at)}).`,
+          joinMessages([
+            msg`\`${join.text}\` is ${what} of ${other.site} (${fleet.describe(at)}).`,
             whyOne(crossing),
             agent.product === "nomad"
-              ? say`If ${agent.site} can reach it, the two merge into one pool. Use an address of this environment.`
-              : say`If ${agent.site} can reach it, the two merge into one cluster. Use an address of this environment.`,
+              ? msg`If ${agent.site} can reach it, the two merge into one pool. Use an address of this environment.`
+              : msg`If ${agent.site} can reach it, the two merge into one cluster. Use an address of this environment.`,
           ]),
         ),
         related: [{ at, message: t`${what} of ${other.site}` }],
@@ -52,7 +52,7 @@ function whyOne({ agent, other }: Crossing): string {
   return name === undefined ? "" : t`The ${clusterNoun(agent.product)} there is called "${name}" too.`;
 }
 
-function placeBehind({ join, other, isDescribed }: Crossing, fleet: Fleet): { what: string; at: Where } {
+function placeBehind({ join, other, isDescribed }: Crossing, fleet: Fleet): { what: string; at: Location } {
   const { target } = join;
   const host = target.kind === "host" ? target.host : undefined;
   const address = other.addresses.find((one) => one.host === host);

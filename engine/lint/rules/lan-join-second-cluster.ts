@@ -1,5 +1,5 @@
 /** GM105: a LAN join that links two clusters which nothing else keeps apart. */
-import { listed, say, t, type Words } from "../../base/sentence.ts";
+import { listed, msg, t, type Message } from "../../base/message.ts";
 import { removeJoin } from "../edits.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import { expectedServers, type Crossing } from "../model/clusters.ts";
@@ -12,7 +12,7 @@ import type { Rule } from "../rule.ts";
 export const lanJoinSecondCluster: Rule = {
   code: "GM105",
   id: "lan-join-second-cluster",
-  summary: say`A LAN join address merges two clusters with the same name, or without one`,
+  summary: msg`A LAN join address merges two clusters with the same name, or without one`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -70,6 +70,6 @@ function coreOf(agent: Agent, fleet: Fleet): readonly Agent[] {
   return fleet.clusters.of(agent).agents.filter(({ isServer }) => isServer === true);
 }
 
-function namesOf(agents: readonly Agent[] = []): Words {
-  return agents.length === 0 ? say`the others` : listed(agents.map(agentName));
+function namesOf(agents: readonly Agent[] = []): Message {
+  return agents.length === 0 ? msg`the others` : listed(agents.map(agentName));
 }

@@ -1,7 +1,7 @@
 /** GM102: one LAN seed for two datacenters. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { remembered, addTo } from "../../base/collections.ts";
+import { memoize, addTo } from "../../base/collections.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { NameRecord } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -13,7 +13,7 @@ import type { Report, Rule } from "../rule.ts";
 export const lanJoinSharedSeed: Rule = {
   code: "GM102",
   id: "lan-join-shared-seed",
-  summary: say`Agents of two datacenters have the same LAN join address`,
+  summary: msg`Agents of two datacenters have the same LAN join address`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -107,9 +107,7 @@ function seedMarks(agent: Agent): string[] {
   return usesOf(agent).map(([mark]) => mark);
 }
 
-const areOfSeveralClusters = remembered(
-  (agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1,
-);
+const areOfSeveralClusters = memoize((agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1);
 
 /** Servers of Nomad's regions share one pool on purpose; their clients' lists are what must differ. */
 function isComparable(join: Join, agent: Agent, fleet: Fleet): boolean {

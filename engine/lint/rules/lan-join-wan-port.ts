@@ -1,5 +1,5 @@
 /** GM201: a LAN join to the WAN port. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -10,7 +10,7 @@ import type { Rule } from "../rule.ts";
 export const lanJoinWanPort: Rule = {
   code: "GM201",
   id: "lan-join-wan-port",
-  summary: say`A LAN join address has the WAN gossip port`,
+  summary: msg`A LAN join address has the WAN gossip port`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

@@ -1,5 +1,5 @@
 /** GM1004: a join list that names another system's members. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -19,7 +19,7 @@ import type { Report, Rule } from "../rule.ts";
 export const memberlistJoinOtherSystem: Rule = {
   code: "GM1004",
   id: "memberlist-join-other-system",
-  summary: say`A memberlist join list has an address of another system`,
+  summary: msg`A memberlist join list has an address of another system`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

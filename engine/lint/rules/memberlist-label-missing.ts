@@ -1,5 +1,5 @@
 /** GM1001: a memberlist block without the label that tells its pool from others. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { addYamlSettings, setValue } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -18,7 +18,7 @@ import type { Report, Rule } from "../rule.ts";
 export const memberlistLabelMissing: Rule = {
   code: "GM1001",
   id: "memberlist-label-missing",
-  summary: say`A memberlist block of Loki, Tempo, Mimir, or Cortex has no \`cluster_label\``,
+  summary: msg`A memberlist block of Loki, Tempo, Mimir, or Cortex has no \`cluster_label\``,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

@@ -1,5 +1,5 @@
 /** GM1002: one label for two systems, which separates them no better than none. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import {
   areTwoSystems,
   clusterLabel,
@@ -12,7 +12,7 @@ import type { Rule } from "../rule.ts";
 export const memberlistLabelShared: Rule = {
   code: "GM1002",
   id: "memberlist-label-shared",
-  summary: say`Two systems have the same \`cluster_label\``,
+  summary: msg`Two systems have the same \`cluster_label\``,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

@@ -1,5 +1,5 @@
 /** GM1003: a label that is sent and never checked. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { clusterLabel } from "../model/memberlistSystem.ts";
 import { known } from "../model/source.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const memberlistLabelVerificationOff: Rule = {
   code: "GM1003",
   id: "memberlist-label-verification-off",
-  summary: say`Cluster labels aren't verified`,
+  summary: msg`Cluster labels aren't verified`,
   severity: "warning",
   scope: "agent",
   *check(agent, texts) {

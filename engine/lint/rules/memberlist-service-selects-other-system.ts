@@ -1,5 +1,5 @@
 /** GM1005: a headless service that answers with the pods of two systems. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { selects, type HeadlessService, type LabelledPods } from "../model/facts.ts";
 import { capitalised } from "../model/memberlistSystem.ts";
 import type { Rule } from "../rule.ts";
@@ -7,7 +7,7 @@ import type { Rule } from "../rule.ts";
 export const memberlistServiceSelectsOtherSystem: Rule = {
   code: "GM1005",
   id: "memberlist-service-selects-other-system",
-  summary: say`A headless gossip service selects the pods of two systems`,
+  summary: msg`A headless gossip service selects the pods of two systems`,
   severity: "error",
   scope: "fleet",
   *check({ headlessServices, labelledPods }) {

@@ -1,5 +1,5 @@
 /** GM304: node names that look like members of the WAN pool. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
@@ -7,7 +7,7 @@ import type { Rule } from "../rule.ts";
 export const nodeNameWithDot: Rule = {
   code: "GM304",
   id: "node-name-with-dot",
-  summary: say`A node name contains a dot`,
+  summary: msg`A node name contains a dot`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

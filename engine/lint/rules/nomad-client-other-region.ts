@@ -1,11 +1,11 @@
 /** GM901: a Nomad client that registers in the wrong region. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Rule } from "../rule.ts";
 
 export const nomadClientOtherRegion: Rule = {
   code: "GM901",
   id: "nomad-client-other-region",
-  summary: say`A Nomad client joins servers of another region`,
+  summary: msg`A Nomad client joins servers of another region`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

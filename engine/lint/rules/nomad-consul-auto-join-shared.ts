@@ -1,5 +1,5 @@
 /** GM904: two Nomad clusters that find each other in one Consul. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import { meets, registrationsOf } from "../model/nomadDiscovery.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const nomadConsulAutoJoinShared: Rule = {
   code: "GM904",
   id: "nomad-consul-auto-join-shared",
-  summary: say`Two Nomad clusters can find each other through Consul`,
+  summary: msg`Two Nomad clusters can find each other through Consul`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

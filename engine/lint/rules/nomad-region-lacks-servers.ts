@@ -1,5 +1,5 @@
 /** GM905: servers that wait for each other, each in a region of its own. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { isNomad, clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const nomadRegionLacksServers: Rule = {
   code: "GM905",
   id: "nomad-region-lacks-servers",
-  summary: say`A Nomad server waits for servers that are in other regions`,
+  summary: msg`A Nomad server waits for servers that are in other regions`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

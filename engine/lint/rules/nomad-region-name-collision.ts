@@ -1,5 +1,5 @@
 /** GM902: two Nomad clusters of one region name that are about to meet. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
@@ -13,7 +13,7 @@ const DEFAULT_REGION = "global";
 export const nomadRegionNameCollision: Rule = {
   code: "GM902",
   id: "nomad-region-name-collision",
-  summary: say`Two Nomad clusters with the same region name join each other`,
+  summary: msg`Two Nomad clusters with the same region name join each other`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

@@ -1,17 +1,17 @@
 /** GM307: a federation that disagrees about its primary. */
-import { say, t, type Words } from "../../base/sentence.ts";
+import { msg, t, type Message } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { clusterPlace, type Agent } from "../model/agent.ts";
-import { remembered, majorityOf } from "../../base/collections.ts";
+import { memoize, majorityOf } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const primaryDatacenterMismatch: Rule = {
   code: "GM307",
   id: "primary-datacenter-mismatch",
-  summary: say`Servers of one federation name different primary datacenters`,
+  summary: msg`Servers of one federation name different primary datacenters`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -53,13 +53,13 @@ export const primaryDatacenterMismatch: Rule = {
   },
 };
 
-const WORD: Readonly<Partial<Record<Agent["product"], Words>>> = { nomad: say`(authoritative) region` };
+const WORD: Readonly<Partial<Record<Agent["product"], Message>>> = { nomad: msg`(authoritative) region` };
 
 interface Opinion {
   readonly server: Agent;
   readonly primary: string;
   readonly isExplicit: boolean;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** Consul's default is the own datacenter; Nomad's authoritative region has no default. */
@@ -96,7 +96,7 @@ function joinsDissenter({ server, primary }: Opinion, heard: readonly Opinion[],
 function* unknownPrimaries({
   lanes,
   index,
-}: Fleet): Generator<{ at: Where; message: string; severity: "information" }> {
+}: Fleet): Generator<{ at: Location; message: string; severity: "information" }> {
   const names = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   if (names.size < 2) return;
   for (const { primary } of index.those(hasPrimary)) {
@@ -110,10 +110,10 @@ function hasPrimary({ product, isDev, primary }: Agent): boolean {
   return product === "consul" && !isDev && primary !== undefined;
 }
 
-const opinionsOf = remembered((lane: ConfigLane) =>
+const opinionsOf = memoize((lane: ConfigLane) =>
   lane.servers.flatMap((server) => opinionOf(server, lane) ?? []),
 );
 
-const namesPrimary = remembered(({ servers }: ConfigLane) =>
+const namesPrimary = memoize(({ servers }: ConfigLane) =>
   servers.some(({ primary }) => primary?.known === true),
 );

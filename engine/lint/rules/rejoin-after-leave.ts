@@ -1,5 +1,5 @@
 /** GM702: an agent that goes back to where it came from. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { removeEntry } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const rejoinAfterLeave: Rule = {
   code: "GM702",
   id: "rejoin-after-leave",
-  summary: say`The agent rejoins its previous cluster even after it has left`,
+  summary: msg`The agent rejoins its previous cluster even after it has left`,
   severity: "information",
   scope: "agent",
   *check(agent, texts) {

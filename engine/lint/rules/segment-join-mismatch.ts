@@ -1,5 +1,5 @@
 /** GM607: a client of a network segment joins another segment's port. */
-import { either, say, t } from "../../base/sentence.ts";
+import { either, msg, t } from "../../base/message.ts";
 import { setPort } from "../edits.ts";
 import { segmentsOf, type Agent } from "../model/agent.ts";
 import { agentsOfDatacenter, type Fleet } from "../model/fleet.ts";
@@ -12,7 +12,7 @@ const DEFAULT_PORT = 8301;
 export const segmentJoinMismatch: Rule = {
   code: "GM607",
   id: "segment-join-mismatch",
-  summary: say`A client of a network segment joins another segment's port`,
+  summary: msg`A client of a network segment joins another segment's port`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

@@ -1,5 +1,5 @@
 /** GM801: one mDNS name in two Serf clusters. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { isSerf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
@@ -12,7 +12,7 @@ const GENERIC = new Set(["serf", "cluster", "default", "test", "dev"]);
 export const serfDiscoverShared: Rule = {
   code: "GM801",
   id: "serf-discover-shared",
-  summary: say`Different Serf clusters have the same mDNS name`,
+  summary: msg`Different Serf clusters have the same mDNS name`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

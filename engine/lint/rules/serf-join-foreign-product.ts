@@ -1,5 +1,5 @@
 /** GM803: Serf, Consul and Nomad speak one protocol, so an agent of one can join another's pool. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { LAN_PORT, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
@@ -16,7 +16,7 @@ const GOSSIP_PORTS: ReadonlyMap<number, GossipProduct> = new Map([
 export const serfJoinForeignProduct: Rule = {
   code: "GM803",
   id: "serf-join-foreign-product",
-  summary: say`An agent joins the pool of another product`,
+  summary: msg`An agent joins the pool of another product`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

@@ -1,5 +1,5 @@
 /** GM205: gossip ports that get in each other's way. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Known, Scalar } from "../model/source.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const serfPortsConflict: Rule = {
   code: "GM205",
   id: "serf-ports-conflict",
-  summary: say`The LAN and WAN gossip ports are equal, or one is the other's default`,
+  summary: msg`The LAN and WAN gossip ports are equal, or one is the other's default`,
   severity: "error",
   scope: "agent",
   *check(agent, texts) {

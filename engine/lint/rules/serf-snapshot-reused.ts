@@ -1,5 +1,5 @@
 /** GM802: a Serf snapshot that outlives the cluster it was taken of. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { machineRelation } from "../model/relation.ts";
 import { snapshotPaths } from "../model/snapshot.ts";
@@ -9,7 +9,7 @@ import type { Rule } from "../rule.ts";
 export const serfSnapshotReused: Rule = {
   code: "GM802",
   id: "serf-snapshot-reused",
-  summary: say`A Serf snapshot can bring an agent back to another cluster`,
+  summary: msg`A Serf snapshot can bring an agent back to another cluster`,
   severity: "warning",
   scope: "fleet",
   *check(fleet) {

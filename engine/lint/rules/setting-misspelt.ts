@@ -1,16 +1,16 @@
 /** GM308: an unknown key that resembles a setting which decides who is in a pool. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { CONSUL, SERF } from "../sources/productKeys.ts";
 import { nearest } from "../config/ruleNames.ts";
 import { rename } from "../edits.ts";
 import { keyPlace, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
-import { rememberedByText } from "../../base/collections.ts";
+import { memoizeByText } from "../../base/collections.ts";
 import type { Rule } from "../rule.ts";
 
 export const settingMisspelt: Rule = {
   code: "GM308",
   id: "setting-misspelt",
-  summary: say`A setting that decides which pool an agent joins is misspelled`,
+  summary: msg`A setting that decides which pool an agent joins is misspelled`,
   severity: "warning",
   scope: "agent",
   *check({ product, settings }: Agent, texts) {
@@ -36,8 +36,8 @@ export const settingMisspelt: Rule = {
 };
 
 /** Most files have the same keys, so the answers are kept. */
-const meanings = rememberedByText(4, (product) =>
-  rememberedByText(5_000, (key) => likest(key, product as GossipProduct)),
+const meanings = memoizeByText(4, (product) =>
+  memoizeByText(5_000, (key) => likest(key, product as GossipProduct)),
 );
 
 /** The setting that stands in the same block and looks alike. */

@@ -1,20 +1,20 @@
 /** GM306: several servers that elect themselves. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
-import { remembered } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
-import { isSamePlace, known, type Known, type Where } from "../model/source.ts";
+import { isSamePlace, known, type Known, type Location } from "../model/source.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 export const severalSelfBootstrappingServers: Rule = {
   code: "GM306",
   id: "several-self-bootstrapping-servers",
-  summary: say`Several servers of one datacenter elect themselves as leader`,
+  summary: msg`Several servers of one datacenter elect themselves as leader`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -58,7 +58,7 @@ function areShared(settings: readonly Known<unknown>[]): boolean {
 }
 
 /** Its setting; for servers that share the file, such as containers, what tells them apart. */
-function placeOf(server: Agent, { at }: Known<boolean | number>): Where {
+function placeOf(server: Agent, { at }: Known<boolean | number>): Location {
   const own = bootstrapsAlone(server)?.at ?? server.home;
   return isSamePlace(own, at) ? (server.addresses.find(({ isName }) => isName)?.at ?? server.home) : own;
 }
@@ -94,4 +94,4 @@ function fixOf(setting: Known<boolean | number>, servers: number | undefined, te
   };
 }
 
-const hasSeveralAlone = remembered(({ servers }: ConfigLane) => servers.filter(bootstrapsAlone).length > 1);
+const hasSeveralAlone = memoize(({ servers }: ConfigLane) => servers.filter(bootstrapsAlone).length > 1);

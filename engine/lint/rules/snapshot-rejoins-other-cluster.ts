@@ -1,5 +1,5 @@
 /** GM704: an agent that starts joins another cluster again, which no config of its names. */
-import { say, series, t } from "../../base/sentence.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { subnetOf } from "../../diagnose/verdict/words.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { snapshotsOf, type Snapshot } from "../model/snapshot.ts";
@@ -8,7 +8,7 @@ import type { Report, Rule } from "../rule.ts";
 export const snapshotRejoinsOtherCluster: Rule = {
   code: "GM704",
   id: "snapshot-rejoins-other-cluster",
-  summary: say`A Serf snapshot makes an agent rejoin another cluster`,
+  summary: msg`A Serf snapshot makes an agent rejoin another cluster`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {

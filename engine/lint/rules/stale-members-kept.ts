@@ -1,5 +1,5 @@
 /** GM703: failed members that stay for a long time, and their addresses with them. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { removeEntry } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { parseGoDurationMs } from "../model/assignments.ts";
@@ -16,7 +16,7 @@ const TIMEOUTS = ["reconnect_timeout", "reconnect_timeout_wan"];
 export const staleMembersKept: Rule = {
   code: "GM703",
   id: "stale-members-kept",
-  summary: say`Failed members stay in the pool for a long time`,
+  summary: msg`Failed members stay in the pool for a long time`,
   severity: "information",
   scope: "agent",
   *check(agent, texts) {

@@ -1,5 +1,5 @@
 /** GM203: WAN joins of an agent that has no WAN pool. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { removeEntry, setValue } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import { keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
@@ -10,7 +10,7 @@ import type { Rule, Texts } from "../rule.ts";
 export const wanJoinIneffective: Rule = {
   code: "GM203",
   id: "wan-join-ineffective",
-  summary: say`WAN join addresses have no effect on this agent`,
+  summary: msg`WAN join addresses have no effect on this agent`,
   severity: "warning",
   scope: "agent",
   *check(agent, texts) {

@@ -1,5 +1,5 @@
 /** GM202: a WAN join to the LAN port. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { moveJoin, setPort } from "../edits.ts";
 import type { Fix } from "../finding.ts";
 import { whyNoWanPool, type Agent } from "../model/agent.ts";
@@ -10,7 +10,7 @@ import type { Rule } from "../rule.ts";
 export const wanJoinLanPort: Rule = {
   code: "GM202",
   id: "wan-join-lan-port",
-  summary: say`A WAN join address has the LAN gossip port`,
+  summary: msg`A WAN join address has the LAN gossip port`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

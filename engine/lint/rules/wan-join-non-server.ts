@@ -1,5 +1,5 @@
 /** GM204: a WAN join that names a client. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known } from "../model/source.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const wanJoinNonServer: Rule = {
   code: "GM204",
   id: "wan-join-non-server",
-  summary: say`A WAN join address belongs to a client`,
+  summary: msg`A WAN join address belongs to a client`,
   severity: "error",
   scope: "joins",
   *check(agent, fleet) {

@@ -1,5 +1,5 @@
 /** GM207: a WAN join that federates two environments. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterOf, whyNoWanPool } from "../model/agent.ts";
 import { isStrayWanJoin } from "../model/fleet.ts";
 import { letsIn } from "../model/gossip.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const wanJoinOtherEnvironment: Rule = {
   code: "GM207",
   id: "wan-join-other-environment",
-  summary: say`A WAN join address belongs to another environment, and federates the two`,
+  summary: msg`A WAN join address belongs to another environment, and federates the two`,
   severity: "warning",
   scope: "joins",
   *check(agent, fleet) {

@@ -1,5 +1,5 @@
 /** GM206: a WAN list that leads nowhere else. */
-import { say, t } from "../../base/sentence.ts";
+import { msg, t } from "../../base/message.ts";
 import { clusterOf, keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
@@ -8,7 +8,7 @@ import type { Rule } from "../rule.ts";
 export const wanJoinOwnDatacenterOnly: Rule = {
   code: "GM206",
   id: "wan-join-own-datacenter-only",
-  summary: say`All WAN join addresses are in this agent's own datacenter`,
+  summary: msg`All WAN join addresses are in this agent's own datacenter`,
   severity: "warning",
   scope: "joins",
   *check(agent, fleet) {

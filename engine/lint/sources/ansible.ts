@@ -2,7 +2,7 @@
  * The inventories of Ansible: each is an environment with values of its own for the variables of the roles' templates, so
  * one template is as many agents as there are inventories.
  */
-import { addTo, remembered } from "../../base/collections.ts";
+import { addTo, memoize } from "../../base/collections.ts";
 import type { Source } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode } from "../parse/tree.ts";
@@ -87,8 +87,8 @@ function clustersOf(folder: string, defaults: ReadonlyMap<string, Value>, groups
 }
 
 /** Each is read once, however often another file is edited. */
-const valuesOf = remembered(({ text }: Source) => valuesIn(text));
-const groupValuesOf = remembered(({ text }: Source) => groupLines(text));
+const valuesOf = memoize(({ text }: Source) => valuesIn(text));
+const groupValuesOf = memoize(({ text }: Source) => groupLines(text));
 
 /** What a group says wins over what is said for all; a value that two groups give is not known. */
 function together(defaults: ReadonlyMap<string, Value>, groups: Groups): Map<string, Value> {

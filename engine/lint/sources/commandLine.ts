@@ -2,7 +2,7 @@
 import type { GossipProduct } from "../model/agent.ts";
 import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Where } from "../model/source.ts";
+import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, programOf, type Flag, type Program } from "./programs.ts";
@@ -19,13 +19,13 @@ export interface CommandLine extends Program {
   readonly hidesFlags: boolean;
   /** For a join that `ssh`, `docker exec` or an API address sends to another agent: the words that may name that agent. */
   readonly sentTo?: readonly string[];
-  readonly at: Where;
+  readonly at: Location;
 }
 
 export interface ConfigPath {
   /** As written: a file or a directory of the machine that the agent runs on. */
   readonly path: string;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 /** Reads one command; `undefined` if it starts no agent and joins nothing. `image`: what its container image runs. */
@@ -164,8 +164,8 @@ interface GivenFlag {
   readonly name: string;
   readonly flag: Flag | undefined;
   readonly value: string;
-  readonly at: Where;
-  readonly entry: Where;
+  readonly at: Location;
+  readonly entry: Location;
   readonly usedNext: boolean;
 }
 
@@ -222,8 +222,8 @@ function assign({ name, at, entry }: GivenFlag, key: string, value: string): Ass
 export function wordAssignment(
   key: string,
   value: string,
-  at: Where,
-  entry: Where,
+  at: Location,
+  entry: Location,
   written: string,
   from: Assignment["from"],
 ): Assignment {
@@ -263,7 +263,7 @@ function readJoin(
 
 const TAKES_VALUE = /^--?(?!(?:wan|replay|no-color|tls-skip-verify)$)[a-z-]+$/;
 
-function span(words: readonly Word[]): Where {
+function span(words: readonly Word[]): Location {
   const [first] = words;
   const last = words.at(-1);
   return first === undefined || last === undefined
@@ -271,6 +271,6 @@ function span(words: readonly Word[]): Where {
     : join(first.at, last.at);
 }
 
-function join(from: Where, to: Where): Where {
+function join(from: Location, to: Location): Location {
   return { path: from.path, span: { start: from.span.start, end: to.span.end } };
 }

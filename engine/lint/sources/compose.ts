@@ -4,7 +4,7 @@ import type { AgentAddress, Mount } from "../model/agent.ts";
 import type { Document } from "../model/assignments.ts";
 import { launchOf, type Launch, type NameRecord } from "../model/facts.ts";
 import { canonicalHost } from "../model/host.ts";
-import type { Source, Where } from "../model/source.ts";
+import type { Source, Location } from "../model/source.ts";
 import {
   entryOf,
   itemsOf,
@@ -51,7 +51,7 @@ function readService(
   document: Document,
   service: ObjectNode,
   project: string,
-  name: { host: string; at: Where },
+  name: { host: string; at: Location },
 ): Launch[] {
   const started = startedBy(source, {
     image: stringOf(entryOf(service, "image")?.value) ?? "",
@@ -83,10 +83,10 @@ function readService(
 function namesOf(
   document: Document,
   service: ObjectNode,
-  name: { host: string; at: Where },
+  name: { host: string; at: Location },
   scope: string,
 ): AgentAddress[] {
-  const found: { text: string; at: Where }[] = [{ text: name.host, at: name.at }];
+  const found: { text: string; at: Location }[] = [{ text: name.host, at: name.at }];
   const add = (node: ConfigNode | undefined): void => {
     const text = stringOf(node);
     if (text !== undefined && node !== undefined) found.push({ text, at: document.place(node.span) });
@@ -131,7 +131,7 @@ function mountsOf(source: Source, document: Document, service: ObjectNode): Moun
 }
 
 /** What the container sees at `to`: a volume, or a place that the folder's file names. */
-export function mountOf(folder: string, [from, to]: readonly (string | undefined)[], at: Where): Mount[] {
+export function mountOf(folder: string, [from, to]: readonly (string | undefined)[], at: Location): Mount[] {
   if (from === undefined || to === undefined) return [];
   const isVolume = !/^[./~$]/.test(from);
   const path = from.startsWith(".") ? resolve(folder, from) : from;

@@ -1,6 +1,6 @@
 /** A container, wherever it is described: its image, its command and its variables tell which agent it starts. */
 import type { Assignment, Document } from "../model/assignments.ts";
-import type { Source, Where } from "../model/source.ts";
+import type { Source, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
 import { readCommandLine, wordAssignment, type CommandLine } from "./commandLine.ts";
 import { embeddedAssignments, embeddedText, type EmbeddedText } from "./embedded.ts";
@@ -10,7 +10,7 @@ import type { Word } from "./words.ts";
 export interface Variable {
   readonly name: string;
   readonly value: EmbeddedText;
-  readonly at: Where;
+  readonly at: Location;
 }
 
 export interface Started {
@@ -26,7 +26,7 @@ export function startedBy(
     readonly image: string;
     readonly commands: readonly (readonly Word[])[];
     readonly variables: readonly Variable[];
-    readonly home: Where;
+    readonly home: Location;
   },
 ): Started | undefined {
   const { image, commands, variables, home } = container;
@@ -54,7 +54,7 @@ export function startedBy(
 export const BRIDGED = "published gossip port";
 
 /** That setting, if this port of a container on Docker's bridge is the one of gossip. */
-export function bridgedPort(port: string | undefined, at: Where): Assignment[] {
+export function bridgedPort(port: string | undefined, at: Location): Assignment[] {
   return port !== undefined && /\b8301\b/.test(port)
     ? [wordAssignment(BRIDGED, port, at, at, "ports", "flag")]
     : [];
@@ -115,7 +115,7 @@ export function variablesOf(source: Source, document: Document, node: ConfigNode
   });
 }
 
-function variable(source: Source, name: string, node: ConfigNode | undefined, at: Where): Variable[] {
+function variable(source: Source, name: string, node: ConfigNode | undefined, at: Location): Variable[] {
   if (node === undefined || !["string", "number", "boolean"].includes(node.kind)) return [];
   return [{ name, value: embeddedText(source, node as StringNode), at }];
 }

@@ -1,6 +1,6 @@
 /** One file → what it contributes to the fleet. The name tells the language, the text tells whether it matters. */
 import { unreachable } from "../../base/assert.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import {
   COMPUTING_ENDINGS,
   endsIn,
@@ -27,7 +27,7 @@ import {
   type Parsed,
   type SyntaxProblem,
 } from "../parse/tree.ts";
-import { ALONE, type Around } from "./around.ts";
+import { ALONE, type FileContext } from "./fileContext.ts";
 import { readCompose, readComposeHosts } from "./compose.ts";
 import { fragmentOf, productsOf } from "./fragment.ts";
 import { readHelmValues } from "./helm.ts";
@@ -121,7 +121,7 @@ export interface ReadFile {
  * Reads a file, as far as possible if it is broken. `isAgents`: the user named the file, so its syntax problems are
  * reported even if nothing else shows that it is an agent's.
  */
-export function readFacts(source: Source, isAgents = false, around: Around = ALONE): ReadFile {
+export function readFacts(source: Source, isAgents = false, around: FileContext = ALONE): ReadFile {
   const read = readKind(source, isAgents, around);
   const { facts } = read;
   const kind = fileKind(source.path);
@@ -150,7 +150,7 @@ function unreadJoin(source: Source): Unread[] {
   return [{ at, what: t`this join list has a form that Lanekeeper can't read` }];
 }
 
-function readKind(source: Source, isAgents: boolean, around: Around): ReadFile {
+function readKind(source: Source, isAgents: boolean, around: FileContext): ReadFile {
   const named = fileKind(source.path);
   const isTold = named === "template" || (named === "unnamed" && isToldByText(source.path, source.text));
   const kind = isTold ? kindIn(source.text) : named;
@@ -201,7 +201,7 @@ function withGiven(read: ReadFile, settings: readonly string[]): ReadFile {
   return { ...read, facts: { ...read.facts, fragments } };
 }
 
-function parse(source: Source, language: Language, { words }: Around = ALONE): Parsed {
+function parse(source: Source, language: Language, { words }: FileContext = ALONE): Parsed {
   return parseConfig(source.path, source.text, language, "go", words);
 }
 
@@ -244,7 +244,7 @@ function readScriptFile(source: Source): ReadFile {
 }
 
 /** Another tool's language, which may hold a script that sets up a machine. */
-function readForeign(source: Source, around: Around): ReadFile {
+function readForeign(source: Source, around: FileContext): ReadFile {
   const document = fileDocument(source, parseLiterals(source.text).root);
   const pieces = readPieces(source, document);
   const releases = readReleases(source, document, around.withoutRing);
@@ -365,7 +365,7 @@ const YAML_HINT =
 const YAML_AGENT =
   /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bagent -[^\n]{0,400}-join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
 
-function readYaml(written: Source, around: Around): ReadFile {
+function readYaml(written: Source, around: FileContext): ReadFile {
   const isCompose = /^services:/m.test(written.text);
   // Compose fills in its variables before it reads the file.
   const source = isCompose

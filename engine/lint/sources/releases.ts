@@ -1,7 +1,7 @@
 /** Releases of Helm charts, as Argo CD, Flux, Helmfile and Terraform keep them: a chart's name with the values it gets. */
 import type { Assignment, Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Source, Where } from "../model/source.ts";
+import type { Source, Location } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";
 import {
   entryOf,
@@ -103,7 +103,7 @@ function setsLabel(chart: string, version = ""): boolean {
 }
 
 /** A setting whose value the chart computes. */
-function ofChart(key: string, text: string, at: Where): Assignment {
+function ofChart(key: string, text: string, at: Location): Assignment {
   return {
     ...wordAssignment(key, text, at, at, "chart", "file"),
     node: { kind: "unknown", span: at.span, text },
@@ -111,7 +111,7 @@ function ofChart(key: string, text: string, at: Where): Assignment {
 }
 
 /** The ring of a chart whose release is in no file that was read. */
-function chartDefault(source: Source, system: string, at: Where): Fragment {
+function chartDefault(source: Source, system: string, at: Location): Fragment {
   const mayHaveLabel = system === "tempo" || /\bcluster[-_]?label/i.test(withoutCommentLines(source.text));
   const label = mayHaveLabel ? [ofChart("cluster_label", "a label", at)] : [];
   return {

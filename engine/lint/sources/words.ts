@@ -1,25 +1,25 @@
 /** Splits a command line, a shell script or a list in YAML into words that know where they stand. */
 import { innerSpan, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source, Where } from "../model/source.ts";
+import type { Source, Location } from "../model/source.ts";
 import { entryOf, stringOf, type ConfigNode, type Span } from "../parse/tree.ts";
 import { embeddedText } from "./embedded.ts";
 
 export interface Word {
   /** Quotes and escapes removed. */
   readonly text: string;
-  readonly at: Where;
+  readonly at: Location;
   /** Without the quotes around it. */
-  readonly innerAt: Where;
+  readonly innerAt: Location;
   /** The place of what follows the first `=`, without quotes; of the whole word where there is none. */
-  readonly valueAt: Where;
+  readonly valueAt: Location;
   /** In the script's own text, without quotes. */
   readonly inner: Span;
 }
 
 export interface Script {
   readonly text: string;
-  place(span: Span): Where;
+  place(span: Span): Location;
   /** In a folded block of YAML a new line is a blank; in a script it ends a command. */
   readonly newlineEnds: boolean;
 }
@@ -47,7 +47,7 @@ function isMessage([first, ...words]: readonly Word[]): boolean {
 }
 
 function part(script: Script, { start, end }: Span): Script {
-  const place = (span: Span): Where => script.place({ start: start + span.start, end: start + span.end });
+  const place = (span: Span): Location => script.place({ start: start + span.start, end: start + span.end });
   return { text: script.text.slice(start, end), place, newlineEnds: script.newlineEnds };
 }
 

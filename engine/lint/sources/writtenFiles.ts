@@ -4,7 +4,7 @@
  */
 import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Source, Where } from "../model/source.ts";
+import type { Source, Location } from "../model/source.ts";
 import { entryOf, foundBelow, nodeAt, stringOf } from "../parse/tree.ts";
 import { embeddedDocument, embeddedText, unescaped, type EmbeddedText } from "./embedded.ts";
 import { fragmentOf } from "./fragment.ts";
@@ -107,7 +107,7 @@ export function readFileContents(source: Source, document: Document): readonly F
   });
 }
 
-function written(source: Source, target: string, body: EmbeddedText, home: Where): Fragment[] {
+function written(source: Source, target: string, body: EmbeddedText, home: Location): Fragment[] {
   const { document, isJson, isTemplate } = embeddedDocument(source, body);
   const fragment = fragmentOf(source, document, isJson, isTemplate);
   if (fragment === undefined) return [];

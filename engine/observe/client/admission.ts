@@ -12,7 +12,7 @@ import {
   type Address,
   type Cidr,
 } from "../../base/address.ts";
-import { joined, listed, say, term, textOf, type Words } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, term, textOf, type Message } from "../../base/message.ts";
 import { isConsulServer, type PoolLane } from "../../protocol/products/merge.ts";
 import { nodeOfWanName } from "../../protocol/products/names.ts";
 import { isObserver } from "../../protocol/products/tags.ts";
@@ -37,13 +37,13 @@ export const MEMBER_NAME = /^[A-Za-z0-9.-]{1,128}$/;
 export function refusalOfPool({ name, plane, environment, kind }: PoolInfo): PoolProblem | undefined {
   if (environment === "production") {
     return refused(
-      say`${name} is marked as production. Lanekeeper observes such pools as a guest and never joins them.`,
+      msg`${name} is marked as production. Lanekeeper observes such pools as a guest and never joins them.`,
       GUEST,
     );
   }
   if (plane === "wan") {
     return refused(
-      say`${name} is a WAN pool: only Consul servers join a WAN pool, and an observer that joined as one would appear in the catalog.`,
+      msg`${name} is a WAN pool: only Consul servers join a WAN pool, and an observer that joined as one would appear in the catalog.`,
       GUEST,
     );
   }
@@ -52,7 +52,7 @@ export function refusalOfPool({ name, plane, environment, kind }: PoolInfo): Poo
 
 /** Each Nomad server refuses such a member, which would then see a pool that does not see it. */
 function onlyServersJoin(pool: string): PoolProblem {
-  return refused(say`${pool} is a pool of Nomad servers, which only servers join.`, GUEST);
+  return refused(msg`${pool} is a pool of Nomad servers, which only servers join.`, GUEST);
 }
 
 /** Why we must not join the pool that the guest saw; undefined if we may. */
@@ -63,15 +63,15 @@ export function refusalToJoin({ name, address }: MemberWish, view: PoolView): Po
   if (members.some(({ tags }) => tags["role"] === "nomad")) return onlyServersJoin(view.info.name);
   if (!MEMBER_NAME.test(name)) {
     return refused(
-      say`"${name}" isn't a valid member name.`,
-      say`Use up to 128 letters, digits, dots and dashes.`,
+      msg`"${name}" isn't a valid member name.`,
+      msg`Use up to 128 letters, digits, dots and dashes.`,
     );
   }
   const namesake = members.find((member) => member.name === name && !isFormerObserver(member));
   if (namesake !== undefined) {
     return refused(
-      say`The pool knows a member ${name}: it is ${term(namesake.state)} at ${namesake.address}. Two members of one name make a real agent leave.`,
-      say`Choose another name.`,
+      msg`The pool knows a member ${name}: it is ${term(namesake.state)} at ${namesake.address}. Two members of one name make a real agent leave.`,
+      msg`Choose another name.`,
     );
   }
   const neighbour = members.find(
@@ -79,8 +79,8 @@ export function refusalToJoin({ name, address }: MemberWish, view: PoolView): Po
   );
   if (neighbour !== undefined) {
     return refused(
-      say`${neighbour.address} is the address of ${neighbour.name}.`,
-      say`Choose another address or port.`,
+      msg`${neighbour.address} is the address of ${neighbour.name}.`,
+      msg`Choose another address or port.`,
     );
   }
   return riskToLanes(members) ?? unreachableFromPool(address, members);
@@ -92,16 +92,16 @@ export function consequencesOfJoining(wish: MemberWish, view: PoolView): string 
   const hours = view.info.kind === "consul" ? 72 : 24;
   const catalog =
     view.info.kind === "consul"
-      ? say`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
+      ? msg`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
       : "";
   return [
-    joined([
-      say`This joins ${view.info.name} as a member: ${wish.name} at ${formatAddress(wish.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
+    joinMessages([
+      msg`This joins ${view.info.name} as a member: ${wish.name} at ${formatAddress(wish.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
       catalog,
     ]),
-    say`Detaching leaves gracefully: the pool shows ${wish.name} as left, and forgets it after 24 hours.`,
-    say`If this machine crashes, sleeps or loses its connection, the pool lists ${wish.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
-    say`If members of another pool appear, it stops exchanging states and leaves the pool.`,
+    msg`Detaching leaves gracefully: the pool shows ${wish.name} as left, and forgets it after 24 hours.`,
+    msg`If this machine crashes, sleeps or loses its connection, the pool lists ${wish.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
+    msg`If members of another pool appear, it stops exchanging states and leaves the pool.`,
   ]
     .map((line) => textOf(line))
     .join("\n");
@@ -128,15 +128,15 @@ export function laneOf(
   };
 }
 
-const GUEST = say`Observe it as a guest (shadow): that shows the members and leaves no trace.`;
+const GUEST = msg`Observe it as a guest (shadow): that shows the members and leaves no trace.`;
 
 function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
   const agents = members.filter((member) => isConsulAgent(member) && member.state !== "left");
   const datacenters = [...new Set(agents.map(({ tags }) => tags["dc"] ?? ""))];
   if (datacenters.length > 1) {
-    const names = listed(datacenters.map((name) => name || say`none`));
+    const names = listed(datacenters.map((name) => name || msg`none`));
     return refused(
-      say`This pool has members of ${names}. It may have merged with another pool, or it is a WAN pool.`,
+      msg`This pool has members of ${names}. It may have merged with another pool, or it is a WAN pool.`,
       GUEST,
     );
   }
@@ -148,7 +148,7 @@ function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
   );
   if (stray === undefined) return undefined;
   return refused(
-    say`${stray.name} is a member of a WAN pool. A LAN and a WAN pool may have merged here.`,
+    msg`${stray.name} is a member of a WAN pool. A LAN and a WAN pool may have merged here.`,
     GUEST,
   );
 }
@@ -160,8 +160,8 @@ function unreachableFromPool(address: Address, members: readonly MemberRow[]): P
   if (stranger === undefined) return undefined;
   const text = formatAddress(address);
   return refused(
-    say`${stranger.name} at ${stranger.address} cannot reach ${text}: one of them is a loopback address.`,
-    say`Choose an address of this machine that all members can reach.`,
+    msg`${stranger.name} at ${stranger.address} cannot reach ${text}: one of them is a loopback address.`,
+    msg`Choose an address of this machine that all members can reach.`,
   );
 }
 
@@ -187,7 +187,7 @@ function rowsOf(view: PoolView): MemberRow[] {
   return rows.filter(({ state }) => state !== "reaped");
 }
 
-function refused(message: Words, advice: Words): PoolProblem {
+function refused(message: Message, advice: Message): PoolProblem {
   return { kind: "refused", message, advice };
 }
 

@@ -17,8 +17,8 @@ import type { WireError } from "../../protocol/wire/error.ts";
 import type { Framing, PacketSecurity } from "../../protocol/wire/packet.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { StreamOpener } from "../../protocol/wire/stream.ts";
-import type { Endpoint } from "./door.ts";
-import type { Ledger } from "./ledger.ts";
+import type { Endpoint } from "./guestTransport.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
 import { streamProblem, wireProblem } from "./problems.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
@@ -53,7 +53,7 @@ export class ListedStates {
 }
 
 /** The member at the vantage's address. If an answer lists several there, one that is alive. */
-export function memberAt(ledger: Ledger, vantage: string, states: Uint8Array): MemberId | undefined {
+export function memberAt(ledger: ViewBuilder, vantage: string, states: Uint8Array): MemberId | undefined {
   const address = parseHostPort(vantage, 0);
   if (!address.ok) return undefined;
   const { host: ip, port } = address.value;
@@ -89,7 +89,7 @@ export function stateOfRow(
 
 /** What an answer says about one member; `unknown` if it does not name it. */
 export function stateIn(
-  { table }: Ledger,
+  { table }: ViewBuilder,
   id: MemberId,
   rows: PushPullColumns,
   serf: SerfState | undefined,
@@ -103,7 +103,7 @@ export function stateIn(
 
 /** What an answer says about the members that we know already. */
 export function answerOfKnown(
-  ledger: Ledger,
+  ledger: ViewBuilder,
   rows: PushPullColumns,
   serf: SerfState | undefined,
 ): ListedStates {

@@ -1,8 +1,8 @@
 /** What the observer believes about a member: which statement is newer, who accuses it, and when it is gone. */
-import { say } from "../../base/sentence.ts";
+import { msg } from "../../base/message.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
-import type { Ledger } from "./ledger.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Vantages } from "./vantages.ts";
 
 // Decides which of two statements about a member is newer, as every member does: the one with the higher incarnation or,
@@ -67,7 +67,7 @@ export function changeNews(
   const isUnheardOf = held === "unknown" || held === "reaped";
   if (isUnheardOf && (state === "left" || state === "reaped")) return undefined;
   if (isUnheardOf && state === "failed")
-    return { kind: "memberFailed", detail: say`had failed before it first appeared` };
+    return { kind: "memberFailed", detail: msg`had failed before it first appeared` };
   const isRefuted = held === "suspect" && state === "alive";
   return { kind: isRefuted ? "memberRefuted" : EVENT_OF_STATE[state], detail: "" };
 }
@@ -110,7 +110,7 @@ const ACCUSATIONS_MAX = 1_000;
 
 /** Open accusations: one member says that another one does not answer. They end when that member refutes or is gone. */
 export class Accusations {
-  constructor(private readonly ledger: Ledger) {}
+  constructor(private readonly ledger: ViewBuilder) {}
 
   /** Adds an accusation by the member called `from`, unless it is open already. */
   add(accused: MemberId, from: string, incarnation: number, nowMs: number): void {

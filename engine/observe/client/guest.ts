@@ -1,6 +1,6 @@
 /**
  * Watches a pool without being a member of it: reads full states from members in turn, pings one member a second, and
- * reads the gossip that comes with the acks. A sans-I/O machine; everything it sends goes through its `GuestDoor`.
+ * reads the gossip that comes with the acks. A sans-I/O machine; everything it sends goes through its `GuestTransport`.
  *
  * Invariant: nothing that was heard is ever sent on. Invariant: a packet that answers no question of ours is dropped.
  */
@@ -15,7 +15,7 @@ import {
   type StreamId,
 } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import { decodeCoordinate, type VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import { decodeLeaveIntent, type LeaveIntent } from "../../protocol/serf/messages.ts";
@@ -33,7 +33,7 @@ import {
 import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
 import { bulkScale, MemberPaces, ReadingAllowance, readScale, type GuestBudget } from "./budget.ts";
-import type { Endpoint, GuestDoor } from "./door.ts";
+import type { Endpoint, GuestTransport } from "./guestTransport.ts";
 import {
   isAboutKey,
   labelAppeared,
@@ -46,7 +46,7 @@ import {
 } from "./problems.ts";
 import { Probes, type ProbeAnswered } from "./probes.ts";
 import { Reading } from "./answer.ts";
-import { testimonyOf, type Testimony } from "./ringWitness.ts";
+import { summarizeRings, type RingSummary } from "./ringSummary.ts";
 import { Rounds, type Target } from "./rounds.ts";
 
 export type GuestCommand =
@@ -63,7 +63,7 @@ export type GuestEvent =
       readonly from: string;
       readonly rows: PushPullColumns;
       readonly serf: SerfState | undefined;
-      readonly rings?: Testimony;
+      readonly rings?: RingSummary;
     }
   | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | HeardAlive | Dead }
   | { readonly kind: "leave"; readonly from: string; readonly intent: LeaveIntent }
@@ -130,7 +130,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   private readonly allowance = new ReadingAllowance();
 
   constructor(
-    private readonly door: GuestDoor,
+    private readonly door: GuestTransport,
     private readonly options: GuestOptions,
     private readonly random: Random,
   ) {
@@ -296,7 +296,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       from: endpoint.text,
       rows: rows.value,
       serf: serf.ok ? serf.value : undefined,
-      ...(store === undefined ? {} : { rings: testimonyOf(store, rows.value) }),
+      ...(store === undefined ? {} : { rings: summarizeRings(store, rows.value) }),
     });
     if (this.silentPings >= LOST_PINGS_MAX) this.hasHeardPong = false;
     if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);

@@ -4,16 +4,16 @@
  */
 import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { t } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../../base/foreignJson.ts";
 import type { KeyringReport, KeyringAnswer } from "../../view/keyring.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 
 /** More pools, or more keys in one, are no keyring. */
 const COUNT_MAX = 100;
 
-export function readKeyrings(text: string, plane: Plane): KeyringAnswer {
+export function readKeyrings(text: string, plane: PoolType): KeyringAnswer {
   const json = parseJson(text);
   const pools = (json.ok ? (asList(json.value) ?? []) : [])
     .map((each) => asRecord(each) ?? {})
@@ -24,7 +24,7 @@ export function readKeyrings(text: string, plane: Plane): KeyringAnswer {
     : { kind: "unknown", reason: t`The agent's answer has no readable keyring of this pool.` };
 }
 
-function keyringOf(pool: JsonRecord, plane: Plane): KeyringReport | undefined {
+function keyringOf(pool: JsonRecord, plane: PoolType): KeyringReport | undefined {
   const members = field(pool, "NumNodes");
   const primaries = asRecord(field(pool, "PrimaryKeys")) ?? {};
   const listed = Object.entries(asRecord(field(pool, "Keys")) ?? {});
@@ -38,5 +38,5 @@ function keyringOf(pool: JsonRecord, plane: Plane): KeyringReport | undefined {
   const name = ["Datacenter", "Partition", "Segment"]
     .map((part) => asText(field(pool, part)) ?? "")
     .join(" ");
-  return { pool: plane === "wan" ? "WAN" : visible(name.trim().slice(0, 200)), members, keys };
+  return { pool: plane === "wan" ? "WAN" : escapeControlChars(name.trim().slice(0, 200)), members, keys };
 }

@@ -6,7 +6,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import { say, type Words } from "../../base/sentence.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { isPresent } from "../../diagnose/evidence/evidence.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../../protocol/serf/tags.ts";
@@ -19,10 +19,10 @@ import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentR
 import { Absences, Accusations, changeNews, CutOff, isGone, isStaying, supersedes } from "./belief.ts";
 import { datacenterOf, MemberLimit, SeenIdentities } from "./table.ts";
 import type { GuestEvent } from "./guest.ts";
-import { Ledger } from "./ledger.ts";
-import { Mixes } from "./mixes.ts";
+import { ViewBuilder } from "./viewBuilder.ts";
+import { LiveFindings } from "./liveFindings.ts";
 import { Origins } from "./origins.ts";
-import type { Testimony } from "./ringWitness.ts";
+import type { RingSummary } from "./ringSummary.ts";
 import { Silence, Vantages } from "./vantages.ts";
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
@@ -40,12 +40,12 @@ const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
 };
 
 export class Observer {
-  readonly ledger: Ledger;
+  readonly ledger: ViewBuilder;
   private readonly vantages = new Vantages();
   private readonly cutOff = new CutOff(this.vantages);
   private readonly accusations: Accusations;
   private readonly silence: Silence;
-  private readonly mixes: Mixes;
+  private readonly mixes: LiveFindings;
   private readonly identities = new SeenIdentities();
   private readonly absences = new Absences();
   private readonly origins: Origins;
@@ -54,9 +54,9 @@ export class Observer {
 
   /** At most `membersMax` members are taken in; 20,000 when absent. */
   constructor(info: PoolInfo, membersMax?: number) {
-    this.ledger = new Ledger(info);
+    this.ledger = new ViewBuilder(info);
     this.accusations = new Accusations(this.ledger);
-    this.mixes = new Mixes(this.ledger);
+    this.mixes = new LiveFindings(this.ledger);
     this.origins = new Origins(this.ledger);
     this.silence = new Silence(this.ledger, this.vantages);
     this.limit = new MemberLimit(this.ledger.table, membersMax);
@@ -68,7 +68,7 @@ export class Observer {
     vantage: string,
     rows: PushPullColumns,
     serf: SerfState | undefined,
-    rings?: Testimony,
+    rings?: RingSummary,
   ): void {
     this.vantages.hasRings(vantage, rings);
     if (this.cutOff.isAcross(vantage, (id) => stateIn(this.ledger, id, rows, serf))) {
@@ -266,7 +266,7 @@ export class Observer {
     const datacenter = datacenterOf(name, tags, this.ledger.get("info"));
     const isChanged = this.ledger.setIdentity(id, ip, port, tagSet, datacenter);
     if (isChanged) this.mixes.touch();
-    if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, say`address or tags`);
+    if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, msg`address or tags`);
   }
 
   /** Takes a row of a push/pull. A member that was gone is alive again if a vantage newly, or alone, says so. */
@@ -297,12 +297,12 @@ export class Observer {
     state: MemberState,
     incarnation: number,
     by: string,
-    detail: Words,
+    detail: Message,
   ): void {
     const held = this.ledger.state(id);
     // Every failure begins with a suspicion (SWIM §4.2), but we may miss a short one between two questions.
     if (held === "alive" && state === "failed") {
-      this.notify(nowMs, "memberSuspected", id, by, say`not seen, but it must have come before the failure`);
+      this.notify(nowMs, "memberSuspected", id, by, msg`not seen, but it must have come before the failure`);
     }
     // The first answer does not say since when a state has lasted. Only `suspect` and `leaving` have surely just begun.
     const isOld = held === "unknown" && LASTING.has(state) && this.vantages.answeredAtMs === 0;
@@ -375,7 +375,7 @@ export class Observer {
     const isNamed = isNamedNow || this.vantages.isMentioned(id, nowMs);
     const isLost = this.absences.isForgotten(id, isNamed, nowMs);
     if (isNamed || !(isLost || isGone(this.ledger.state(id)))) return;
-    const detail = isLost ? say`no member that was asked lists it anymore` : "";
+    const detail = isLost ? msg`no member that was asked lists it anymore` : "";
     this.change(nowMs, id, "reaped", this.ledger.incarnation(id), vantage, detail);
   }
 
@@ -388,7 +388,7 @@ export class Observer {
     ]);
   }
 
-  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: Words): void {
+  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: Message): void {
     const member = this.ledger.table.name(id);
     this.ledger.notify({ atMs: nowMs, kind, member, by, incarnation: this.ledger.incarnation(id), detail });
   }

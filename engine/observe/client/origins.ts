@@ -8,7 +8,7 @@ import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import { isGone } from "./belief.ts";
-import type { Ledger } from "./ledger.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
 import { Ticks } from "./ticks.ts";
 
 /** Announcements that belong to one event are heard within this time, ms. */
@@ -139,7 +139,7 @@ export class Origins {
 
   private readonly ticks: Ticks;
 
-  constructor(private readonly ledger: Ledger) {
+  constructor(private readonly ledger: ViewBuilder) {
     this.ticks = new Ticks(ledger);
   }
 

@@ -8,14 +8,14 @@
 import type { Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import type { Outbox, StreamId } from "../../base/machine.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PacketMessage } from "../../protocol/wire/messages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { StreamReader } from "../../protocol/wire/stream.ts";
 import type { MemberPaces } from "./budget.ts";
-import type { Endpoint, GuestDoor } from "./door.ts";
+import type { Endpoint, GuestTransport } from "./guestTransport.ts";
 
 export interface ProbeAnswered {
   readonly kind: "probed";
@@ -43,7 +43,7 @@ export class Probes {
   private readonly open = new Set<Open>();
 
   constructor(
-    private readonly door: GuestDoor,
+    private readonly door: GuestTransport,
     private readonly security: PacketSecurity,
     private readonly paces: MemberPaces,
     private readonly timeoutMs: number,

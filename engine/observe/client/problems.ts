@@ -1,18 +1,18 @@
 /** A message for each way in which observing a pool fails: what happened, where, and what to do. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import type { Outbox, StreamEnd } from "../../base/machine.ts";
-import { joined, listed, say, withFacts, type Words } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, mapArguments, type Message } from "../../base/message.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import type { Framing } from "../../protocol/wire/packet.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
 
 /** First bytes that identify other services. */
-const BANNERS: readonly (readonly [RegExp, Words])[] = [
-  [/^HTTP\/|^<!doctype|^<html/i, say`an HTTP server`],
-  [/^SSH-/, say`an SSH server`],
-  [/^\x16\x03|^\x15\x03/, say`a TLS server`],
-  [/^220[ -]/, say`a mail or FTP server`],
+const BANNERS: readonly (readonly [RegExp, Message])[] = [
+  [/^HTTP\/|^<!doctype|^<html/i, msg`an HTTP server`],
+  [/^SSH-/, msg`an SSH server`],
+  [/^\x16\x03|^\x15\x03/, msg`a TLS server`],
+  [/^220[ -]/, msg`a mail or FTP server`],
 ];
 
 /** Why a stream ended before an answer. `hasAnswered`: earlier questions were answered there. */
@@ -24,13 +24,13 @@ export function streamProblem(
 ): PoolProblem {
   switch (reason) {
     case "refused":
-      return problem("noListener", say`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
+      return problem("noListener", msg`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
     case "unreachable":
-      return problem("unreachable", say`${address} cannot be reached from this machine.`, CHECK_ROUTE);
+      return problem("unreachable", msg`${address} cannot be reached from this machine.`, CHECK_ROUTE);
     case "timeout":
       return receivedBytes > 0
-        ? problem("stalled", say`${address} stopped after ${receivedBytes} bytes of its answer.`, CHECK_LOAD)
-        : problem("timeout", say`${address} did not answer in time.`, CHECK_ROUTE);
+        ? problem("stalled", msg`${address} stopped after ${receivedBytes} bytes of its answer.`, CHECK_LOAD)
+        : problem("timeout", msg`${address} did not answer in time.`, CHECK_ROUTE);
     case "ended":
     case "reset":
     case "failed":
@@ -48,30 +48,30 @@ export function wireProblem(
 ): PoolProblem {
   const banner = bannerOf(head);
   if (banner !== undefined) {
-    return problem("notGossip", say`${address} is ${banner}, not a gossip port.`, CHECK_PORT);
+    return problem("notGossip", msg`${address} is ${banner}, not a gossip port.`, CHECK_PORT);
   }
   switch (error.kind) {
     case "encrypted":
-      return problem("keyNeeded", say`The pool at ${address} is encrypted.`, say`Set its gossip key.`);
+      return problem("keyNeeded", msg`The pool at ${address} is encrypted.`, msg`Set its gossip key.`);
     case "noKeyFits":
-      return problem("wrongKey", say`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
+      return problem("wrongKey", msg`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
     case "notEncrypted":
       return noKeyThere(address);
     case "labelMismatch":
-      return problem("labelMismatch", say`The label does not fit: ${error.message}.`, CHECK_LABEL);
+      return problem("labelMismatch", msg`The label does not fit: ${error.message}.`, CHECK_LABEL);
     case "tooLarge":
-      return problem("tooLarge", say`The answer of ${address} is refused: ${error.message}.`, CHECK_PORT);
+      return problem("tooLarge", msg`The answer of ${address} is refused: ${error.message}.`, CHECK_PORT);
     case "truncated":
     case "malformed":
     case "unsupported":
     case "checksum":
-      return notGossip(address, say`${error.layer}, byte ${error.offset}: ${error.message}`, hasKey);
+      return notGossip(address, msg`${error.layer}, byte ${error.offset}: ${error.message}`, hasKey);
   }
 }
 
-function notGossip(address: string, what: Words, hasKey: boolean): PoolProblem {
-  const advice = hasKey ? joined([CHECK_PORT, CHECK_KEY]) : CHECK_PORT;
-  return problem("garbage", say`The answer of ${address} isn't gossip: ${what}.`, advice);
+function notGossip(address: string, what: Message, hasKey: boolean): PoolProblem {
+  const advice = hasKey ? joinMessages([CHECK_PORT, CHECK_KEY]) : CHECK_PORT;
+  return problem("garbage", msg`The answer of ${address} isn't gossip: ${what}.`, advice);
 }
 
 /** A member answered with something else than its state. */
@@ -79,32 +79,32 @@ export function noState(address: string, plain: Uint8Array, hasKey: boolean): Po
   const message = decodeStreamMessage(plain);
   if (!message.ok) return wireProblem(address, message.error, plain, hasKey);
   if (message.value.kind === "err") return peerProblem(address, message.value.error);
-  return notGossip(address, say`a ${message.value.kind} instead of a state`, hasKey);
+  return notGossip(address, msg`a ${message.value.kind} instead of a state`, hasKey);
 }
 
 /** The peer's own error text, as memberlist sends it. Source: memberlist net.go, errResp. */
 export function peerProblem(address: string, text: string): PoolProblem {
   if (/remote state is not encrypted/i.test(text)) {
-    return problem("keyNeeded", say`The pool at ${address} is encrypted.`, say`Set its gossip key.`);
+    return problem("keyNeeded", msg`The pool at ${address} is encrypted.`, msg`Set its gossip key.`);
   }
   if (/encryption is not configured/i.test(text)) {
     return noKeyThere(address);
   }
   if (/could decrypt/i.test(text)) {
-    return problem("wrongKey", say`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
+    return problem("wrongKey", msg`None of the gossip keys fits the pool at ${address}.`, CHECK_KEY);
   }
   return problem(
     "refused",
-    say`${address} answered with an error: ${text.slice(0, 200)}.`,
-    say`See the agent's log.`,
+    msg`${address} answered with an error: ${text.slice(0, 200)}.`,
+    msg`See the agent's log.`,
   );
 }
 
 function udpBlocked(address: string): PoolProblem {
   return problem(
     "udpBlocked",
-    say`${address} answers over TCP but not over UDP. Suspicions are read every few seconds, so short ones are missed.`,
-    say`To see all of them, open UDP on the gossip port.`,
+    msg`${address} answers over TCP but not over UDP. Suspicions are read every few seconds, so short ones are missed.`,
+    msg`To see all of them, open UDP on the gossip port.`,
   );
 }
 
@@ -112,24 +112,24 @@ function udpBlocked(address: string): PoolProblem {
 function openAnswers(addresses: readonly string[]): PoolProblem {
   return problem(
     "keyNotNeeded",
-    say`Only a part of the pool encrypts its gossip. Answers without encryption come from ${listed(addresses)}.`,
-    say`Until \`encrypt_verify_outgoing\` and then \`encrypt_verify_incoming\` are true on every agent, others can read this gossip and add to it.`,
+    msg`Only a part of the pool encrypts its gossip. Answers without encryption come from ${listed(addresses)}.`,
+    msg`Until \`encrypt_verify_outgoing\` and then \`encrypt_verify_incoming\` are true on every agent, others can read this gossip and add to it.`,
   );
 }
 
-export function quarantined(address: string, why: Words): PoolProblem {
+export function quarantined(address: string, why: Message): PoolProblem {
   return problem(
     "quarantined",
-    say`Lanekeeper no longer asks ${address}: ${why}.`,
-    say`If you expected that, stop observing and start again.`,
+    msg`Lanekeeper no longer asks ${address}: ${why}.`,
+    msg`If you expected that, stop observing and start again.`,
   );
 }
 
 export function unresolved(host: string): PoolProblem {
   return problem(
     "unresolved",
-    say`hostname "${host}" had no resolvable IPs.`,
-    say`Check the name, or give an address.`,
+    msg`hostname "${host}" had no resolvable IPs.`,
+    msg`Check the name, or give an address.`,
   );
 }
 
@@ -151,18 +151,18 @@ export function isAboutKey({ kind }: PoolProblem): boolean {
   return kind === "wrongKey" || kind === "keyNeeded" || kind === "keyNotNeeded";
 }
 
-const CHECK_PORT = say`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8302, Nomad 4648.`;
-const CHECK_ROUTE = say`Check the route and the firewall between this machine and the member.`;
-const CHECK_LOAD = say`Ask another member, or try again later.`;
-const CHECK_KEY = say`Compare the fingerprint of your key with that of the agents' key. During a key rotation, give both keys.`;
-const CHECK_LABEL = say`Give the label from the agents' config.`;
-const CHECK_RING = say`If it is a pool of Loki, Tempo or Mimir, choose that (\`--ring\`, kind \`ring\`). Lanekeeper asks them in another way.`;
+const CHECK_PORT = msg`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8302, Nomad 4648.`;
+const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member.`;
+const CHECK_LOAD = msg`Ask another member, or try again later.`;
+const CHECK_KEY = msg`Compare the fingerprint of your key with that of the agents' key. During a key rotation, give both keys.`;
+const CHECK_LABEL = msg`Give the label from the agents' config.`;
+const CHECK_RING = msg`If it is a pool of Loki, Tempo or Mimir, choose that (\`--ring\`, kind \`ring\`). Lanekeeper asks them in another way.`;
 
 function noKeyThere(address: string): PoolProblem {
   return problem(
     "keyNotNeeded",
-    say`The member at ${address} has no gossip key, but one was given.`,
-    say`Observe the pool without a key. If only some members encrypt their gossip, ask one that does.`,
+    msg`The member at ${address} has no gossip key, but one was given.`,
+    msg`Observe the pool without a key. If only some members encrypt their gossip, ask one that does.`,
   );
 }
 
@@ -171,14 +171,14 @@ function closedAtOnce(address: string): PoolProblem {
   if (service !== undefined) {
     return problem(
       "notGossip",
-      say`${address} closed the connection without a byte; that is ${service}.`,
+      msg`${address} closed the connection without a byte; that is ${service}.`,
       CHECK_PORT,
     );
   }
   return problem(
     "labelMismatch",
-    say`${address} closed the connection without an answer. It may have another label, belong to another kind of pool, or not be a gossip port.`,
-    joined([CHECK_LABEL, CHECK_RING, CHECK_PORT]),
+    msg`${address} closed the connection without an answer. It may have another label, belong to another kind of pool, or not be a gossip port.`,
+    joinMessages([CHECK_LABEL, CHECK_RING, CHECK_PORT]),
   );
 }
 
@@ -186,8 +186,8 @@ function closedAtOnce(address: string): PoolProblem {
 export function labelAppeared(address: string): PoolProblem {
   return problem(
     "labelMismatch",
-    say`${address} now closes connections without an answer. The pool probably has a new label.`,
-    say`Observe it again with its \`cluster_label\`, or Alertmanager's \`--cluster.label\`, as the label (\`--label\`).`,
+    msg`${address} now closes connections without an answer. The pool probably has a new label.`,
+    msg`Observe it again with its \`cluster_label\`, or Alertmanager's \`--cluster.label\`, as the label (\`--label\`).`,
   );
 }
 
@@ -195,26 +195,26 @@ export function labelAppeared(address: string): PoolProblem {
 function closedThisTime(address: string): PoolProblem {
   return problem(
     "stalled",
-    say`${address} closed the connection without an answer. It answered before.`,
-    say`Check whether the agent is running. Lanekeeper keeps asking it.`,
+    msg`${address} closed the connection without an answer. It answered before.`,
+    msg`Check whether the agent is running. Lanekeeper keeps asking it.`,
   );
 }
 
 function cutOff(address: string, receivedBytes: number): PoolProblem {
   return problem(
     "garbage",
-    say`${address} closed the connection after ${receivedBytes} bytes of its answer.`,
+    msg`${address} closed the connection after ${receivedBytes} bytes of its answer.`,
     CHECK_LOAD,
   );
 }
 
-function bannerOf(head: Uint8Array): Words | undefined {
+function bannerOf(head: Uint8Array): Message | undefined {
   const text = String.fromCharCode(...head.subarray(0, 16));
   return BANNERS.find(([pattern]) => pattern.test(text))?.[1];
 }
 
-export function problem(kind: PoolProblem["kind"], message: Words, advice: Words): PoolProblem {
-  return { kind, message: withFacts(message, hideSecrets), advice };
+export function problem(kind: PoolProblem["kind"], message: Message, advice: Message): PoolProblem {
+  return { kind, message: mapArguments(message, hideSecrets), advice };
 }
 
 export interface PoolProblemsChanged {
@@ -263,15 +263,15 @@ export class PoolProblems {
   }
 }
 
-const SERVICES: ReadonlyMap<number, Words> = new Map<number, Words>([
-  [8300, say`Consul's server RPC port`],
-  [8500, say`Consul's HTTP port`],
-  [8501, say`Consul's HTTPS port`],
-  [8502, say`Consul's gRPC port`],
-  [8600, say`Consul's DNS port`],
-  [7373, say`Serf's RPC port`],
-  [4646, say`Nomad's HTTP port`],
-  [4647, say`Nomad's RPC port`],
+const SERVICES: ReadonlyMap<number, Message> = new Map<number, Message>([
+  [8300, msg`Consul's server RPC port`],
+  [8500, msg`Consul's HTTP port`],
+  [8501, msg`Consul's HTTPS port`],
+  [8502, msg`Consul's gRPC port`],
+  [8600, msg`Consul's DNS port`],
+  [7373, msg`Serf's RPC port`],
+  [4646, msg`Nomad's HTTP port`],
+  [4647, msg`Nomad's RPC port`],
   [22, "SSH"],
   [80, "HTTP"],
   [443, "HTTPS"],
@@ -281,6 +281,6 @@ const SERVICES: ReadonlyMap<number, Words> = new Map<number, Words>([
  * Ports of other services, to tell users what they probably reached. Source: consul, nomad and serf default ports.
  * What usually listens on the port of `ip:port`; undefined if the port is not in the list.
  */
-export function usualService(address: string): Words | undefined {
+export function usualService(address: string): Message | undefined {
   return SERVICES.get(Number(address.slice(address.lastIndexOf(":") + 1)));
 }

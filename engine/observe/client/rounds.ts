@@ -4,11 +4,11 @@
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import type { Random } from "../../base/random.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import { Endpoint, type GuestDoor } from "./door.ts";
+import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 
 /** A member that may be pinged, by its exact name: a wrong one leaves a warning in its log. */
 export interface Target {
@@ -48,7 +48,7 @@ export class Rounds {
   private addresses: ReadonlyMap<string, Address> = new Map();
 
   constructor(
-    private readonly door: GuestDoor,
+    private readonly door: GuestTransport,
     seed: Address,
     private readonly random: Random,
   ) {

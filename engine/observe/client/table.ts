@@ -1,6 +1,6 @@
 /** The growing columns behind a view, and the limit of their rows. Each text and each tag set is stored once; rows are never reused. */
 import { hideIn } from "../../base/hideSecrets.ts";
-import { say, type Words } from "../../base/sentence.ts";
+import { msg, type Message } from "../../base/message.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
 import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../view/columns.ts";
 import {
@@ -188,26 +188,26 @@ export class MemberLimit {
     if (this.leftOut > 0) {
       problems.push({
         kind: "tooLarge",
-        message: say`${shown} members are shown, and ${more} more are left out.`,
+        message: msg`${shown} members are shown, and ${more} more are left out.`,
         advice: this.adviceWhenFull(),
       });
     }
     if (this.isMisnamed) {
       problems.push({
         kind: "garbage",
-        message: say`Names of more than ${wholeText(NAME_LENGTH_MAX)} characters are left out, because no gossip packet can carry them.`,
-        advice: say`Find out what answers at that address. It isn't an agent.`,
+        message: msg`Names of more than ${wholeText(NAME_LENGTH_MAX)} characters are left out, because no gossip packet can carry them.`,
+        advice: msg`Find out what answers at that address. It isn't an agent.`,
       });
     }
     return problems;
   }
 
   /** If machines come and go, members that are gone fill the table over time. */
-  private adviceWhenFull(): Words {
+  private adviceWhenFull(): Message {
     const { columns, count } = this.table;
     const gone = columns.state.subarray(0, count).filter((state) => state === stateCode("reaped")).length;
-    if (gone === 0) return say`Raise lanekeeper.observe.maxMembers.`;
-    return say`${wholeText(gone)} of those shown are gone. Stop observing and start again to make room.`;
+    if (gone === 0) return msg`Raise lanekeeper.observe.maxMembers.`;
+    return msg`${wholeText(gone)} of those shown are gone. Stop observing and start again to make room.`;
   }
 }
 

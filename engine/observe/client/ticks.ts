@@ -3,7 +3,7 @@
  * one, so it shows whether those who came joined by themselves, or brought along the clock of a pool that was ahead of ours.
  */
 import type { MemberId } from "../../view/view.ts";
-import type { Ledger } from "./ledger.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
 
 interface Reading {
   readonly atMs: number;
@@ -30,7 +30,7 @@ export class Ticks {
   /** Another pool has come: whoever joins later may belong to either. */
   private hasMet = false;
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(private readonly ledger: ViewBuilder) {}
 
   /** A member left, failed or announced that it leaves. */
   gone(): void {

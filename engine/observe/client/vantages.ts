@@ -1,5 +1,5 @@
 /** What each asked member says about the others. Kept apart, because gossip has no global truth. */
-import { joined, say, type Words } from "../../base/sentence.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import {
   stateCode,
   stateOf,
@@ -10,8 +10,8 @@ import {
 } from "../../view/view.ts";
 import { waitsForUser } from "./problems.ts";
 import { utcText } from "../../base/time.ts";
-import type { Ledger } from "./ledger.ts";
-import type { Testimony } from "./ringWitness.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+import type { RingSummary } from "./ringSummary.ts";
 
 /** Most entries of all vantages, five bytes each: 1,000 vantages in a pool of 500, or 50 in a pool of 10,000. */
 const SAYINGS_MAX = 500_000;
@@ -27,7 +27,7 @@ class OneVantage {
   problem: PoolProblem | undefined = undefined;
   states: Uint8Array = new Uint8Array(0);
   incarnations: Uint32Array = new Uint32Array(0);
-  partial: Words | undefined = undefined;
+  partial: Message | undefined = undefined;
   rings: Pick<Vantage, "strays" | "partitions"> = {};
 
   constructor(readonly address: string) {}
@@ -75,11 +75,11 @@ export class Vantages {
   }
 
   /** Why its list may lack members; undefined if it is complete. */
-  mayLack(address: string, why: Words | undefined): void {
+  mayLack(address: string, why: Message | undefined): void {
     this.at(address).partial = why;
   }
 
-  hasRings(address: string, rings: Testimony | undefined): void {
+  hasRings(address: string, rings: RingSummary | undefined): void {
     this.at(address).rings =
       rings === undefined ? {} : { strays: rings.strays, partitions: rings.partitions };
   }
@@ -188,7 +188,7 @@ export class Silence {
   private unanswered = 0;
 
   constructor(
-    private readonly ledger: Ledger,
+    private readonly ledger: ViewBuilder,
     private readonly vantages: Vantages,
   ) {}
 
@@ -203,10 +203,10 @@ export class Silence {
     this.isSilent = true;
     this.isLabelNamed = isLabel;
     const since = utcText(answeredAtMs);
-    const detail = joined([
+    const detail = joinMessages([
       this.unanswered === 1
-        ? say`${by} no longer gives its list; what you see is from ${since}.`
-        : say`The last ${this.unanswered} questions to members brought no list; what you see is from ${since}.`,
+        ? msg`${by} no longer gives its list; what you see is from ${since}.`
+        : msg`The last ${this.unanswered} questions to members brought no list; what you see is from ${since}.`,
       problem.message,
       isLabel ? problem.advice : "",
     ]);
@@ -218,7 +218,7 @@ export class Silence {
     this.unanswered = 0;
     if (!this.isSilent) return;
     this.isSilent = false;
-    const detail = say`${by} answers.`;
+    const detail = msg`${by} answers.`;
     this.ledger.notify({ atMs, kind: "poolAnswers", member: "", by: "", incarnation: 0, detail });
   }
 }

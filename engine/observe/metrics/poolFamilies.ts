@@ -2,8 +2,8 @@
  * Makes metric families of watched pools. Names in labels come from the network, so their number and length are bounded:
  * smaller datacenters are counted together, and members have their own series only if the user asks for that.
  */
-import { visible } from "../../base/visible.ts";
-import { isMix } from "../../diagnose/verdict/finding.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { isMerge } from "../../diagnose/verdict/finding.ts";
 import { isPartialView } from "../../view/remediation.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
 import { MEMBER_STATES, memberRow, stateOf, type FindingRow, type PoolView } from "../../view/view.ts";
@@ -294,7 +294,7 @@ function findingCounts({ labels, view }: Seen): Sample[] {
 
 /** Kind W, while only possible, does not count: most federations are intended, and endless alerts are turned off. */
 function isAccident(finding: FindingRow): boolean {
-  return isMix(finding) && !(finding.kind === "W" && finding.certainty === "possible");
+  return isMerge(finding) && !(finding.kind === "W" && finding.certainty === "possible");
 }
 
 function crossing({ edges }: PoolView): number {
@@ -320,7 +320,7 @@ function poolLabel({ name, id }: PoolReading, all: readonly PoolReading[]): stri
 }
 
 function labelText(text: string): string {
-  return visible(text).slice(0, LABEL_LENGTH_MAX);
+  return escapeControlChars(text).slice(0, LABEL_LENGTH_MAX);
 }
 
 function family(

@@ -1,6 +1,6 @@
 /** Decodes lines of a recording to entries of a tape. Checks every index in them before it is used. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";

@@ -7,7 +7,7 @@ import { allocateColumns } from "../../view/columns.ts";
 import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { Accusation, FindingRow, PoolView, Vantage } from "../../view/view.ts";
-import { timeOf, type Tape, type TapeEntry } from "./tape.ts";
+import { timeOf, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 /** A whole view and the deltas that follow it. */
 interface Stretch {
@@ -23,7 +23,7 @@ const EVENTS_SHARE = 1 / 8;
 const STRETCH_BYTES_MIN = 65_536;
 const STRETCH_DELTAS_MAX = 2_000;
 
-export class History implements Tape {
+export class History implements UpdateSink {
   private readonly stretches: Stretch[] = [];
   private fold: ViewFold | undefined;
   private kept: PoolEvent[] = [];
@@ -35,7 +35,7 @@ export class History implements Tape {
     assert(bytesMax > 0, "a history has room");
   }
 
-  hear(entry: TapeEntry): void {
+  hear(entry: RecordedUpdate): void {
     switch (entry.kind) {
       case "view":
         return this.begin(entry.view);
@@ -78,15 +78,15 @@ export class History implements Tape {
   }
 
   /** All that is kept, in the order of a recording. */
-  entries(): TapeEntry[] {
+  entries(): RecordedUpdate[] {
     const fromMs = this.span?.fromMs ?? Infinity;
-    const changes = this.stretches.flatMap(({ view, deltas }): TapeEntry[] => [
+    const changes = this.stretches.flatMap(({ view, deltas }): RecordedUpdate[] => [
       { kind: "view", view },
       ...deltas.map((delta) => ({ kind: "delta", delta }) as const),
     ]);
     const events = this.kept
       .filter(({ atMs }) => atMs > fromMs)
-      .map((event): TapeEntry => ({ kind: "events", events: [event] }));
+      .map((event): RecordedUpdate => ({ kind: "events", events: [event] }));
     return [...changes, ...events].sort((a, b) => (timeOf(a) ?? 0) - (timeOf(b) ?? 0));
   }
 

@@ -1,11 +1,11 @@
 /** Reads the past of a pool, and makes the report of its last merge: a summary and a picture. */
 import { utcText } from "../../base/time.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { applyDelta } from "../../view/delta.ts";
 import { aliveOf, firstContact, incidentSummary, type Incident, type Response } from "../../view/incident.ts";
 import { isAlarm, isOver } from "../../view/poolStatus.ts";
 import type { PoolView } from "../../view/view.ts";
-import type { Tape, TapeEntry } from "./tape.ts";
+import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
 
 /** Pools that merge again sooner, ms, are still the same incident. */
 const RELAPSE_MS = 3_600_000;
@@ -17,7 +17,7 @@ interface Level {
   readonly alive: number;
 }
 
-export class IncidentReport implements Tape {
+export class IncidentReport implements UpdateSink {
   /** Undefined while no merge was seen. */
   incident: Incident | undefined;
   private view: PoolView | undefined;
@@ -27,7 +27,7 @@ export class IncidentReport implements Tape {
   /** `fromMs`: when observing began. */
   constructor(private readonly fromMs: number) {}
 
-  hear(entry: TapeEntry): void {
+  hear(entry: RecordedUpdate): void {
     if (entry.kind === "view") this.see(entry.view);
     else if (entry.kind === "delta" && this.view !== undefined) this.see(applyDelta(this.view, entry.delta));
   }

@@ -3,7 +3,7 @@
  * these schemas check them, and the types are derived from the schemas.
  */
 import * as v from "valibot";
-import { isSentence, type Sentence } from "../../base/sentence.ts";
+import { isSentence, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
 

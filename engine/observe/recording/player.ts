@@ -6,8 +6,8 @@ import { DENSITY_PARTS, type Playback } from "../../view/playback.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { LatestEvents, Past } from "./pastEvents.ts";
 import type { RecordingReader } from "./reader.ts";
-import { timeOf, type TapeEntry } from "./tape.ts";
-import type { Checkpoint, LineSource, TapeIndex } from "./tapeIndex.ts";
+import { timeOf, type RecordedUpdate } from "./updateSink.ts";
+import type { Checkpoint, LineSource, RecordingIndex } from "./recordingIndex.ts";
 
 /** How a move changed the view. */
 export interface Move {
@@ -29,7 +29,7 @@ export class Player {
   private reader: RecordingReader;
   /** Time of the last entry read; the view is from then, even if the clock has gone on. */
   private readMs: number;
-  private pending: TapeEntry | undefined;
+  private pending: RecordedUpdate | undefined;
   private deltas: ViewDelta[] | undefined = [];
   private events: PoolEvent[] = [];
   private isJump = false;
@@ -40,7 +40,7 @@ export class Player {
   /** `index` must have read to the end, and have a view. */
   constructor(
     private readonly lines: LineSource,
-    private readonly index: TapeIndex,
+    private readonly index: RecordingIndex,
   ) {
     const [first] = index.checkpoints;
     assert(first !== undefined, "a recording that is shown has a view");
@@ -123,7 +123,7 @@ export class Player {
     }
   }
 
-  private nextEntry(): TapeEntry | undefined {
+  private nextEntry(): RecordedUpdate | undefined {
     for (let text = this.lines.next(); text !== undefined; text = this.lines.next()) {
       const entry = this.reader.push(text);
       if (entry !== undefined) return entry;
@@ -132,7 +132,7 @@ export class Player {
     return undefined;
   }
 
-  private take(entry: TapeEntry): void {
+  private take(entry: RecordedUpdate): void {
     if (entry.kind === "events") {
       this.latest.hear(this.readMs, entry.events);
       this.events.push(...entry.events);

@@ -5,7 +5,7 @@
 import * as v from "valibot";
 import { unreachable } from "../../base/assert.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
-import { ENGLISH, say, t, textOf, type Words } from "../../base/sentence.ts";
+import { ENGLISH, msg, t, textOf, type Message } from "../../base/message.ts";
 import {
   anyLine,
   headerLine,
@@ -15,9 +15,9 @@ import {
   type HeaderLine,
 } from "./line.ts";
 import { LineDecoder } from "./decode.ts";
-import { withWords, type TapeEntry } from "./tape.ts";
+import { withWords, type RecordedUpdate } from "./updateSink.ts";
 
-const NO_RECORDING = say`it isn't a Lanekeeper recording`;
+const NO_RECORDING = msg`it isn't a Lanekeeper recording`;
 
 export class RecordingReader {
   header: HeaderLine | undefined;
@@ -42,7 +42,7 @@ export class RecordingReader {
   }
 
   /** Reads the next line (without its line break) and returns its entry. Does nothing after a problem. */
-  push(text: string): TapeEntry | undefined {
+  push(text: string): RecordedUpdate | undefined {
     if (this.problem !== undefined || this.endReason !== undefined) return undefined;
     this.line += 1;
     if (text.trim() === "") return undefined;
@@ -75,19 +75,19 @@ export class RecordingReader {
     return undefined;
   }
 
-  private readLine(json: unknown): TapeEntry | undefined {
+  private readLine(json: unknown): RecordedUpdate | undefined {
     const line = v.safeParse(anyLine, json);
     if (!line.success) return this.stop(v.summarize(line.issues).split("\n")[0] ?? t`no known line`);
     const entry = this.decode(line.output);
     if (entry === undefined || line.output.kind === "end") return undefined;
     this.entries += 1;
-    const sentences = new Map<Words, Words>(
+    const sentences = new Map<Message, Message>(
       line.output.sentences?.map((each) => [textOf(each, ENGLISH), each]),
     );
     return sentences.size === 0 ? entry : withWords(entry, (text) => sentences.get(text) ?? text);
   }
 
-  private decode(line: AnyLine): TapeEntry | undefined {
+  private decode(line: AnyLine): RecordedUpdate | undefined {
     switch (line.kind) {
       case "view": {
         const view = this.decoder.view(line);
@@ -107,7 +107,7 @@ export class RecordingReader {
     }
   }
 
-  private stop(what: Words): undefined {
+  private stop(what: Message): undefined {
     const rest = this.entries === 0 ? "" : t`The part before that line is shown.`;
     this.problem = t`Line ${this.line} cannot be read: ${what}. ${rest}`.trim();
     return undefined;

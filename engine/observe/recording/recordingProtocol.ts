@@ -6,7 +6,7 @@ import type { Playback } from "../../view/playback.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { WorkerReply } from "../../view/poolProtocol.ts";
 import type { Past } from "./pastEvents.ts";
-import type { TapeEntry } from "./tape.ts";
+import type { RecordedUpdate } from "./updateSink.ts";
 
 export interface RecordingWish {
   readonly path: string;
@@ -22,7 +22,7 @@ export type RecordingCommand =
   /** Answered by `recording`, which is repeated now and then, and finally by `ended`. */
   | { readonly kind: "record"; readonly wish: RecordingWish }
   /** The first entry is a view. */
-  | { readonly kind: "hear"; readonly entry: TapeEntry }
+  | { readonly kind: "hear"; readonly entry: RecordedUpdate }
   | { readonly kind: "stop"; readonly reason: string }
   /** Answered by `reading`, then by `jump` and `playback`, or by `failed`. */
   | { readonly kind: "open"; readonly path: string; readonly updatesPerSecondMax: number }

@@ -4,13 +4,13 @@
  */
 import { parseIp } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import { withFacts } from "../../base/sentence.ts";
+import { mapArguments } from "../../base/message.ts";
 import { textColumns, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { PoolInfo, PoolView, ReportedRaft } from "../../view/view.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
-import { withWords, type TapeEntry } from "./tape.ts";
+import { withWords, type RecordedUpdate } from "./updateSink.ts";
 
 type Lists = Partial<Omit<ViewDelta, "rows" | "strings" | "tagSets" | "coordinates">>;
 
@@ -27,11 +27,13 @@ export class Redactor {
   }
 
   /** Of a sentence, only the facts are read. They come last, when the names of the rows are known. */
-  entry(entry: TapeEntry): TapeEntry {
-    return withWords(this.data(entry), (words) => withFacts(words, (fact) => redactFact(fact, this.names)));
+  entry(entry: RecordedUpdate): RecordedUpdate {
+    return withWords(this.data(entry), (words) =>
+      mapArguments(words, (fact) => redactFact(fact, this.names)),
+    );
   }
 
-  private data(entry: TapeEntry): TapeEntry {
+  private data(entry: RecordedUpdate): RecordedUpdate {
     switch (entry.kind) {
       case "view":
         return { kind: "view", view: this.view(entry.view) };

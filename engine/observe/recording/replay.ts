@@ -4,18 +4,18 @@ import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 
 import type { PoolView } from "../../view/view.ts";
-import { timeOf, type TapeEntry } from "./tape.ts";
+import { timeOf, type RecordedUpdate } from "./updateSink.ts";
 
 export class Replay implements PoolSource {
-  private readonly rest: Iterator<TapeEntry>;
-  private next: TapeEntry | undefined;
+  private readonly rest: Iterator<RecordedUpdate>;
+  private next: RecordedUpdate | undefined;
   private fold: ViewFold;
   private events: PoolEvent[] = [];
   private deltas: ViewDelta[] = [];
   private listener: () => void = () => undefined;
 
   /** `rest` follows the first view and is read only as it is needed: a recording may be larger than memory. */
-  constructor(first: PoolView, rest: Iterable<TapeEntry>) {
+  constructor(first: PoolView, rest: Iterable<RecordedUpdate>) {
     this.fold = new ViewFold(first);
     this.rest = rest[Symbol.iterator]();
     this.next = this.following();
@@ -62,13 +62,13 @@ export class Replay implements PoolSource {
   }
 
   /** The next entry that has a time; an empty list of events has none. */
-  private following(): TapeEntry | undefined {
+  private following(): RecordedUpdate | undefined {
     for (let step = this.rest.next(); step.done !== true; step = this.rest.next())
       if (timeOf(step.value) !== undefined) return step.value;
     return undefined;
   }
 
-  private take(entry: TapeEntry): void {
+  private take(entry: RecordedUpdate): void {
     if (entry.kind === "events") {
       this.events.push(...entry.events);
     } else if (entry.kind === "delta") {

@@ -1,5 +1,5 @@
 /** Writes what it hears as lines of a recording, until a limit is reached. The caller decides where the lines go. */
-import { ENGLISH, textOf, type Sentence } from "../../base/sentence.ts";
+import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -16,7 +16,7 @@ import {
   type ViewLine,
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
-import { timeOf, withWords, type Tape, type TapeEntry } from "./tape.ts";
+import { timeOf, withWords, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 export interface WriterOptions {
   /** The program that writes, such as "lanekeeper 0.1.0". */
@@ -33,7 +33,7 @@ export interface WriterOptions {
 /** Largest recording, in characters: enough for hours of a pool of 10,000. */
 export const RECORDING_LENGTH_MAX = 512 * 1_048_576;
 
-export class RecordingWriter implements Tape {
+export class RecordingWriter implements UpdateSink {
   private readonly encoder = new LineEncoder();
   /** Characters so far. */
   length = 0;
@@ -57,7 +57,7 @@ export class RecordingWriter implements Tape {
     });
   }
 
-  hear(entry: TapeEntry): void {
+  hear(entry: RecordedUpdate): void {
     if (this.hasEnded) return;
     this.lastMs = Math.max(this.lastMs, timeOf(entry) ?? 0);
     const { redactor, lengthMax } = this.options;
@@ -95,7 +95,7 @@ export class LineEncoder {
   private answers = new Map<string, Uint8Array>();
 
   /** Texts are written in English, and once more as data, so that a reader can translate and redact them. */
-  lines(entry: TapeEntry): AnyLine[] {
+  lines(entry: RecordedUpdate): AnyLine[] {
     const entries =
       entry.kind === "events" ? entry.events.map((event) => ({ ...entry, events: [event] })) : [entry];
     return entries.flatMap((each): AnyLine[] => {

@@ -5,7 +5,7 @@
  */
 import { parseIp } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { DIMENSIONS, type VivaldiCoordinate } from "../serf/coordinate.ts";
 import { SERF_STATUSES, type ListedMember, type SerfStatus, type Tags } from "../serf/tags.ts";
 import {

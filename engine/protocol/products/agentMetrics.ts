@@ -5,7 +5,7 @@
  * DisplayMetrics.
  */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../../base/foreignJson.ts";
 
 /** One metric; times in ms. Except for gauges, `value` is the mean of the `count` values in the interval. */

@@ -1,7 +1,7 @@
 /** Parses the address of an HTTP API as people write it: `10.1.0.4`, `consul.example:8500`, `https://consul.example/x`. */
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 
 export interface ApiUrl {
   /** Without a slash at its end. */

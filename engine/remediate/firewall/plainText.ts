@@ -1,19 +1,19 @@
 /** Makes foreign text harmless: names and tags come from the network and may hold quotes, newlines or `$()`. */
-import { textOf, type Words } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { textOf, type Message } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 
 /** Columns of a comment line. */
 const WIDTH = 110;
 
 /** One printable line, fit for a comment line of a shell script or for a person; longer text is cut with "…". */
-export function lineText(text: Words, lengthMax = 80): string {
-  const line = visible(textOf(text));
+export function lineText(text: Message, lengthMax = 80): string {
+  const line = escapeControlChars(textOf(text));
   // The cut may fall between the two surrogates of a character.
   return line.length <= lengthMax ? line : `${line.slice(0, lengthMax - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
 /** Comment lines of a readable width. The rest of a long line is indented by two more columns. */
-export function comments(lines: readonly Words[]): string[] {
+export function comments(lines: readonly Message[]): string[] {
   return lines.flatMap((line) =>
     line === "" ? ["#"] : wrapped(lineText(line, 1_000)).map((part) => `# ${part}`),
   );

@@ -1,6 +1,6 @@
 /** The parts that a policy is made of. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
-import type { Plane, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { Widening } from "./cidrs.ts";
 import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
 import type { RosterMember } from "./roster.ts";
@@ -53,7 +53,7 @@ export interface Policy {
   readonly revision: string;
   readonly pool: string;
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly a: Side;
   readonly b: Side;
   readonly statements: readonly Statement[];
@@ -113,19 +113,19 @@ export function closedPorts(statements: readonly Statement[]): ClosedPorts | "al
  *     A, B  a host of that side: it is the target itself, so rules name sources only
  *     R     a router between the sides: it sees both directions, so rules name sources and targets
  */
-export interface Station {
+export interface RuleTarget {
   /** What the script calls `$side`. */
   readonly key: "A" | "B" | "R";
   readonly statements: readonly Statement[];
 }
 
-export function hostStations({ statements }: Policy): readonly Station[] {
+export function hostStations({ statements }: Policy): readonly RuleTarget[] {
   return (["a", "b"] as const).map((side) => ({
     key: side === "a" ? "A" : "B",
     statements: statements.filter(({ on }) => on === side),
   }));
 }
 
-export function routerStations({ statements }: Policy): readonly Station[] {
+export function routerStations({ statements }: Policy): readonly RuleTarget[] {
   return [{ key: "R", statements }];
 }

@@ -1,6 +1,6 @@
 /** The ports that a side listens on, as its members name them. If nobody names one, the product's default is used. */
 import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
-import type { Plane, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { RosterMember } from "./roster.ts";
 
 /** Ports to close besides the gossip port of the pool that was read. All are off by default. */
@@ -41,7 +41,7 @@ const RPC_DEFAULTS: Readonly<Partial<Record<PoolKind, number>>> = {
 export function portGroups(
   members: readonly RosterMember[],
   kind: PoolKind,
-  plane: Plane,
+  plane: PoolType,
   choice: PortChoice,
 ): PortGroup[] {
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
@@ -89,7 +89,7 @@ export function trafficText(traffic: Traffic): string {
     : `${traffic.protocols.join("+")} to port ${traffic.ports.join(", ")}`;
 }
 
-function gossipWord(kind: PoolKind, plane: Plane): string {
+function gossipWord(kind: PoolKind, plane: PoolType): string {
   return kind === "consul" ? plane.toUpperCase() : kind === "nomad" ? "server" : kind;
 }
 

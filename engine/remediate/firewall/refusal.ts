@@ -1,6 +1,6 @@
 /** When a cut must not be generated, and what to do instead. The first reason that applies is returned. */
 import { cidrContains, parseIp } from "../../base/address.ts";
-import { say, series, type Words } from "../../base/sentence.ts";
+import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/names.ts";
 import { ipOf } from "../../diagnose/detectors/raftState.ts";
 import { FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
@@ -22,8 +22,8 @@ export interface PolicyRefusal {
     | "emptySide"
     | "raftMerged"
     | "raftHoldsBoth";
-  readonly message: Words;
-  readonly advice: Words;
+  readonly message: Message;
+  readonly advice: Message;
   /** The members concerned; for `unassigned`, `contested` and `sharedAddress`, those that need a side by hand. */
   readonly members: readonly RosterMember[];
 }
@@ -49,7 +49,7 @@ export function refusalOf(
 }
 
 /** `web-7, 10.1.0.4 (joined by dc1) and 3 more`. */
-export function namesText(members: readonly RosterMember[], shown = 5): Words {
+export function namesText(members: readonly RosterMember[], shown = 5): Message {
   const names = members.map(
     ({ name, clue = "" }) => `${lineText(name, 40)}${clue === "" ? "" : ` (${clue})`}`,
   );
@@ -67,8 +67,8 @@ export function mingled({ members, kind }: Roster): PolicyRefusal | undefined {
   if (twice.length === 0) return undefined;
   return {
     kind: "mingled",
-    message: say`The LAN and WAN pools of one datacenter are merged: ${namesText(twice)} are servers that this pool also lists under their plain names.`,
-    advice: say`Don't use firewall rules or force-leave here: both remove healthy servers from Raft. Stop all agents of the datacenter. Delete serf/local.snapshot and serf/remote.snapshot on each. Start the servers, then the clients. Join them by their LAN port only.`,
+    message: msg`The LAN and WAN pools of one datacenter are merged: ${namesText(twice)} are servers that this pool also lists under their plain names.`,
+    advice: msg`Don't use firewall rules or force-leave here: both remove healthy servers from Raft. Stop all agents of the datacenter. Delete serf/local.snapshot and serf/remote.snapshot on each. Start the servers, then the clients. Join them by their LAN port only.`,
     members: twice,
   };
 }
@@ -82,9 +82,9 @@ function undecided(
     kind,
     message:
       kind === "contested"
-        ? say`Both sides include ${namesText(members)}.`
-        : say`No side was chosen for ${namesText(members)}.`,
-    advice: say`Assign each one to side A, side B, or neither. A single missing member keeps the pools connected.`,
+        ? msg`Both sides include ${namesText(members)}.`
+        : msg`No side was chosen for ${namesText(members)}.`,
+    advice: msg`Assign each one to side A, side B, or neither. A single missing member keeps the pools connected.`,
     members,
   };
 }
@@ -98,9 +98,9 @@ export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | 
     kind: "unreadRows",
     message:
       unread.length === 1
-        ? say`${from}, line ${first.line} may be a member, but Lanekeeper can't read it: ${text}`
-        : say`${from}, line ${first.line} may be a member, but Lanekeeper can't read it (and ${unread.length - 1} more): ${text}`,
-    advice: say`Restore that line as the command printed it, or delete it if it isn't a member. Then run this again. A single missing member keeps the pools connected.`,
+        ? msg`${from}, line ${first.line} may be a member, but Lanekeeper can't read it: ${text}`
+        : msg`${from}, line ${first.line} may be a member, but Lanekeeper can't read it (and ${unread.length - 1} more): ${text}`,
+    advice: msg`Restore that line as the command printed it, or delete it if it isn't a member. Then run this again. A single missing member keeps the pools connected.`,
     members: [],
   };
 }
@@ -115,8 +115,8 @@ function maskedAddress({ a, b }: Split): PolicyRefusal | undefined {
 
   return {
     kind: "noAddress",
-    message: say`The list shows no address for ${series(names, 5)}. Rules need the address of each member.`,
-    advice: say`Write the address into that line. Leave a member out of both sides only if its agent is stopped for good: a single missing member keeps the pools connected.`,
+    message: msg`The list shows no address for ${series(names, 5)}. Rules need the address of each member.`,
+    advice: msg`Write the address into that line. Leave a member out of both sides only if its agent is stopped for good: a single missing member keeps the pools connected.`,
     members: masked,
   };
 }
@@ -129,8 +129,8 @@ function sharedAddress({ a, b }: Split): PolicyRefusal | undefined {
   if (first === undefined || other === undefined) return undefined;
   return {
     kind: "sharedAddress",
-    message: say`${lineText(other.name, 40)} (side A, ${other.state}) and ${lineText(first.name, 40)} (side B, ${first.state}) have the same address, ${first.ip}. A rule by address can't separate them.`,
-    advice: say`If one of them is long gone, leave it out of both sides. If both are behind one NAT address, apply the rules before the translation.`,
+    message: msg`${lineText(other.name, 40)} (side A, ${other.state}) and ${lineText(first.name, 40)} (side B, ${first.state}) have the same address, ${first.ip}. A rule by address can't separate them.`,
+    advice: msg`If one of them is long gone, leave it out of both sides. If both are behind one NAT address, apply the rules before the translation.`,
     members: shared,
   };
 }
@@ -140,8 +140,8 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
   if (empty !== undefined) {
     return {
       kind: "emptySide",
-      message: say`Side "${lineText(empty.name, 40)}" has no members.`,
-      advice: say`Check the datacenter's name or the ranges. Rules need members on both sides.`,
+      message: msg`Side "${lineText(empty.name, 40)}" has no members.`,
+      advice: msg`Check the datacenter's name or the ranges. Rules need members on both sides.`,
       members: [],
     };
   }
@@ -149,14 +149,14 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
   if (silent === undefined) return undefined;
   return {
     kind: "noAddress",
-    message: say`No member of one side has a known address.`,
-    advice: say`Read the pool itself (HOST:PORT) or a list that shows addresses.`,
+    message: msg`No member of one side has a known address.`,
+    advice: msg`Read the pool itself (HOST:PORT) or a list that shows addresses.`,
     members: silent,
   };
 }
 
 /** How to get such members into the rules; it works for every form of member list. */
-export const NAME_OTHER_ADDRESSES = say`Save the member list to a file, copy each member's line with its address of the other family, and make the rules from that file.`;
+export const NAME_OTHER_ADDRESSES = msg`Save the member list to a file, copy each member's line with its address of the other family, and make the rules from that file.`;
 
 /** One side has IPv4 only, the other IPv6 only: packets between them come from addresses that the pool does not show. */
 function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
@@ -166,7 +166,7 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
   if ([...families(a)].some((family) => inB.has(family))) return undefined;
   return {
     kind: "noCommonFamily",
-    message: say`No rule by these addresses would match: one side advertises only IPv4 addresses, the other only IPv6.`,
+    message: msg`No rule by these addresses would match: one side advertises only IPv4 addresses, the other only IPv6.`,
     advice: NAME_OTHER_ADDRESSES,
     members: [],
   };
@@ -189,10 +189,10 @@ export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boo
 }
 
 /** What it means that `mayShareRaft`. */
-export function mergedRaftText({ kind }: Roster): Words {
+export function mergedRaftText({ kind }: Roster): Message {
   return kind === "nomad"
-    ? say`Both sides have servers of one region, so Raft may be merged.`
-    : say`Both sides have servers of one datacenter name, so Raft may be merged.`;
+    ? msg`Both sides have servers of one region, so Raft may be merged.`
+    : msg`Both sides have servers of one datacenter name, so Raft may be merged.`;
 }
 
 /** A Raft configuration with servers of both sides: proof that Raft is one, whatever anybody says. */
@@ -233,13 +233,13 @@ function isNamed(node: string): boolean {
 }
 
 /** Names the servers and the list that shows it. */
-export function sharedRaftText({ from, servers }: SharedRaft, { a, b }: NamedSides): Words {
-  const named = (names: readonly string[]): Words =>
+export function sharedRaftText({ from, servers }: SharedRaft, { a, b }: NamedSides): Message {
+  const named = (names: readonly string[]): Message =>
     series(
       names.map((name) => lineText(name, 40)),
       5,
     );
-  return say`One Raft cluster has servers of both sides: ${named(servers.a)} of ${lineText(a.name, 40)}, and ${named(servers.b)} of ${lineText(b.name, 40)} (${lineText(from)}).`;
+  return msg`One Raft cluster has servers of both sides: ${named(servers.a)} of ${lineText(a.name, 40)}, and ${named(servers.b)} of ${lineText(b.name, 40)} (${lineText(from)}).`;
 }
 
 function raftHoldsBoth(
@@ -253,8 +253,8 @@ function raftHoldsBoth(
   if (shared === undefined) return undefined;
   return {
     kind: "raftHoldsBoth",
-    message: say`${sharedRaftText(shared, rule)} Rules that close the RPC port take the quorum from both sides, so no rules are written.`,
-    advice: say`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which takes the servers out of Raft in a safe order.`,
+    message: msg`${sharedRaftText(shared, rule)} Rules that close the RPC port take the quorum from both sides, so no rules are written.`,
+    advice: msg`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which takes the servers out of Raft in a safe order.`,
     members: [],
   };
 }
@@ -269,8 +269,8 @@ function raftMerged(
   if (!cutsRpc || raftIsApart || !mayShareRaft(roster, split)) return undefined;
   return {
     kind: "raftMerged",
-    message: say`${mergedRaftText(roster)} Closing the RPC port could take the quorum from both sides.`,
-    advice: say`Close the gossip ports only. On the leader's side, force-leave the servers of the other side, one at a time, until \`${listPeers(roster.kind)}\` on every server shows only servers of its own side. Then close the RPC port.`,
+    message: msg`${mergedRaftText(roster)} Closing the RPC port could take the quorum from both sides.`,
+    advice: msg`Close the gossip ports only. On the leader's side, force-leave the servers of the other side, one at a time, until \`${listPeers(roster.kind)}\` on every server shows only servers of its own side. Then close the RPC port.`,
     members: [],
   };
 }

@@ -1,5 +1,5 @@
 /** What a cut needs to know about a pool, whether read from a live view, from pasted lists or from agent configs. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import {
   NO_EVIDENCE,
   type Evidence,
@@ -10,7 +10,7 @@ import {
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isPartialView } from "../../view/remediation.ts";
-import type { MemberState, Plane, PoolKind, PoolView } from "../../view/view.ts";
+import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
 
 /** One member. Names are foreign text; `ip` is canonical, "" when unknown. */
 export interface RosterMember {
@@ -48,14 +48,14 @@ export interface Roster {
   /** Shown name of the pool. */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   readonly members: readonly RosterMember[];
   /** Rows of pasted lists that were not understood. Each may be a member that is missing here. */
   readonly unread: readonly TextLine[];
   /** The list was filtered: there may be members that it does not show. */
   readonly isPartial?: boolean;
   /** Raft configurations that were read with the members. */
-  readonly raft?: readonly ToldRaft[];
+  readonly raft?: readonly ReportedRaft[];
   /** Known addresses of others, which no range may cover. */
   readonly bystanders?: readonly string[];
   /** What to know about the source of this roster, one sentence each. */
@@ -63,10 +63,10 @@ export interface Roster {
 }
 
 /** Raft's peers, and where they were read. */
-export type ToldRaft = Pick<RaftConfiguration, "from" | "peers">;
+export type ReportedRaft = Pick<RaftConfiguration, "from" | "peers">;
 
 /** The states that one agent's list shows for the members of a roster. */
-export interface ToldList {
+export interface ReportedList {
   /** Name of the agent, "" when not known. */
   readonly teller: string;
   /** undefined if the list does not name the member. */
@@ -123,20 +123,20 @@ export function placed(roster: Roster, others: readonly Roster[]): Roster {
 export function rosterOfEvidence(
   evidence: Evidence,
   name: string,
-  chosen?: Plane,
-): { readonly roster: Roster; readonly lists: readonly ToldList[] } | undefined {
+  chosen?: PoolType,
+): { readonly roster: Roster; readonly lists: readonly ReportedList[] } | undefined {
   // A catalog has nodes that are no members, and no gossip ports. Neither has the page of one ring.
   const pools = poolsOf(evidence, []).pools.filter(
     ({ isCatalog, ring }) => isCatalog !== true && ring !== "instances",
   );
   const plane = chosen ?? (pools.some((pool) => pool.plane === "lan") ? "lan" : "wan");
-  const ofPlane = pools.filter((pool) => pool.plane === plane);
-  const told = ofPlane.filter((pool) => pool.members.length > 0);
-  const unread = ofPlane.flatMap(({ coverage }) => coverage.unread);
+  const ofPoolType = pools.filter((pool) => pool.plane === plane);
+  const told = ofPoolType.filter((pool) => pool.members.length > 0);
+  const unread = ofPoolType.flatMap(({ coverage }) => coverage.unread);
   if (told.length + unread.length === 0) return undefined;
   const members = new Map<string, RosterMember>();
   const addressed = addressedOf(told);
-  const lists = told.map((pool) => toldList(pool, members, addressed));
+  const lists = told.map((pool) => reportedList(pool, members, addressed));
   const kind: PoolKind =
     told.find(({ product }) => product !== "serf")?.product ??
     (told.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
@@ -161,11 +161,11 @@ function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, SeenMember | u
 }
 
 /** Adds the members of a list to `members`. The same name at the same address is the same member. */
-function toldList(
+function reportedList(
   pool: Pool,
   members: Map<string, RosterMember>,
   addressed: ReadonlyMap<string, SeenMember | undefined>,
-): ToldList {
+): ReportedList {
   const states = new Map<number, MemberState>();
   for (const told of pool.members) {
     const seen = told.ip === "" ? { ...(addressed.get(told.name) ?? told), state: told.state } : told;

@@ -1,6 +1,6 @@
 /** Decides which member belongs to which side of a cut, without guessing. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
-import { sidesOfMet } from "../../diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../../diagnose/evidence/evidence.ts";
 import type { RosterMember } from "./roster.ts";
 
 export type SideKey = "a" | "b";
@@ -56,8 +56,8 @@ export function membersAgainstRest(name: string, members: readonly number[]): Si
  * The two pools that met while they were watched; undefined if none did. Who joined later may belong to either, and gets no
  * side.
  */
-export function metSides(members: readonly RosterMember[]): SidesRule | undefined {
-  const met = sidesOfMet(members);
+export function originSides(members: readonly RosterMember[]): SidesRule | undefined {
+  const met = sidesByOrigin(members);
   if (met === undefined) return undefined;
   const side = (of: readonly RosterMember[]): SideRule => {
     const [first = ""] = of.map(({ name }) => name).sort();

@@ -1,6 +1,6 @@
 /** What somebody should know before a set is applied: one sentence each. */
 import { cidrContains } from "../../base/address.ts";
-import { joined, listed, t, textOf } from "../../base/sentence.ts";
+import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { listPeers } from "../../diagnose/verdict/steps.ts";
 import { isAlertmanager } from "../../view/ring.ts";
 import type { Roster, RosterMember } from "./roster.ts";
@@ -97,7 +97,7 @@ function everything({ kind, plane }: Roster, a: Side, b: Side, { ports }: Policy
     kind === "consul" && plane === "lan" ? t`WAN federation between their servers ends too.` : "";
   return [
     textOf(
-      joined([
+      joinMessages([
         t`These rules block whole addresses: hosts of ${a.name} and ${b.name} lose every connection to each other, including SSH, DNS, HTTP APIs, databases and monitoring.`,
         federation,
       ]),

@@ -4,7 +4,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import {

@@ -1,5 +1,5 @@
 /** Text that the commands for an agent's own machine share. How the agent is run there is not known from here. */
-import { joined, listed, say, t, textOf } from "../../base/sentence.ts";
+import { joinMessages, listed, msg, t, textOf } from "../../base/message.ts";
 import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { PoolKind } from "../../view/view.ts";
@@ -8,8 +8,8 @@ import type { CaseMember } from "./case.ts";
 /** Shell variable that the operator has to set: the `data_dir` of the agent's configuration. */
 export const DATA_DIR = "DATA_DIR";
 
-export const RUN_NOTE = say`How the agents are started is not known from here: the lines are those of systemd with a unit named after the product.`;
-export const DATA_DIR_NOTE = say`${DATA_DIR} is the data_dir of the agent's configuration on that host; it is not known from here.`;
+export const RUN_NOTE = msg`How the agents are started is not known from here: the lines are those of systemd with a unit named after the product.`;
+export const DATA_DIR_NOTE = msg`${DATA_DIR} is the data_dir of the agent's configuration on that host; it is not known from here.`;
 
 export function unitOf(kind: PoolKind): string {
   return kind === "memberlist" ? "serf" : kind;
@@ -26,7 +26,7 @@ export function startLine(kind: PoolKind): string {
 /** A comment that says on whose machine the next lines are run. */
 export function onEach(members: readonly CaseMember[], when = ""): string[] {
   const where = members.length === 0 ? t`on no host` : t`on ${hostNames(members)}`;
-  return [`# ${lineText(joined([when, where], ": "), Infinity)}`];
+  return [`# ${lineText(joinMessages([when, where], ": "), Infinity)}`];
 }
 
 /** The names of all these hosts, however many: a single one that is left out can undo the whole step. */

@@ -3,7 +3,7 @@
  * directions, so it can neither show nor exclude some of them. For those, the text names a check that can.
  * Source: test/netns on real agents: serfTraps (scenarios P2, P3), serfVerify and serfHoles (P4).
  */
-import { say, t, textOf, type Sentence, type Words } from "../../base/sentence.ts";
+import { msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { RosterMember } from "../firewall/roster.ts";
 import type { SideKey } from "../firewall/sides.ts";
@@ -40,22 +40,22 @@ export type SideSays = "failed" | "heard" | undefined;
 
 const UNREAD: ListsSay = { a: undefined, b: undefined };
 
-export const STILL_HEARD = say`Either only UDP is blocked, and the fallback over TCP keeps members alive, or packets are dropped on OUTPUT, where agents before memberlist 0.3.0 suspect no member. Their logs show which: \`Was able to connect to … but other probes failed\`, or \`operation not permitted\`.`;
+export const STILL_HEARD = msg`Either only UDP is blocked, and the fallback over TCP keeps members alive, or packets are dropped on OUTPUT, where agents before memberlist 0.3.0 suspect no member. Their logs show which: \`Was able to connect to … but other probes failed\`, or \`operation not permitted\`.`;
 
 const NAMES: Readonly<Record<BrokenCutId, Sentence>> = {
-  output: say`drop on OUTPUT`,
-  statefulAccept: say`drop behind a stateful accept`,
-  forgottenMember: say`one member missing`,
-  udpOnly: say`UDP only`,
-  tcpOnly: say`TCP only`,
-  ipv4Only: say`IPv4 rules on an IPv6 pool`,
-  translated: say`sources translated by NAT`,
-  portsOnOneSide: say`ports dropped on one side only`,
-  subnetOnOneSide: say`whole subnet dropped on one side only`,
+  output: msg`drop on OUTPUT`,
+  statefulAccept: msg`drop behind a stateful accept`,
+  forgottenMember: msg`one member missing`,
+  udpOnly: msg`UDP only`,
+  tcpOnly: msg`TCP only`,
+  ipv4Only: msg`IPv4 rules on an IPv6 pool`,
+  translated: msg`sources translated by NAT`,
+  portsOnOneSide: msg`ports dropped on one side only`,
+  subnetOnOneSide: msg`whole subnet dropped on one side only`,
 };
 
-const COUNTERS = say`Run \`sh rules.sh verify\` on every host of both sides: its counters must not stay at 0.`;
-const ONE_SIDE = say`A ping fails as soon as one side drops. \`sh rules.sh verify\` must pass on every host of both sides.`;
+const COUNTERS = msg`Run \`sh rules.sh verify\` on every host of both sides: its counters must not stay at 0.`;
+const ONE_SIDE = msg`A ping fails as soon as one side drops. \`sh rules.sh verify\` must pass on every host of both sides.`;
 
 /** All nine, in the order of `BROKEN_CUTS`. */
 export function brokenCuts(results: readonly PairResult[], lists: ListsSay = UNREAD): readonly BrokenCut[] {
@@ -68,14 +68,14 @@ export function brokenCuts(results: readonly PairResult[], lists: ListsSay = UNR
         ? judgeOpen(told)
         : open.length === 0
           ? judgeBlocked(results, lists)
-          : judgeMixed(told, open);
+          : judgeMerged(told, open);
   return BROKEN_CUTS.map((id) => {
     const [standing, why] = judge(id);
     return { id, name: textOf(NAMES[id]), standing, why: textOf(why) };
   });
 }
 
-type Judgement = readonly [BrokenCut["standing"], Words];
+type Judgement = readonly [BrokenCut["standing"], Message];
 type Judge = (id: BrokenCutId) => Judgement;
 
 /** Every ping passes: UDP is cut nowhere. */
@@ -178,7 +178,7 @@ function oneSideText(hearing: readonly SideKey[]): string {
 }
 
 /** Some pings pass. */
-function judgeMixed(told: readonly PairResult[], open: readonly PairResult[]): Judge {
+function judgeMerged(told: readonly PairResult[], open: readonly PairResult[]): Judge {
   const forgotten = forgottenMembers(told);
   const isByFamily = told.every((pair) => (pair.verdict.kind === "open" ? touchesV6(pair) : !isV6(pair)));
   const isExplained = forgotten.length > 0 || isByFamily;

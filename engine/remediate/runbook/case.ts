@@ -1,8 +1,8 @@
 /** One mix that is being taken apart: its kind, the side of each member, and the dialect of the rules. Plain JSON. */
 import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t, type Words } from "../../base/sentence.ts";
-import type { DialectId } from "../firewall/dialect.ts";
+import { t, type Message } from "../../base/message.ts";
+import type { FirewallFormatId } from "../firewall/format.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
@@ -15,9 +15,9 @@ import {
   unreadRows,
 } from "../firewall/refusal.ts";
 import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
-import { KIND_NAMES, type Certainty, type MixKind } from "../../diagnose/verdict/finding.ts";
+import { KIND_NAMES, type Certainty, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { ambiguousNames } from "./forceLeave.ts";
-import type { Plane, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/view.ts";
 
 /** One agent. `id` is its position in `RunbookCase.members`. */
 export interface CaseMember extends RosterMember {
@@ -28,15 +28,15 @@ export interface CaseMember extends RosterMember {
 
 export interface RunbookCase {
   readonly id: string;
-  readonly kind: MixKind;
+  readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
   readonly poolKind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** Printable. For kind M all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
-  readonly dialect: DialectId;
+  readonly dialect: FirewallFormatId;
   /** The findings that the kind follows from, one sentence each. */
   readonly findings: readonly string[];
   /** ms since 1970. */
@@ -47,28 +47,28 @@ export interface RunbookCase {
 export interface CaseFinding {
   readonly kind: string;
   readonly certainty: Certainty;
-  readonly sentence: Words;
+  readonly sentence: Message;
 }
 
 export interface CaseOptions {
-  readonly dialect: DialectId;
+  readonly dialect: FirewallFormatId;
   readonly findings: readonly CaseFinding[];
   /** The kind that a person chose; without it, the findings decide. */
-  readonly kind?: MixKind;
+  readonly kind?: MergeKind;
   readonly nowMs: number;
 }
 
 /** Kinds that forbid a cut come before those that allow it. */
-const KINDS: readonly MixKind[] = ["M", "R", "W", "B", "H", "P"];
+const KINDS: readonly MergeKind[] = ["M", "R", "W", "B", "H", "P"];
 
 /** The error is a sentence with the reason and advice. A mingled roster is always kind M, whatever was chosen. */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
-  const isMingled = mingled(roster) !== undefined;
+  const isLanWanMerged = mingled(roster) !== undefined;
   const refused = refusedKind(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
   const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "M";
-  const told = isMingled
+  const told = isLanWanMerged
     ? { kind: "M" as const, certainty: "certain" as const }
     : isShared
       ? { kind: "R" as const, certainty: "certain" as const }
@@ -99,7 +99,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
 }
 
 /** Why no runbook of that kind is opened: it would cut through a Raft that was seen to hold servers of both sides. */
-export function refusedKind(roster: Roster, rule: SidesRule, kind: MixKind = "R"): string | undefined {
+export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "R"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
   if (shared === undefined || kind === "R" || kind === "M" || mingled(roster) !== undefined) return undefined;
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${KIND_NAMES[kind]}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
@@ -159,7 +159,7 @@ function kindOf(
   roster: Roster,
   split: Split,
   { findings, kind }: CaseOptions,
-): { readonly kind: MixKind; readonly certainty: Certainty } {
+): { readonly kind: MergeKind; readonly certainty: Certainty } {
   // Rings merge in one way only.
   if (roster.kind === "ring") return { kind: "P", certainty: "certain" };
   if (kind !== undefined) {
@@ -176,7 +176,7 @@ function kindOf(
 }
 
 /** A pool knows each name once, so all lines of a name on one side are one agent. Where it is alive is its address. */
-function caseMembers(roster: Roster, split: Split, kind: MixKind): CaseMember[] {
+function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[] {
   const sides = new Map<number, CaseMember["side"]>();
   for (const side of ["a", "b", "apart"] as const) for (const { id } of split[side]) sides.set(id, side);
   const agents = new Map<string, CaseMember>();

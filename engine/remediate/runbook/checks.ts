@@ -1,5 +1,5 @@
 /** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
-import { listed, say, type Words } from "../../base/sentence.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 
 import { lineText } from "../firewall/plainText.ts";
 import { mayRun, type SideKey } from "../firewall/sides.ts";
@@ -97,7 +97,7 @@ function shownState(
 }
 
 /** Agents whose lists may lack members, and the right that shows all. */
-function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Words[] {
+function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Message[] {
   const readings = readingsSince(context, sinceMs);
   const hiding = found.filter(
     ({ agent, state }) => state === "unknown" && readings.get(agent.id)?.isPartial === true,
@@ -105,7 +105,7 @@ function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[
   return hiding.length === 0
     ? []
     : [
-        say`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool. Read the members with a token that has node_prefix "" { policy = "read" }, or paste \`consul info\` of the same agent with each list.`,
+        msg`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool. Read the members with a token that has node_prefix "" { policy = "read" }, or paste \`consul info\` of the same agent with each list.`,
       ];
 }
 
@@ -120,11 +120,11 @@ export function isOut(state: MemberState | undefined): boolean {
 
 const PROGRESS = {
   failed: (good: number, all: number) =>
-    say`${good} of ${all} agents show every member of the other side as failed`,
+    msg`${good} of ${all} agents show every member of the other side as failed`,
   left: (good: number, all: number) =>
-    say`${good} of ${all} agents show every member of the other side as left`,
+    msg`${good} of ${all} agents show every member of the other side as left`,
   out: (good: number, all: number) =>
-    say`${good} of ${all} agents show every member of the other side as left or gone`,
+    msg`${good} of ${all} agents show every member of the other side as left or gone`,
 };
 
 /**
@@ -166,12 +166,12 @@ export function everyAgentShows(
 }
 
 /** An observer that starts when the rules are already in place can read only one side. */
-function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMember[]): Words[] {
+function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMember[]): Message[] {
   const sides = [...new Set(agents.map(({ side }) => side))];
   const isUnread = (key: CaseMember["side"]): boolean =>
     agents.every((agent) => agent.side !== key || unread.includes(agent));
   return sides.length > 1 && sides.some(isUnread) && !sides.every(isUnread)
-    ? [say`No member of one side was read. While the rules are in place, observe one member of each side.`]
+    ? [msg`No member of one side was read. While the rules are in place, observe one member of each side.`]
     : [];
 }
 
@@ -182,15 +182,15 @@ export function missingAgents(context: Context): CaseMember[] {
   return agentsToRead(context.journal).filter(({ id }) => unheard.has(id) || !answering.has(id));
 }
 
-export function unreadText(unread: readonly CaseMember[]): Words[] {
+export function unreadText(unread: readonly CaseMember[]): Message[] {
   if (unread.length === 0) return [];
   return [
-    say`Not read since this step began: ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
+    msg`Not read since this step began: ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
   ];
 }
 
 /** `b1 is alive on a1 and a2`, the first few. */
-export function sightingText(found: readonly Sighting[]): Words[] {
+export function sightingText(found: readonly Sighting[]): Message[] {
   const byMember = new Map<string, Sighting[]>();
   for (const sighting of found) {
     const key = `${sighting.member.id} ${sighting.state ?? "absent"}`;
@@ -200,12 +200,12 @@ export function sightingText(found: readonly Sighting[]): Words[] {
     .slice(0, 10)
     .map((same) =>
       same[0]?.state === undefined
-        ? say`${name(same[0]?.member)} is absent on ${memberNames(same.map(({ agent }) => agent))}.`
-        : say`${name(same[0].member)} is ${same[0].state} on ${memberNames(same.map(({ agent }) => agent))}.`,
+        ? msg`${name(same[0]?.member)} is absent on ${memberNames(same.map(({ agent }) => agent))}.`
+        : msg`${name(same[0].member)} is ${same[0].state} on ${memberNames(same.map(({ agent }) => agent))}.`,
     );
 }
 
-export function memberNames(members: readonly CaseMember[]): Words {
+export function memberNames(members: readonly CaseMember[]): Message {
   return listed(members.map((member) => name(member)));
 }
 

@@ -5,8 +5,8 @@
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { joined, say, t, textOf } from "../../base/sentence.ts";
-import type { Dialect } from "../firewall/dialect.ts";
+import { joinMessages, msg, t, textOf } from "../../base/message.ts";
+import type { FirewallFormat } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
 import { mayRun, type SideKey } from "../firewall/sides.ts";
 import type { PoolKind } from "../../view/view.ts";
@@ -20,7 +20,7 @@ import { downMembers, offeredAt, type Journal } from "./journal.ts";
 import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
 import type { ListReading } from "./observation.ts";
-import { cutsRpc, ruleSetOf, type CutPorts } from "./ruleSet.ts";
+import { cutsRpc, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
 import { freshMs } from "./windows.ts";
 
@@ -68,7 +68,7 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
   }
 }
 
-function cutCommands(journal: Journal, ports: CutPorts): Result<ActionCommands, string> {
+function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
   const { dialect, policy, files } = set.value;
@@ -102,7 +102,7 @@ function cutCommands(journal: Journal, ports: CutPorts): Result<ActionCommands, 
   });
 }
 
-function appliedWhere({ group }: Dialect): string {
+function appliedWhere({ group }: FirewallFormat): string {
   switch (group) {
     case "Host":
       return t`Root on every host of both sides: the same file goes to each, and finds its side by itself.`;
@@ -218,7 +218,7 @@ function whereText(context: Context, { on, members }: ForceLeave, readings: read
     .filter(({ agent, stateOf }) => agent !== first.id && members.some((id) => stateOf(id) === "failed"))
     .flatMap(({ agent }) => all[agent] ?? []);
   return textOf(
-    joined([
+    joinMessages([
       t`On ONE agent of ${names[on]}, ${memberNames([first])}.`,
       stragglers.length === 0
         ? ""
@@ -234,7 +234,7 @@ function whereText(context: Context, { on, members }: ForceLeave, readings: read
 /** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */
 const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-const NOMAD_CLIENTS = say`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sites. On each client, of both sites: \`nomad node config -update-servers\` with the servers of its own site.`;
+const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sites. On each client, of both sites: \`nomad node config -update-servers\` with the servers of its own site.`;
 
 /** One file for all servers of the side; no file if the id or address of any of them is not known. */
 function recoverCommands(journal: Journal, on: SideKey): ActionCommands {

@@ -3,14 +3,14 @@
  * before; the script that is written from it checks each name again on the agent.
  * Source: test/netns on real agents: serfCut (the order and waits), serfTraps and serfReturns (what goes wrong).
  */
-import { say, series, t, type Words } from "../../base/sentence.ts";
+import { msg, series, t, type Message } from "../../base/message.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/names.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { mingled } from "../firewall/refusal.ts";
 import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
-import type { MemberState, Plane, PoolKind } from "../../view/view.ts";
+import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
 import { settleMs } from "./windows.ts";
 
 /** A name that may be forced out. */
@@ -22,8 +22,8 @@ export interface LeaveTarget {
 
 export interface RefusedTarget {
   readonly name: string;
-  readonly reason: Words;
-  readonly advice: Words;
+  readonly reason: Message;
+  readonly advice: Message;
 }
 
 /** What to run on one agent of one side. */
@@ -40,7 +40,7 @@ export interface LeaveSet {
 
 export interface LeavePlan {
   readonly kind: PoolKind;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** The admin partition whose pool this is; "" for the default one. */
   readonly partition: string;
   /** The larger side comes first: it is the first to show all others as failed. */
@@ -93,7 +93,7 @@ export function planForceLeave(
   const lists = sidedLists(options.lists.length > 0 ? options.lists : [ownStates(split)], split);
   const [partition = "", ...others] = partitionsOf(roster);
   const whole =
-    mingledRefusal(roster) ??
+    lanWanRefusal(roster) ??
     wanRefusal(roster) ??
     forgettingRefusal(roster) ??
     (others.length === 0 ? undefined : SEVERAL_PARTITIONS);
@@ -142,8 +142,8 @@ export function partitionsOf({ members, plane }: Pick<Roster, "members" | "plane
 }
 
 const SEVERAL_PARTITIONS = {
-  reason: say`the lists are of several admin partitions`,
-  advice: say`Each partition is a separate pool. Read the list of one of them: \`consul members -partition NAME\`.`,
+  reason: msg`the lists are of several admin partitions`,
+  advice: msg`Each partition is a separate pool. Read the list of one of them: \`consul members -partition NAME\`.`,
 };
 
 function partitionNote(partition: string): string {
@@ -236,7 +236,7 @@ export function ambiguousNames(
   return ambiguous;
 }
 
-function mingledRefusal(roster: Roster): Refusal | undefined {
+function lanWanRefusal(roster: Roster): Refusal | undefined {
   const refusal = mingled(roster);
   return refusal === undefined
     ? undefined

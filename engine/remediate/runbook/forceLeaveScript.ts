@@ -3,13 +3,13 @@
  * and `settleSeconds` longer. How long that takes follows from the sizes of both sides (`windows.ts`). It works in batches, checks again before each name, and checks the result.
  * Tokens come from the environment, never from here.
  */
-import { textOf } from "../../base/sentence.ts";
+import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
 import { comments, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
 import { styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
 import { failureLimitMs, failureWindow, stillMs, waitText } from "./windows.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 
 export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string {
   return `${[
@@ -39,7 +39,7 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
 }
 
 /** `7 min 26 s`, and why so long and where to begin. */
-function failureText(plane: Plane, { ownCount, otherCount }: LeaveSet): string {
+function failureText(plane: PoolType, { ownCount, otherCount }: LeaveSet): string {
   const text = waitText(failureWindow(ownCount, otherCount, plane).toMs);
   const [own, others] = [ownCount, otherCount].map((count) => (count === 1 ? "1 agent" : `${count} agents`));
   return ownCount < otherCount
@@ -107,7 +107,7 @@ function forAll(name: string, targets: readonly LeaveTarget[], states: string): 
  * The cut has a hole if somebody is still alive here after the time that this side needs, or when no further member fails.
  * If an agent lists only itself, or an own member as leaving, its force-leave exits with 0 but is not broadcast.
  */
-function waiting({ ownCount, otherCount }: LeaveSet, plane: Plane): string[] {
+function waiting({ ownCount, otherCount }: LeaveSet, plane: PoolType): string[] {
   const { toMs } = failureWindow(ownCount, otherCount, plane);
   const [limitMs, quietMs] = [
     failureLimitMs(ownCount, otherCount, plane),

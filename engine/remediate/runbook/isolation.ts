@@ -8,7 +8,7 @@
  * `unknown`, with the reason. Source: memberlist net.go, handleIndirectPing (UDP only: it never tries TCP).
  */
 import type { Address } from "../../base/address.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { RosterMember } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";

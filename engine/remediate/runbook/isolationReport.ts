@@ -2,14 +2,14 @@
 import { formatAddress } from "../../base/address.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
-import { dialectOf } from "../firewall/formats/index.ts";
+import { t } from "../../base/message.ts";
+import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { namesText } from "../firewall/refusal.ts";
 import type { RosterMember } from "../firewall/roster.ts";
 import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { IsolationRow, SidedList } from "./observation.ts";
 import { brokenCuts, forgottenMembers, type BrokenCut, type ListsSay, type SideSays } from "./brokenCuts.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
@@ -185,7 +185,7 @@ export function pairsOf({ members }: RunbookCase, rows: readonly IsolationRow[])
 
 /** Whether the rules of this case undo themselves unless they are confirmed. */
 export function hasRollbackTimer({ dialect }: RunbookCase): boolean {
-  const found = dialectOf(dialect);
+  const found = firewallFormatOf(dialect);
   return found?.isScript === true;
 }
 
@@ -200,7 +200,7 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
 export function tellsFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,
-  plane: Plane,
+  plane: PoolType,
   cutAtMs: number,
 ): number {
   const [own, others] = [agentCount(split[side]), agentCount(split[otherSide(side)])];
@@ -214,7 +214,7 @@ export function tellsFromMs(
 export function listsSay(
   lists: readonly SidedList[],
   split: Pick<Split, SideKey>,
-  plane: Plane,
+  plane: PoolType,
   cutAtMs: number,
 ): ListsSay {
   const side = (key: SideKey): SideSays => {

@@ -1,5 +1,5 @@
 /** The memory of a runbook, as plain JSON. The caller saves it, so that the runbook can go on after a restart. */
-import { t, textOf, type Words } from "../../base/sentence.ts";
+import { t, textOf, type Message } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
 import type { IsolationRow } from "./observation.ts";
@@ -134,7 +134,7 @@ export function openJournal(runbookCase: RunbookCase, nowMs: number): Journal {
 export function logged(
   journal: Journal,
   atMs: number,
-  text: Words,
+  text: Message,
   more: Pick<LogEntry, "reopenedFor"> = {},
 ): Journal {
   return { ...journal, log: [...journal.log, { atMs, text: textOf(text), ...more }].slice(-LOG_MAX) };

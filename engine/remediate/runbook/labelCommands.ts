@@ -1,5 +1,5 @@
 /** The settings of each round of restarts, and the script that makes a side's rings forget the other side. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { ALERTMANAGER_NOTES, labelsOf } from "../firewall/formats/clusterLabels.ts";
 import { shellWord } from "../../base/shell.ts";
 import { lineText } from "../firewall/plainText.ts";

@@ -1,8 +1,8 @@
 /** An observation: what was read of both sides at one time, with the ids of a case. Steps are checked against it. */
-import { t, type Words } from "../../base/sentence.ts";
+import { t, type Message } from "../../base/message.ts";
 import { isPresent, type Evidence, type MemberList } from "../../diagnose/evidence/evidence.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
-import type { ToldList } from "../firewall/roster.ts";
+import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { saidOf } from "../../view/remediation.ts";
@@ -57,7 +57,7 @@ export interface Observation {
   /** Names of members that take part but are not in the case, and rows that may be such members. Foreign text: quote it. */
   readonly newcomers: readonly string[];
   /** Sentences about dead names that came back, and who kept them. */
-  readonly returns: readonly Words[];
+  readonly returns: readonly Message[];
 }
 
 /** An observation without readings. It proves nothing. */
@@ -159,14 +159,14 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
   };
   const second = secondNames(runbookCase);
   /** In a mingle, a table with the servers' names of both planes does not tell which of them it is of. */
-  const isMingled = ({ members }: Pick<MemberList, "members">): boolean => {
+  const isLanWanMerged = ({ members }: Pick<MemberList, "members">): boolean => {
     const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
     return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
   };
   const told = parts.flatMap(({ evidence, teller }) => {
     const { pools: all } = poolsOf(evidence, []);
-    const ofPlane = all.filter(({ plane }) => plane === runbookCase.plane);
-    const pools = (ofPlane.length > 0 ? ofPlane : all.filter(isMingled)).map((pool) => ({
+    const ofPoolType = all.filter(({ plane }) => plane === runbookCase.plane);
+    const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isLanWanMerged)).map((pool) => ({
       ...pool,
       agent: agentOf(pool.teller === "" ? teller : pool.teller),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
@@ -312,7 +312,7 @@ export function agentLists(view: PoolView, split: Split): AgentList[] {
 }
 
 /** The same for pasted lists. If a list does not say whose it is, its side is undefined. */
-export function toldLists(lists: readonly ToldList[], split: Split): AgentList[] {
+export function reportedLists(lists: readonly ReportedList[], split: Split): AgentList[] {
   const sides = sidesBy(split, ({ name }) => name);
   return lists.map((list) => ({ side: sides.get(list.teller), stateOf: (id) => list.stateOf(id) }));
 }

@@ -1,5 +1,5 @@
 /** Checks the Raft configurations of both sides, and whether a server can be removed without losing the majority. */
-import { say } from "../../base/sentence.ts";
+import { msg } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import { otherSide, type CaseMember } from "./case.ts";
 import type { RaftMember, RaftReading } from "./observation.ts";
@@ -42,15 +42,15 @@ export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): 
   const place = context.journal.case.names[side];
   return {
     isDone,
-    progress: say`${servers.length - unread.length - mixed.length} of ${servers.length} servers of ${place} have own peers only`,
+    progress: msg`${servers.length - unread.length - mixed.length} of ${servers.length} servers of ${place} have own peers only`,
     missing: [
       ...(unread.length === 0
         ? []
-        : [say`Raft was not read since this step began on ${memberNames(unread)}.`]),
+        : [msg`Raft was not read since this step began on ${memberNames(unread)}.`]),
       ...(mixed.length === 0
         ? []
-        : [say`Raft still holds servers of the other side on ${memberNames(mixed)}.`]),
-      ...(leaderless.length === 0 ? [] : [say`No leader is seen by ${memberNames(leaderless)}.`]),
+        : [msg`Raft still holds servers of the other side on ${memberNames(mixed)}.`]),
+      ...(leaderless.length === 0 ? [] : [msg`No leader is seen by ${memberNames(leaderless)}.`]),
     ],
   };
 }

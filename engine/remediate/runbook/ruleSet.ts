@@ -2,10 +2,10 @@
 import { utcText } from "../../base/time.ts";
 import { markdownText } from "../../base/markdown.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { joined, t, textOf } from "../../base/sentence.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
 import { buildPolicy, CAREFUL } from "../firewall/buildPolicy.ts";
-import type { Dialect, RuleFile } from "../firewall/dialect.ts";
-import { dialectOf } from "../firewall/formats/index.ts";
+import type { FirewallFormat, RuleFile } from "../firewall/format.ts";
+import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Policy, Side } from "../firewall/policy.ts";
 import { trafficText } from "../firewall/ports.ts";
@@ -13,17 +13,17 @@ import { agentCount, type SideRule, type SidesRule } from "../firewall/sides.ts"
 import { addressesOf, caseRoster, type CaseMember, type RunbookCase } from "./case.ts";
 import { failureWindow, waitText } from "./windows.ts";
 
-export type CutPorts = "gossip" | "gossipAndRpc";
+export type BlockedPorts = "gossip" | "gossipAndRpc";
 
 export interface CaseRuleSet {
   readonly policy: Policy;
-  readonly dialect: Dialect;
+  readonly dialect: FirewallFormat;
   /** The rules, the undo script if the dialect has one, and a README. */
   readonly files: readonly RuleFile[];
 }
 
-export function ruleSetOf(runbookCase: RunbookCase, ports: CutPorts): Result<CaseRuleSet, string> {
-  const dialect = dialectOf(runbookCase.dialect);
+export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result<CaseRuleSet, string> {
+  const dialect = firewallFormatOf(runbookCase.dialect);
   if (dialect === undefined) return fail(t`"${runbookCase.dialect}" isn't a known firewall format.`);
   const lines = runbookCase.members.flatMap((member) =>
     addressesOf(member).map((at) => ({ ...member, ...at })),
@@ -46,7 +46,7 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: CutPorts): Result<Cas
 }
 
 /** Kind W closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */
-export function cutsRpc({ kind }: RunbookCase, ports: CutPorts): boolean {
+export function cutsRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
   return ports === "gossipAndRpc" || kind === "W";
 }
 
@@ -64,7 +64,7 @@ function caseSides({ members, names }: RunbookCase): SidesRule {
 }
 
 /** The README that is saved with a rule set. */
-export function setReadme(policy: Policy, dialect: Dialect): string {
+export function setReadme(policy: Policy, dialect: FirewallFormat): string {
   const { a, b, id, revision, pool, warnings } = policy;
   return `${[
     `# ${t`Rule set \`${id}\``}`,
@@ -106,14 +106,14 @@ function failureText({ a, b, kind, plane }: Policy): string {
   return more.count === fewer.count
     ? t`That takes up to ${within(more.count, fewer.count)}.`
     : textOf(
-        joined([
+        joinMessages([
           t`That takes up to ${within(more.count, fewer.count)} on ${more.name}, and up to ${within(fewer.count, more.count)} on ${fewer.name}: the fewer agents a side has, the longer they need to find all others.`,
           next,
         ]),
       );
 }
 
-function steps({ group }: Dialect, confirmWithinSeconds: number): string[] {
+function steps({ group }: FirewallFormat, confirmWithinSeconds: number): string[] {
   const isTimed = confirmWithinSeconds > 0;
   return [
     group === "Router"

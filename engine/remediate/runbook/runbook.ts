@@ -7,7 +7,7 @@
  * Invariant: after a restart, readings from before do not lead to offers.
  */
 import { assert } from "../../base/assert.ts";
-import { say, t, textOf } from "../../base/sentence.ts";
+import { msg, t, textOf } from "../../base/message.ts";
 import { missingAgents, memberNames, returnedMembers } from "./checks.ts";
 import { logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
@@ -15,15 +15,15 @@ import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
 import { actionKey, type Action, type Check, type Context, type Step } from "./step.ts";
 
-export interface BoardStep {
+export interface StepProgress {
   readonly step: Step;
   readonly state: "done" | "current" | "ahead";
   readonly verifiedAtMs: number | undefined;
 }
 
 /** Where a runbook stands. */
-export interface Board {
-  readonly steps: readonly BoardStep[];
+export interface RunbookStatus {
+  readonly steps: readonly StepProgress[];
   /** undefined once all are done. */
   readonly current: Step | undefined;
   /** The check of the current step. */
@@ -34,7 +34,7 @@ export interface Board {
   readonly alarm: string;
 }
 
-const FINISHED: Check = { isDone: true, progress: say`all steps are done`, missing: [] };
+const FINISHED: Check = { isDone: true, progress: msg`all steps are done`, missing: [] };
 
 /** Takes an observation: closes the steps that it shows to be done, or reopens those that it disproves. */
 export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
@@ -54,7 +54,7 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     const check = step?.check(context);
     if (step === undefined || check?.isDone !== true) break;
     const done = { ...next, ...step.record?.(context), verified: { ...next.verified, [step.id]: nowMs } };
-    next = logged({ ...done, stepSinceMs: nowMs }, nowMs, say`${step.title}: done, ${check.progress}.`);
+    next = logged({ ...done, stepSinceMs: nowMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
   }
   return next;
 }
@@ -91,7 +91,7 @@ export function isolated(
 export function offer(journal: Journal, seen: Observation, action: Action, nowMs: number): Journal {
   const key = actionKey(action);
   assert(
-    boardOf(journal, seen, nowMs).actions.some((each) => actionKey(each) === key),
+    runbookStatus(journal, seen, nowMs).actions.some((each) => actionKey(each) === key),
     "only what the board allows is offered",
   );
   const names = action.kind === "forceLeave" ? `: ${namesOf(journal, action.members)}` : "";
@@ -108,7 +108,7 @@ export function resume(journal: Journal, nowMs: number): Journal {
   );
 }
 
-export function boardOf(journal: Journal, seen: Observation, nowMs: number): Board {
+export function runbookStatus(journal: Journal, seen: Observation, nowMs: number): RunbookStatus {
   const { steps, relapse } = runbookOf(journal.case);
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
@@ -196,20 +196,25 @@ function namesOf({ case: { members } }: Journal, ids: readonly number[]): string
 
 /** Statements that would help now: after them, the step is done or lacks less. */
 export function wordsThatCount(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
-  const { current, check } = boardOf(journal, seen, nowMs);
+  const { current, check } = runbookStatus(journal, seen, nowMs);
   if (current === undefined) return [];
   return (["done", "kept"] as const).filter((what) => {
-    const after = boardOf(stated(journal, { step: current.id, what }, nowMs), seen, nowMs).check;
+    const after = runbookStatus(stated(journal, { step: current.id, what }, nowMs), seen, nowMs).check;
     return (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
   });
 }
 
 /** Whether the open step is a cut, which a verification can check. */
-export function isCutStep({ current }: Board): boolean {
+export function isCutStep({ current }: RunbookStatus): boolean {
   return current?.id === "isolate" || current?.id === "cutRpc";
 }
 
 /** Whether the runbook waits for a person, not for the pool. */
-export function needsPerson(journal: Journal, board: Board, seen: Observation, nowMs: number): boolean {
+export function needsPerson(
+  journal: Journal,
+  board: RunbookStatus,
+  seen: Observation,
+  nowMs: number,
+): boolean {
   return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
 }

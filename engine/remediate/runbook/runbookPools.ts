@@ -3,7 +3,7 @@
  * other pools, test clusters above all, may have members of the same names and addresses, and would prove what is not so.
  */
 import { formatAddress } from "../../base/address.ts";
-import { listed, t } from "../../base/sentence.ts";
+import { listed, t } from "../../base/message.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { lineText } from "../firewall/plainText.ts";
 

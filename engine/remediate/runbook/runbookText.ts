@@ -1,37 +1,37 @@
 /** Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and said. */
 import { utcText } from "../../base/time.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
-import { joined, say, t, textOf, type Sentence, type Words } from "../../base/sentence.ts";
+import { joinMessages, msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped } from "../../base/terminal.ts";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { lineText } from "../firewall/plainText.ts";
-import type { Certainty, MixKind } from "../../diagnose/verdict/finding.ts";
+import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
 import type { Journal } from "./journal.ts";
-import type { Board, BoardStep } from "./runbook.ts";
+import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import type { ActionCommands, Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
 /** What each kind of mix is called. */
-export const KIND_TITLES: Readonly<Record<MixKind, Sentence>> = {
-  P: say`merged pools, Raft separate`,
-  R: say`merged pools and Raft`,
-  W: say`unwanted federation`,
-  M: say`LAN and WAN pools of one datacenter merged`,
-  H: say`one-sided merge`,
-  B: say`bridging agent`,
+export const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
+  P: msg`merged pools, Raft separate`,
+  R: msg`merged pools and Raft`,
+  W: msg`unwanted federation`,
+  M: msg`LAN and WAN pools of one datacenter merged`,
+  H: msg`one-sided merge`,
+  B: msg`bridging agent`,
 };
 
 const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
-  certain: say`certain`,
-  likely: say`likely: make sure of the kind before you apply firewall rules`,
-  possible: say`not certain: make sure of the kind before you apply firewall rules`,
+  certain: msg`certain`,
+  likely: msg`likely: make sure of the kind before you apply firewall rules`,
+  possible: msg`not certain: make sure of the kind before you apply firewall rules`,
 };
 
 /** `commands` are those of the board's actions; `nowMs` is for the waits that remain; `through` says what was read. */
 export function runbookMarkdown(
   journal: Journal,
-  board: Board,
+  board: RunbookStatus,
   commands: readonly ActionCommands[],
   nowMs: number,
   through = "",
@@ -63,7 +63,7 @@ export function openingText({ case: { kind, names, pool, members } }: Journal, t
 /** The current step and what it needs, as text for a terminal. */
 export function stepText(
   journal: Journal,
-  board: Board,
+  board: RunbookStatus,
   commands: readonly ActionCommands[],
   nowMs: number,
   terminal = PIPE,
@@ -71,8 +71,8 @@ export function stepText(
   const { current, check, alarm, steps } = board;
   if (current === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
   const at = steps.findIndex(({ step }) => step === current) + 1;
-  const row = (name: string, text: Words): string =>
-    wrapped(`  ${name.padEnd(11)}`, visible(textOf(text)), terminal);
+  const row = (name: string, text: Message): string =>
+    wrapped(`  ${name.padEnd(11)}`, escapeControlChars(textOf(text)), terminal);
   return `${[
     headline(t`Step ${at} of ${steps.length}: ${current.title}`, terminal),
     ...(alarm === "" ? [] : [headline(t`ALARM: ${lineText(alarm, 1_000)}`, terminal)]),
@@ -84,7 +84,7 @@ export function stepText(
     row(t`why`, current.why),
     row(t`if not`, current.otherwise),
     row(t`to undo`, current.goBack),
-    ...commands.flatMap(plainCommands).flatMap((text) => text.split("\n").map(visible)),
+    ...commands.flatMap(plainCommands).flatMap((text) => text.split("\n").map(escapeControlChars)),
   ].join("\n")}\n`;
 }
 
@@ -110,7 +110,7 @@ function header({ case: runbookCase }: Journal): string[] {
   return [
     `# ${t`Unmix runbook ${runbookCase.id}`}`,
     "",
-    t`**${capital(textOf(KIND_TITLES[kind]))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joined([sides, leftOut], "; ")}.`,
+    t`**${capital(textOf(KIND_TITLES[kind]))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joinMessages([sides, leftOut], "; ")}.`,
     "",
     t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
     "",
@@ -121,7 +121,7 @@ function header({ case: runbookCase }: Journal): string[] {
 
 function nowSection(
   journal: Journal,
-  board: Board,
+  board: RunbookStatus,
   commands: readonly ActionCommands[],
   nowMs: number,
   through: string,
@@ -143,7 +143,7 @@ function nowSection(
 }
 
 /** Commands are shown only when they are asked for, so that the record has it. */
-function nothingShown({ actions }: Board): string {
+function nothingShown({ actions }: RunbookStatus): string {
   return actions.length === 0
     ? t`Nothing to run now.`
     : t`There are commands for this step. They are shown when you ask for the next step.`;
@@ -165,8 +165,8 @@ function commandLines({ title, where, files, lines, notes }: ActionCommands): st
 
 function stepLines(
   journal: Journal,
-  board: Board,
-  { step, state, verifiedAtMs }: BoardStep,
+  board: RunbookStatus,
+  { step, state, verifiedAtMs }: StepProgress,
   at: number,
 ): string[] {
   const mark = state === "done" ? "x" : " ";
@@ -219,7 +219,7 @@ function evidenceSection({
   ];
 }
 
-function takesLines(journal: Journal, { current }: Board): string[] {
+function takesLines(journal: Journal, { current }: RunbookStatus): string[] {
   const takes = current === undefined ? "" : windowText(journal, current);
   return takes === "" ? [] : [takes];
 }
@@ -232,7 +232,7 @@ export function windowText(journal: Journal, { window }: Step): string {
   return fromMs === toMs ? waitText(toMs) : t`${waitText(fromMs)} to ${waitText(toMs)}`;
 }
 
-function progressText({ check: { progress, untilMs } }: Board, nowMs: number): string {
+function progressText({ check: { progress, untilMs } }: RunbookStatus, nowMs: number): string {
   return untilMs === undefined || untilMs <= nowMs
     ? textOf(progress)
     : t`${progress}; not before ${utcText(untilMs)} (${waitText(untilMs - nowMs)} more)`;

@@ -1,5 +1,5 @@
 /** A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine. */
-import { t, textOf } from "../../base/sentence.ts";
+import { t, textOf } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import {
   PAIRS_MAX,
@@ -17,7 +17,7 @@ import { planIsolation, type IsolationPlan } from "./isolation.ts";
 import { listsSay, pairsOf, reportIsolation } from "./isolationReport.ts";
 import { downMembers, type Journal, type Said } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
-import type { Board, BoardStep } from "./runbook.ts";
+import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import { KIND_TITLES, windowText } from "./runbookText.ts";
 import { actionKey } from "./step.ts";
 
@@ -27,7 +27,7 @@ const RECORD_MAX = 50;
 /** All that the view of a runbook is made from. */
 export interface RunbookFacts {
   readonly journal: Journal;
-  readonly board: Board;
+  readonly board: RunbookStatus;
   readonly seen: Observation;
   readonly isAttached: boolean;
   /** The pools that were read, in a sentence. */
@@ -63,7 +63,7 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
   };
 }
 
-function stepView(journal: Journal, { step, state, verifiedAtMs }: BoardStep): StepView {
+function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress): StepView {
   return {
     id: step.id,
     state,

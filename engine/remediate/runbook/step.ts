@@ -1,8 +1,8 @@
 /** A step of a runbook: what it asks people to run, and how to see that it is done. */
-import { say, type Words } from "../../base/sentence.ts";
-import type { RuleFile } from "../firewall/dialect.ts";
+import { msg, type Message } from "../../base/message.ts";
+import type { RuleFile } from "../firewall/format.ts";
 import type { SideKey } from "../firewall/sides.ts";
-import type { MixKind } from "../../diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../diagnose/verdict/finding.ts";
 import type { Journal, StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";
@@ -44,7 +44,7 @@ export interface ActionCommands {
   /** Lines of shell to type there. A line that begins with `#` says on whose machine the next ones are run. */
   readonly lines: readonly string[];
   /** What to know before, and what is not known from here; one sentence each. */
-  readonly notes: readonly Words[];
+  readonly notes: readonly Message[];
 }
 
 /** All that a step may look at. */
@@ -57,11 +57,11 @@ export interface Context {
 export interface Check {
   readonly isDone: boolean;
   /** One line: `118 of 120 agents show every foreign member failed`. */
-  readonly progress: Words;
+  readonly progress: Message;
   /** What is missing, one sentence each. */
-  readonly missing: readonly Words[];
+  readonly missing: readonly Message[];
   /** That sentence of `missing` which only a person can confirm. */
-  readonly confirm?: Words;
+  readonly confirm?: Message;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
   /** How many agents of each side show what is wanted, if the step counts agents. */
@@ -78,20 +78,20 @@ export interface SideCount {
 export interface Relapse {
   /** The step to open again. If undefined, the current step stays, and only actions that mend it are offered. */
   readonly backTo: StepId | undefined;
-  readonly reason: Words;
+  readonly reason: Message;
   /** Actions that mend the problem, besides taking the rules back. */
   readonly mend?: readonly Action[];
 }
 
 export interface Step {
   readonly id: StepId;
-  readonly title: Words;
-  readonly why: Words;
+  readonly title: Message;
+  readonly why: Message;
   /** Who runs it, and where. */
-  readonly who: Words;
-  readonly doneWhen: Words;
-  readonly otherwise: Words;
-  readonly goBack: Words;
+  readonly who: Message;
+  readonly doneWhen: Message;
+  readonly otherwise: Message;
+  readonly goBack: Message;
   /** How long it takes, where that can be computed. */
   readonly window?: (journal: Journal) => Window;
   /** Actions that may be run now; none while something that they need is missing. */
@@ -102,7 +102,7 @@ export interface Step {
 }
 
 export interface Runbook {
-  readonly kind: MixKind;
+  readonly kind: MergeKind;
   readonly steps: readonly Step[];
   /** Called with each observation, before the check of the current step. */
   readonly relapse: (context: Context) => Relapse | undefined;
@@ -127,8 +127,8 @@ export function actionKey(action: Action): string {
 }
 
 /** A check that only a person can answer. */
-export function saidCheck(isDone: boolean, what: Words): Check {
+export function saidCheck(isDone: boolean, what: Message): Check {
   return isDone
-    ? { isDone, progress: say`you confirmed it`, missing: [] }
-    : { isDone, progress: say`waiting for your confirmation`, missing: [what], confirm: what };
+    ? { isDone, progress: msg`you confirmed it`, missing: [] }
+    : { isDone, progress: msg`waiting for your confirmation`, missing: [what], confirm: what };
 }

@@ -1,6 +1,6 @@
 /** How long the waits of a runbook take, computed from the size of the pool and memberlist's profile. */
 import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../../protocol/swim/config.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 
 /** Shortest and longest, ms. */
 export interface Window {
@@ -24,7 +24,7 @@ export function freshMs(agents: number): number {
  * Wait after the last failure, ms. Until then, agents still gossip to dead members too, and a force-leave may not reach
  * everybody: without the wait, 5 of 8 runs left stragglers. Source: memberlist config.go, GossipToTheDeadTime.
  */
-export function settleMs(plane: Plane): number {
+export function settleMs(plane: PoolType): number {
   return plane === "lan" ? 30_000 : 60_000;
 }
 
@@ -41,7 +41,7 @@ export function settleMs(plane: Plane): number {
  *
  * Source: memberlist state.go, probe and suspectNode; awareness.go, ScaleTimeout; suspicion.go.
  */
-export function failureWindow(own: number, others: number, plane: Plane): Window {
+export function failureWindow(own: number, others: number, plane: PoolType): Window {
   const { probeIntervalMs, awarenessMaxMultiplier } = configOf(plane);
   const n = own + others;
   const part = 1 - (FOUND_BY * Math.max(1, others)) ** (-1 / Math.max(1, own));
@@ -54,25 +54,25 @@ export function failureWindow(own: number, others: number, plane: Plane): Window
 const FOUND_BY = 10;
 
 /** Whoever is still heard after this time, ms, is not cut off. Twice the window, since busy machines are slow. */
-export function failureLimitMs(own: number, others: number, plane: Plane): number {
+export function failureLimitMs(own: number, others: number, plane: PoolType): number {
   return 2 * failureWindow(own, others, plane).toMs;
 }
 
 /** If no further member has failed for this long, ms, those that are still heard are not cut off. */
-export function stillMs(n: number, plane: Plane): number {
+export function stillMs(n: number, plane: PoolType): number {
   return 2 * longestSuspicionMs(n, plane);
 }
 
-function shortestSuspicionMs(n: number, plane: Plane): number {
+function shortestSuspicionMs(n: number, plane: PoolType): number {
   const { suspicionMult, probeIntervalMs } = configOf(plane);
   return suspicionTimeoutMs(suspicionMult, n, probeIntervalMs);
 }
 
-function longestSuspicionMs(n: number, plane: Plane): number {
+function longestSuspicionMs(n: number, plane: PoolType): number {
   return configOf(plane).suspicionMaxTimeoutMult * shortestSuspicionMs(n, plane);
 }
 
-function configOf(plane: Plane): SwimConfig {
+function configOf(plane: PoolType): SwimConfig {
   return plane === "lan" ? lan() : wan();
 }
 

@@ -8,12 +8,12 @@ import type { GossipSeal } from "../../lint/model/gossip.ts";
 import { known } from "../../lint/model/source.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";
 import { lan, local, wan, type SwimConfig } from "../../protocol/swim/config.ts";
-import type { Plane, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/view.ts";
 import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
 import type { SimulatedMember } from "./plan.ts";
 
 /** Leaves out coordinates and compression, which do not matter here, and votes on names, which could stop members. */
-export function agentConfig(product: PoolKind, plane: Plane, agent?: Agent): SerfConfig {
+export function agentConfig(product: PoolKind, plane: PoolType, agent?: Agent): SerfConfig {
   const base = profileOf(product, plane);
   const swim =
     agent === undefined
@@ -27,7 +27,7 @@ export function agentConfig(product: PoolKind, plane: Plane, agent?: Agent): Ser
   };
 }
 
-function profileOf(product: PoolKind, plane: Plane): SerfConfig {
+function profileOf(product: PoolKind, plane: PoolType): SerfConfig {
   if (product === "nomad") return nomadServer();
   if (product !== "consul") return serfAgent();
   return plane === "wan" ? consulWan() : consulLan();
@@ -55,7 +55,7 @@ const COUNTS = new Map<string, keyof SwimConfig>([
   ["suspicion_mult", "suspicionMult"],
 ]);
 
-function gossipSettings(agent: Agent, plane: Plane): Partial<SwimConfig> {
+function gossipSettings(agent: Agent, plane: PoolType): Partial<SwimConfig> {
   const found: [keyof SwimConfig, number][] = [];
   for (const key of gossipKeys(agent, plane)) {
     const name = key.slice(key.lastIndexOf(".") + 1);
@@ -70,7 +70,7 @@ function gossipSettings(agent: Agent, plane: Plane): Partial<SwimConfig> {
 }
 
 /** Consul has a block for each pool; systems built on memberlist have the settings beside their join list. */
-function gossipKeys({ product, settings }: Agent, plane: Plane): string[] {
+function gossipKeys({ product, settings }: Agent, plane: PoolType): string[] {
   const prefix = product === "consul" ? `gossip_${plane}.` : "";
   const isRead = product === "consul" || product === "memberlist";
   return [...DURATIONS.keys(), ...COUNTS.keys()]

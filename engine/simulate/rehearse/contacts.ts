@@ -1,6 +1,6 @@
 /** Finds whom each agent would contact by its join lists, and which of these contacts lead out of its pool. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { clusterOf, LAN_PORT, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import { dependsOnPlace, isIncomparable } from "../../lint/model/autoJoin.ts";
 import { expectedServers } from "../../lint/model/clusters.ts";

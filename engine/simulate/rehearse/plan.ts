@@ -2,7 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "../../lint/model/agent.ts";
 import type { GossipSeal } from "../../lint/model/gossip.ts";
-import type { Where } from "../../lint/model/source.ts";
+import type { Location } from "../../lint/model/source.ts";
 import type { MergeGuard } from "../../protocol/serf/mergeGuard.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
 
@@ -38,14 +38,14 @@ export interface PlannedContact {
   readonly from: SimulatedMember;
   readonly to: SimulatedMember;
   /** The entry of the join list. */
-  readonly at: Where;
+  readonly at: Location;
   /** As written there. */
   readonly text: string;
 }
 
 /** An entry that cannot be simulated, and why. */
 export interface SkippedJoin {
-  readonly at: Where;
+  readonly at: Location;
   readonly text: string;
   readonly why: string;
 }

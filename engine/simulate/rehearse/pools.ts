@@ -1,5 +1,5 @@
 /** The gossip pool that each agent is meant to be in: its cluster's; for Nomad the one of all regions that join each other. */
-import { series, t } from "../../base/sentence.ts";
+import { series, t } from "../../base/message.ts";
 import { agentName, clusterOf, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import type { AgentCluster } from "../../lint/model/clusters.ts";
 import { addTo, UnionFind } from "../../base/collections.ts";

@@ -1,10 +1,10 @@
 /** Simulates what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { applyFixes } from "../../lint/edits.ts";
 import { judge, type Refine } from "../../lint/config/judge.ts";
 import type { LintFinding } from "../../lint/finding.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
-import type { Where } from "../../lint/model/source.ts";
+import type { Location } from "../../lint/model/source.ts";
 import { FixProof } from "../../lint/proof.ts";
 import { sessionOf, type SessionOptions } from "../../lint/session.ts";
 import { planRehearsal } from "./contacts.ts";
@@ -30,7 +30,7 @@ export interface SimulatedJoin {
   /** The entry as written, and `dc2/server.hcl:9`. */
   readonly text: string;
   readonly place: string;
-  readonly at: Where;
+  readonly at: Location;
   /** `merged`: some member has one of the other pool in its list. `held`: they met, and a barrier kept them apart. */
   readonly outcome: "merged" | "held";
   readonly result: JoinResult;

@@ -1,13 +1,13 @@
 /** A rehearsal in words: text for a terminal, Markdown for an editor, and the published JSON. */
 import { markdownCode, markdownText } from "../../base/markdown.ts";
-import { joined, listed, say, t, textOf, type Words } from "../../base/sentence.ts";
-import { visible } from "../../base/visible.ts";
+import { joinMessages, listed, msg, t, textOf, type Message } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import type { PlannedPool } from "./plan.ts";
 import type { Barrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
 
 interface Marks {
   /** The page's own title; a terminal begins with the result. */
-  readonly title: readonly Words[];
+  readonly title: readonly Message[];
   readonly part: (text: string) => string;
   readonly item: (text: string) => string;
   readonly foreign: (text: string) => string;
@@ -19,11 +19,11 @@ const TEXT: Marks = {
   title: [],
   part: (text) => text,
   item: (text) => `  - ${text}`,
-  foreign: visible,
-  code: (text) => `\`${visible(text)}\``,
+  foreign: escapeControlChars,
+  code: (text) => `\`${escapeControlChars(text)}\``,
 };
 const MARKDOWN: Marks = {
-  title: [say`Rehearsal of a deployment`],
+  title: [msg`Rehearsal of a deployment`],
   part: (text) => `## ${text}`,
   item: (text) => `- ${text}`,
   foreign: markdownText,
@@ -60,11 +60,11 @@ export function verdict({ merges, crossings, pools, skipped }: Rehearsal): strin
   if (merge !== undefined) return mergesText(merge, merges);
   if (pools.length === 0) return t`No agents that gossip were found.`;
   return textOf(
-    joined([
+    joinMessages([
       skipped.length === 0
-        ? say`No pools merge.`
-        : say`Can't tell for ${skipped.length}{1 join|# joins}, which could not be simulated. The others merge no pools.`,
-      held === 0 ? "" : say`${held}{1 join|# joins} to another pool ${held}{is|are} refused.`,
+        ? msg`No pools merge.`
+        : msg`Can't tell for ${skipped.length}{1 join|# joins}, which could not be simulated. The others merge no pools.`,
+      held === 0 ? "" : msg`${held}{1 join|# joins} to another pool ${held}{is|are} refused.`,
     ]),
   );
 }
@@ -138,12 +138,12 @@ function mergedWords(
     result.wholeMs === undefined
       ? t`${result.mixed} of ${result.members} members list members of the other pool then${reasonsOf(result, foreign)}.`
       : t`Their ${result.members} members form one pool within ${timeToMerge(result)}.`;
-  const [only, ...more] = result.mixedPools;
+  const [only, ...more] = result.mergedPools;
   const side =
     only === undefined || more.length > 0 ? "" : t`Only the ${foreign(only.title)} accepts the join.`;
   const early = isEarly ? t`This happens only if it starts before the others of its pool.` : "";
   const join = t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} into the ${foreign(to.title)}.`;
-  return textOf(joined([join, rest, side, early]));
+  return textOf(joinMessages([join, rest, side, early]));
 }
 
 function timeToMerge({ wholeMs, slowestMs }: SimulatedJoin["result"]): string {
@@ -156,14 +156,14 @@ function reasonsOf({ refusals }: SimulatedJoin["result"], foreign: Marks["foreig
   return refusals.length === 0 ? "" : ` (${refusals.map(foreign).slice(0, 2).join("; ")})`;
 }
 
-const BARRIER_WORDS: Readonly<Record<Barrier, Words>> = {
-  "datacenter name": say`the datacenter names differ`,
-  segment: say`the segments differ`,
-  "server role": say`that pool accepts only its servers`,
-  "gossip key": say`the gossip keys differ`,
-  label: say`the labels differ`,
-  "node id": say`both have the same node ID`,
-  other: say`the other side doesn't accept it`,
+const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
+  "datacenter name": msg`the datacenter names differ`,
+  segment: msg`the segments differ`,
+  "server role": msg`that pool accepts only its servers`,
+  "gossip key": msg`the gossip keys differ`,
+  label: msg`the labels differ`,
+  "node id": msg`both have the same node ID`,
+  other: msg`the other side doesn't accept it`,
 };
 
 function heldWords(crossing: SimulatedJoin, { foreign, code }: Marks): string {

@@ -35,7 +35,7 @@ export interface JoinResult {
   readonly mixed: number;
   readonly members: number;
   /** The pools of these members. */
-  readonly mixedPools: readonly PlannedPool[];
+  readonly mergedPools: readonly PlannedPool[];
   /** Why contacts were refused, each reason with the member that gave it. */
   readonly refusals: readonly string[];
 }
@@ -116,7 +116,7 @@ class JoinSimulation {
       firstMs: this.firstAt === undefined ? undefined : this.firstAt - this.startedAt,
       wholeMs: wholeAt === undefined ? undefined : wholeAt - this.startedAt,
       mixed: mixed.length,
-      mixedPools: [...new Set(mixed.map(({ member }) => member.pool))],
+      mergedPools: [...new Set(mixed.map(({ member }) => member.pool))],
       members: this.running.length,
       refusals: [...this.refusals],
     };

@@ -12,12 +12,12 @@ import type { Tags } from "../../protocol/serf/tags.ts";
 import type { NetworkEnd } from "../world/network.ts";
 import { lan, wan, type SwimConfig } from "../../protocol/swim/config.ts";
 import type { AgentStatus, ClusterSpec } from "../../view/cluster.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { RunningNode } from "./runtime.ts";
 import { sizeOf, type AgentPlan } from "./topology.ts";
 
 export class ClusterAgent implements NetworkEnd {
-  readonly nodes = new Map<Plane, RunningNode>();
+  readonly nodes = new Map<PoolType, RunningNode>();
   state: AgentStatus["state"] = "killed";
   /** What its next start finds on disk from an earlier run. */
   snapshot: SerfSnapshot | undefined;
@@ -53,12 +53,12 @@ export class ClusterAgent implements NetworkEnd {
 const BUILD = "1.8.7:";
 
 /** The node of `plan` in one plane; undefined if it has none there. */
-export function nodeOptions(plan: AgentPlan, plane: Plane, spec: ClusterSpec): Options | undefined {
+export function nodeOptions(plan: AgentPlan, plane: PoolType, spec: ClusterSpec): Options | undefined {
   return plane === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
 }
 
 /** A node's name in one plane. */
-function nameIn(plan: AgentPlan, plane: Plane): string {
+function nameIn(plan: AgentPlan, plane: PoolType): string {
   return plane === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
 }
 

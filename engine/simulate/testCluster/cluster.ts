@@ -6,14 +6,14 @@
 import { assert } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { NodeAead } from "../../io/network/aead.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import { introduce } from "../../protocol/serf/node.ts";
 import type { JoinGossip } from "../../protocol/swim/membership.ts";
 import { Identities } from "../../protocol/swim/identities.ts";
 import type { ActiveFault, ClusterSpec, FaultRequest } from "../../view/cluster.ts";
-import type { Plane } from "../../view/view.ts";
+import type { PoolType } from "../../view/view.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { FaultNote } from "../../view/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
@@ -32,7 +32,7 @@ export interface ClusterMake {
   readonly key: Secret | undefined;
 }
 
-export type ClusterListener = (agent: ClusterAgent, plane: Plane, event: SerfEvent) => void;
+export type ClusterListener = (agent: ClusterAgent, plane: PoolType, event: SerfEvent) => void;
 
 /** Members of simulated pools from this size on know each other from the start instead of joining. */
 const INTRODUCED_FROM = 500;
@@ -170,7 +170,7 @@ export class Cluster implements FaultGround {
   }
 
   /** Lets an agent's LAN node join through another agent of any pool. */
-  joinThrough(agent: ClusterAgent, other: ClusterAgent, plane: Plane = "lan"): void {
+  joinThrough(agent: ClusterAgent, other: ClusterAgent, plane: PoolType = "lan"): void {
     const address = plane === "lan" ? other.plan.lan : other.plan.wan;
     assert(address !== undefined, "only servers are in the WAN pool");
     agent.nodes.get("lan")?.command({ kind: "join", join: 0, addresses: [address] });
@@ -180,11 +180,11 @@ export class Cluster implements FaultGround {
     for (const pool of this.pools.values()) pool.noteFault(note);
   }
 
-  poolKey(agent: ClusterAgent, plane: Plane): string {
+  poolKey(agent: ClusterAgent, plane: PoolType): string {
     return plane === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, plane: Plane): void {
+  private addPool(key: string, name: string, plane: PoolType): void {
     const { spec, runtime } = this.make;
     const { product: kind, isEncrypted: encrypted, runs } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
@@ -225,14 +225,14 @@ export class Cluster implements FaultGround {
     agent.nodes.clear();
   }
 
-  private joinPool(agent: ClusterAgent, plane: Plane, running: RunningNode): void {
+  private joinPool(agent: ClusterAgent, plane: PoolType, running: RunningNode): void {
     const others = this.pools.get(this.poolKey(agent, plane))?.running ?? [];
     const addresses = others.filter((other) => other !== running).map(({ node }) => node.address);
     // One answer is enough, but a paused or cut-off member gives none, so try three.
     running.command({ kind: "join", join: 0, addresses: addresses.slice(0, 3), ignoreOld: true });
   }
 
-  private handle(agent: ClusterAgent, plane: Plane, running: RunningNode, event: SerfEvent): void {
+  private handle(agent: ClusterAgent, plane: PoolType, running: RunningNode, event: SerfEvent): void {
     this.pools.get(this.poolKey(agent, plane))?.handle(running, event);
     if (event.kind === "joinFinished")
       for (const gathering of this.gatherings) gathering.handle(running, event);

@@ -3,7 +3,7 @@
  * its answer. In large pools only the first ones are vantages.
  */
 import { formatAddress } from "../../base/address.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { now } from "../../io/clock.ts";
 import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool, ownTable, PoolFeed } from "../../io/network/poolFeed.ts";

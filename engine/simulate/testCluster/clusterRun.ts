@@ -5,7 +5,7 @@ import { unreachable } from "../../base/assert.ts";
 import { base64FromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
-import { say, t, textOf } from "../../base/sentence.ts";
+import { msg, t, textOf } from "../../base/message.ts";
 import type { Cluster } from "./cluster.ts";
 import { startLocalCluster } from "./socketRuntime.ts";
 import { Pacer } from "./pacer.ts";
@@ -24,7 +24,7 @@ import {
   type AttachCommand,
 } from "./status.ts";
 import { sizeOf } from "./topology.ts";
-import { typedWord } from "../../base/shell.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type {
   ClusterAnswer,
@@ -39,7 +39,7 @@ import path from "node:path";
 const PERIOD_MS = 1_000;
 /** Longest time that `runUntil` goes on, virtual ms. */
 const RUN_MS_MAX = 3_600_000;
-const ONLY_SIMULATED = say`only clusters that run in simulated time can do that; this one runs on sockets`;
+const ONLY_SIMULATED = msg`only clusters that run in simulated time can do that; this one runs on sockets`;
 
 interface Engine {
   readonly cluster: Cluster;
@@ -142,8 +142,8 @@ export class ClusterRun {
     const file =
       key === undefined ? undefined : this.keyFile("gossip.keys", `${base64FromBytes(key.reveal())}\n`);
     return [
-      file === undefined ? "" : ` --key-file ${typedWord(file)}`,
-      label === "" ? "" : ` --label ${typedWord(label)}`,
+      file === undefined ? "" : ` --key-file ${quoteIfNeeded(file)}`,
+      label === "" ? "" : ` --label ${quoteIfNeeded(label)}`,
     ].join("");
   }
 

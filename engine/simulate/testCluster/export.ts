@@ -2,7 +2,7 @@
 import { stringify } from "yaml";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { visible } from "../../base/visible.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
 import { planTopology, type AgentPlan, type Topology } from "./topology.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";
 
@@ -102,7 +102,7 @@ function exportHeader(spec: ClusterSpec, { tried, notTried, steps }: Advice): st
       : [`The label "${spec.label}" is left out: these agents have no option for it.`]),
     ...steps,
   ];
-  return lines.map((line) => `# ${visible(line)}\n`).join("");
+  return lines.map((line) => `# ${escapeControlChars(line)}\n`).join("");
 }
 
 function keyAdvice({ product }: ClusterSpec): string[] {

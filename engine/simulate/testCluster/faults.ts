@@ -1,7 +1,7 @@
 /** Active faults: each lasts for its time or until it is undone, and leaves nothing behind. */
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { say, t, textOf } from "../../base/sentence.ts";
+import { msg, t, textOf } from "../../base/message.ts";
 import {
   faultText,
   type ActiveFault,
@@ -73,7 +73,7 @@ export class Faults {
     this.held.delete(id);
     held.forget();
     held.undo();
-    this.ground.noteFault({ detail: say`undone: ${held.row.text}`, fault: id, sequel: "undone" });
+    this.ground.noteFault({ detail: msg`undone: ${held.row.text}`, fault: id, sequel: "undone" });
     return true;
   }
 

@@ -5,7 +5,7 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import type { Input, Machine, Outbox, Payload, StreamId } from "../../base/machine.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { now, systemRandom, wallMs } from "../../io/clock.ts";
 import { Driver } from "../../io/network/driver.ts";

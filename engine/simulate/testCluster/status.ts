@@ -5,7 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { base64FromBytes } from "../../base/bytes.ts";
 import type { Secret } from "../../base/secret.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { SerfNode } from "../../protocol/serf/node.ts";
 import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";

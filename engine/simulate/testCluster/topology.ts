@@ -12,7 +12,7 @@ import {
 } from "../../base/address.ts";
 import { bytesFromText, hexFromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/sentence.ts";
+import { t } from "../../base/message.ts";
 import { sha256 } from "../../base/sha256.ts";
 import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { IncidentReport } from "../../../engine/observe/recording/incidentReport.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import { boardOf } from "../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus } from "../../../engine/remediate/runbook/runbook.ts";
 import { runbookView } from "../../../engine/remediate/runbook/runbookView.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import { firstContact } from "../../../engine/view/incident.ts";
@@ -25,7 +25,7 @@ function summary(views: readonly PoolView[], runbook?: RunbookView, isRedacted =
 
 function finished(verifiedAtMs: number): RunbookView {
   const journal = sampleJournal();
-  const board = boardOf(journal, NOTHING_SEEN, OPENED_AT_MS);
+  const board = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
   const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
   const open = runbookView({ ...facts, commands: [], words: [], canVerify: false }, OPENED_AT_MS);
   const steps = open.steps.map((step) => ({ ...step, state: "done", verifiedAtMs }) as const);

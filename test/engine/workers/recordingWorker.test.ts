@@ -8,7 +8,7 @@ import { PlayedRecording } from "../../../engine/io/files/playedRecording.ts";
 import type { RecordingReply } from "../../../engine/observe/recording/recordingProtocol.ts";
 import { eventually } from "../../support/agents/agents.ts";
 import { readWhole } from "../io/files/readWhole.ts";
-import { sampleTape, START_MS } from "../observe/recording/sampleTape.ts";
+import { sampleRecording, START_MS } from "../observe/recording/sampleRecording.ts";
 import { worded } from "../../support/worded.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-thread-"));
@@ -30,7 +30,7 @@ function write(
   const ends: string[] = [];
   const begun = startRecording({ path: file, ...LIMITS, ...options }, (why) => ends.push(why), writeBytes);
   if (!begun.ok) throw new Error(begun.error);
-  const [first, ...others] = sampleTape().entries;
+  const [first, ...others] = sampleRecording().entries;
   for (let round = 0; round < rounds && ends.length === 0; round += 1) {
     if (first !== undefined) begun.value.tape.hear(first);
     for (const entry of others) begun.value.tape.hear(entry);
@@ -90,7 +90,7 @@ describe("a recording that runs", () => {
     const ends: string[] = [];
     const wish = { ...LIMITS, path: long, startedAtMs: Date.now() - 60_000, durationMsMax: 60_000 };
     const begun = startRecording(wish, (why) => ends.push(why));
-    const [first] = sampleTape().entries;
+    const [first] = sampleRecording().entries;
     if (begun.ok && first !== undefined) begun.value.tape.hear(first);
     await eventually("the longest time", () => Promise.resolve(ends.length > 0));
     expect(ends).toEqual([`${long} has reached its longest time. The recording is complete and closed.`]);

@@ -3,7 +3,7 @@ import { stateOf } from "../../../engine/view/view.ts";
 import { Pasts } from "../../../extension/dashboard/pasts.ts";
 import type { KnownPool } from "../../../extension/pools/pool.ts";
 import { idleSession } from "../samplePool.ts";
-import { sampleTape, START_MS } from "../../engine/observe/recording/sampleTape.ts";
+import { sampleRecording, START_MS } from "../../engine/observe/recording/sampleRecording.ts";
 
 const POOL: KnownPool = {
   ...({ id: "a", name: "dc1 LAN", kind: "consul", plane: "lan" } as const),
@@ -17,7 +17,7 @@ it("shows an attached pool at any moment since it was attached, and no other poo
   const pasts = new Pasts(() => 1e6);
   const session = idleSession(POOL);
   session.onNews((news) => pasts.hear(session, news));
-  for (const entry of sampleTape().entries) {
+  for (const entry of sampleRecording().entries) {
     if (entry.kind === "view") session.hear({ kind: "snapshot", view: entry.view });
     else if (entry.kind === "delta") session.hear({ kind: "delta", delta: entry.delta });
   }

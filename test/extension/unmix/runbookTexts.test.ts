@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import { boardOf, needsPerson, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, needsPerson, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
 import {
   backTurn,
   barText,
@@ -14,13 +14,13 @@ import { OPENED_AT_MS, sampleJournal } from "./board.ts";
 const now = OPENED_AT_MS + 1_000;
 
 function factsOf(journal: Journal): TurnFacts {
-  const board = boardOf(journal, NOTHING_SEEN, now);
+  const board = runbookStatus(journal, NOTHING_SEEN, now);
   return { journal, board, isAttached: true, needsPerson: needsPerson(journal, board, NOTHING_SEEN, now) };
 }
 /** All steps before `id` are done. */
 function upTo(id: string): Journal {
   const journal = sampleJournal();
-  const ids = boardOf(journal, NOTHING_SEEN, now).steps.map(({ step }) => step.id);
+  const ids = runbookStatus(journal, NOTHING_SEEN, now).steps.map(({ step }) => step.id);
   const before = ids.slice(0, id === "" ? ids.length : ids.findIndex((each) => each === id));
   return {
     ...journal,

@@ -4,12 +4,12 @@ import { writeFile } from "node:fs/promises";
 import { unreachable } from "../../../base/assert.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { textOf } from "../../../base/sentence.ts";
+import { textOf } from "../../../base/message.ts";
 import { exportCluster } from "../../../simulate/testCluster/export.ts";
 import { SCENARIOS } from "../../../simulate/testCluster/scenarios/index.ts";
 import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts";
 import { durationMs } from "../../../protocol/products/reconnectTimeout.ts";
-import { talk, untilStopped } from "../../terminal.ts";
+import { exitWith, warn, untilStopped } from "../../terminal.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import type { ClusterCommand, FaultKind, FaultRequest } from "../../../view/cluster.ts";
 import { tellCluster } from "./control.ts";
@@ -76,7 +76,7 @@ function addFault(cluster: Command): void {
       const request = faultOf(kind, targets, options);
       process.exitCode = request.ok
         ? await tell(options.name, { kind: "fault", request: request.value })
-        : talk(2, request.error);
+        : exitWith(2, request.error);
     });
   named(cluster.command("undo"))
     .argument("[fault]", "number of the fault (default: all)")
@@ -85,7 +85,7 @@ function addFault(cluster: Command): void {
       process.exitCode =
         id === undefined || /^\d+$/.test(id)
           ? await tell(name, id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) })
-          : talk(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
+          : exitWith(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
     });
 }
 
@@ -106,7 +106,7 @@ function addControls(cluster: Command): void {
     .action(async ({ name }: { name: string }) => {
       const answer = await tellCluster(name, { kind: "status" });
       if (!answer.ok || !answer.value.isDone)
-        process.exitCode = talk(1, answer.ok ? answer.value.text : answer.error);
+        process.exitCode = exitWith(1, answer.ok ? answer.value.text : answer.error);
       else process.stdout.write(`${jsonText({ version: 1, ...answer.value.status }, 2)}\n`);
     });
   named(cluster.command("table"))
@@ -152,12 +152,15 @@ function scenario(name: string | undefined, { seed, assert }: { seed: string; as
   }
   const chosen = SCENARIOS.find(({ id }) => id === name);
   if (chosen === undefined)
-    return talk(2, `no scenario is named ${name}; choose one of ${SCENARIOS.map(({ id }) => id).join(", ")}`);
+    return exitWith(
+      2,
+      `no scenario is named ${name}; choose one of ${SCENARIOS.map(({ id }) => id).join(", ")}`,
+    );
   const first = parseSeed(seed);
-  if (!first.ok) return talk(2, first.error);
+  if (!first.ok) return exitWith(2, first.error);
   const { transcript, isPassed } = runScenario(chosen, first.value);
   process.stdout.write(transcript);
-  for (const rule of chosen.rules) talk(0, `which config causes this: lanekeeper rules ${rule}`);
+  for (const rule of chosen.rules) warn(`which config causes this: lanekeeper rules ${rule}`);
   return assert && !isPassed ? 1 : 0;
 }
 
@@ -178,13 +181,13 @@ function addExport(cluster: Command): void {
         seed: "1",
         range: "127.77.0.0/16",
       });
-      if (!spec.ok) return void (process.exitCode = talk(2, spec.error));
+      if (!spec.ok) return void (process.exitCode = exitWith(2, spec.error));
       const exported = exportCluster(spec.value, options.format);
-      if (!exported.ok) return void (process.exitCode = talk(2, exported.error));
+      if (!exported.ok) return void (process.exitCode = exitWith(2, exported.error));
       if (options.output === undefined) process.stdout.write(exported.value);
       else
         await writeFile(options.output, exported.value).catch((cause: unknown) => {
-          process.exitCode = talk(2, `cannot write ${options.output ?? ""}: ${reasonOf(cause)}`);
+          process.exitCode = exitWith(2, `cannot write ${options.output ?? ""}: ${reasonOf(cause)}`);
         });
     });
 }
@@ -195,8 +198,8 @@ function named(command: Command): Command {
 
 async function tell(name: string, command: ClusterCommand): Promise<number> {
   const answer = await tellCluster(name, command);
-  if (!answer.ok) return talk(1, answer.error);
-  if (!answer.value.isDone) return talk(1, answer.value.text);
+  if (!answer.ok) return exitWith(1, answer.error);
+  if (!answer.value.isDone) return exitWith(1, answer.value.text);
   process.stdout.write(`${answer.value.text}\n`);
   return 0;
 }

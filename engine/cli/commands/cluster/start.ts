@@ -1,14 +1,14 @@
 /** `lanekeeper cluster start`: runs a cluster until it is told to stop, and prints what happens in it. */
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { textOf } from "../../../base/sentence.ts";
-import { visible } from "../../../base/visible.ts";
+import { textOf } from "../../../base/message.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { parseDatacenters } from "../../../simulate/testCluster/topology.ts";
 import type { ClusterPool } from "../../../simulate/testCluster/clusterPool.ts";
 import { SPEED } from "../../../simulate/testCluster/pacer.ts";
 import type { ClusterSpec } from "../../../view/cluster.ts";
 import type { PoolEvent } from "../../../view/event.ts";
-import { talk } from "../../terminal.ts";
+import { exitWith, warn } from "../../terminal.ts";
 import { ClusterRun } from "../../../simulate/testCluster/clusterRun.ts";
 import { listenForControl } from "./control.ts";
 
@@ -56,10 +56,10 @@ export function parseSeed(text: string): Result<number, string> {
 /** Exit code: 0 stopped as asked, 1 could not be started, 2 wrong use. */
 export async function startCluster(options: StartOptions, stopped: Promise<void>): Promise<number> {
   const spec = specOf(options);
-  if (!spec.ok) return talk(2, spec.error);
+  if (!spec.ok) return exitWith(2, spec.error);
   const speed = Number(options.speed);
   if (!(speed >= SPEED.min && speed <= SPEED.max))
-    return talk(2, `--speed ${options.speed} is not between ${SPEED.min} and ${SPEED.max}`);
+    return exitWith(2, `--speed ${options.speed} is not between ${SPEED.min} and ${SPEED.max}`);
   let begin: (run: ClusterRun) => void = () => undefined;
   const begun = new Promise<ClusterRun>((resolve) => (begin = resolve));
   let stop: () => void = () => undefined;
@@ -70,12 +70,12 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
     if (command.kind === "stop") setImmediate(stop);
     return answer;
   });
-  if (!control.ok) return talk(1, control.error);
+  if (!control.ok) return exitWith(1, control.error);
   const begunAt = performance.now();
   const started = await ClusterRun.start(spec.value);
   if (!started.ok) {
     control.value.close();
-    return talk(1, started.error);
+    return exitWith(1, started.error);
   }
   const run = started.value;
   begin(run);
@@ -95,24 +95,23 @@ function introduce(run: ClusterRun, tookMs: number): void {
   const { name, agents, notes, runs } = run.status;
   const how = runs === "sockets" ? "on loopback" : "in simulated time";
   const seconds = (tookMs / 1_000).toFixed(1);
-  talk(0, `test cluster "${name}" is running ${how}: ${agents.length} members, ready after ${seconds} s`);
+  warn(`test cluster "${name}" is running ${how}: ${agents.length} members, ready after ${seconds} s`);
   const datacenters = [...new Set(agents.map((agent) => agent.datacenter))];
   const firsts = datacenters.map((datacenter) => agents.filter((agent) => agent.datacenter === datacenter));
   if (runs === "sockets") {
     const options = run.guestOptions();
     for (const [first] of firsts)
       if (first !== undefined)
-        talk(0, `observe ${first.datacenter}: lanekeeper observe ${first.address}${options}`);
-    talk(0, `in a browser: lanekeeper dashboard --cluster ${name}${options}`);
+        warn(`observe ${first.datacenter}: lanekeeper observe ${first.address}${options}`);
+    warn(`in a browser: lanekeeper dashboard --cluster ${name}${options}`);
   }
   const [one, other] = firsts.map((members) => members.at(-1)?.name ?? "");
-  if (one !== undefined)
-    talk(0, `kill a member: lanekeeper cluster fault kill ${one} --for 30s --name ${name}`);
+  if (one !== undefined) warn(`kill a member: lanekeeper cluster fault kill ${one} --for 30s --name ${name}`);
   // Consul's agents refuse members of other datacenters.
   if (one !== undefined && other !== undefined && run.cluster.spec.product === "serf")
-    talk(0, `merge two pools: lanekeeper cluster join ${one} ${other} --name ${name}`);
-  for (const note of notes) talk(0, note);
-  talk(0, "Press Ctrl-C to stop.");
+    warn(`merge two pools: lanekeeper cluster join ${one} ${other} --name ${name}`);
+  for (const note of notes) warn(note);
+  warn("Press Ctrl-C to stop.");
 }
 
 /** Every pool has each fault on its timeline, so only one pool prints them here. */
@@ -132,6 +131,10 @@ function lineOf(key: string, event: PoolEvent, output: StartOptions["output"]): 
   const time = new Date(event.atMs).toISOString();
   if (output === "json")
     return jsonText({ version: 1, event: { time, pool: key, kind, member, by, incarnation, detail } });
-  const words = [visible(member), by === "" ? "" : `by ${visible(by)}`, visible(textOf(detail))];
+  const words = [
+    escapeControlChars(member),
+    by === "" ? "" : `by ${escapeControlChars(by)}`,
+    escapeControlChars(textOf(detail)),
+  ];
   return [time, key, kind, ...words].filter((word) => word !== "").join("  ");
 }

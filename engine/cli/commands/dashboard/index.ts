@@ -6,7 +6,7 @@ import { PoolPages } from "./poolPages.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
-import { problemText, talk, untilStopped } from "../../terminal.ts";
+import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { poolOptions } from "../../options.ts";
 
@@ -35,25 +35,24 @@ export async function runDashboard(
 ): Promise<number> {
   const port = Number(options.port);
   if (!/^\d{1,5}$/.test(options.port) || port > 65_535)
-    return talk(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
+    return exitWith(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
   const { cluster } = options;
   const found = cluster === undefined ? ok(given) : await memberOf(cluster === true ? "test" : cluster);
-  if (!found.ok) return talk(1, found.error);
+  if (!found.ok) return exitWith(1, found.error);
   const place = found.value;
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
   const request = await attachRequest(place, { ...options, cidr });
-  if (!request.ok) return talk(2, request.error);
+  if (!request.ok) return exitWith(2, request.error);
   const attached = await attachPool(request.value);
-  if (!attached.ok) return talk(1, problemText(attached.error));
+  if (!attached.ok) return exitWith(1, problemText(attached.error));
   const pool = attached.value;
   const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(place, options));
   try {
     const url = await pages.serve(port);
-    if (!url.ok) return talk(2, url.error);
+    if (!url.ok) return exitWith(2, url.error);
     process.stdout.write(`${url.value}\n`);
-    talk(
-      0,
+    warn(
       "open this address in a browser on this machine. Keep it private: anyone who has it can see the pool. Press Ctrl-C to stop.",
     );
     await stopped;

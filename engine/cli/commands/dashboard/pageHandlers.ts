@@ -3,8 +3,8 @@ import type { PoolSource } from "../../../observe/client/source.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
-import { metSideWords, type PoolWords } from "../../input/accessArguments.ts";
-import { typedWord } from "../../../base/shell.ts";
+import { originSideArguments, type PoolWords } from "../../input/accessArguments.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, SidesRequest } from "../../../../webview/protocol.ts";
 
 export interface PageHandlersOptions {
@@ -16,7 +16,7 @@ export interface PageHandlersOptions {
 export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions): Handlers {
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
-    inTerminal(`unmix plan ${metSideWords(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+    inTerminal(`unmix plan ${originSideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
@@ -40,7 +40,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
         ? refuse(
             "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
           )
-        : inTerminal(`force-leave --filter ${typedWord(filter)} ${from()}`);
+        : inTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from()}`);
     },
     openJoinLine: () => inTerminal("lint ."),
     whoChanged: () => inTerminal("lint ."),
@@ -57,7 +57,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {
       const view = pool.snapshot();
-      return inTerminal(`unmix verify ${metSideWords(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
+      return inTerminal(`unmix verify ${originSideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
     },
     ...OF_ANY_POOL,
   };
@@ -89,13 +89,13 @@ const OF_ANY_POOL = {
 
 function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
   const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);
-  const met = sides === undefined && edge?.from === edge?.to ? metSideWords(view) : undefined;
+  const met = sides === undefined && edge?.from === edge?.to ? originSideArguments(view) : undefined;
   if (met !== undefined) return met;
   const [a, b] =
     sides === undefined || sides.a.length + sides.b.length === 0
       ? [edge?.from, edge?.to]
       : [datacenterOf(view, sides.a), datacenterOf(view, sides.b)];
-  return `--a ${typedWord(a ?? "DC")} --b ${typedWord(b ?? "DC")}`;
+  return `--a ${quoteIfNeeded(a ?? "DC")} --b ${quoteIfNeeded(b ?? "DC")}`;
 }
 
 /** The datacenter of all these members; undefined if they are in several, and then the side must be written as ranges. */

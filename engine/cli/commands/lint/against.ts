@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import type { LintFinding } from "../../../lint/finding.ts";
 import { liveFindings, livePool } from "../../../lint/live/comparison.ts";
 import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
-import { attachShadow } from "../../../io/network/attach.ts";
+import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText } from "../../terminal.ts";
 
@@ -29,7 +29,7 @@ export async function findAgainst(
     ...(label === undefined ? {} : { label }),
   });
   if (!request.ok) return request;
-  const attached = await attachShadow(request.value);
+  const attached = await attachGuest(request.value);
   if (!attached.ok) return fail(problemText(attached.error));
   const view = attached.value.snapshot();
   await attached.value.detach();

@@ -7,7 +7,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
-import { visible } from "../../../base/visible.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { newerBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
 import { judge, oncePerCause, type Judgement } from "../../../lint/config/judge.ts";
 import type { LintFinding, Severity } from "../../../lint/finding.ts";
@@ -79,7 +79,7 @@ async function fixed(
     return { run, hasFailed: false };
   }
   const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
-  stderr.write(`${lines.map(visible).join("\n")}\n`);
+  stderr.write(`${lines.map(escapeControlChars).join("\n")}\n`);
   return {
     run: { ...run, workspace: { ...workspace, texts: new Map([...workspace.texts, ...texts]) } },
     hasFailed,
@@ -91,8 +91,8 @@ function differences({ texts }: FixedWorkspace, before: ReadonlyMap<string, stri
     .map(([name, text]) => {
       const old = before.get(name) ?? "";
       const hide = hideSecretsOf([old, text]);
-      const show = (line: string): string => hide(line).replace(/[^\t\r\n]+/g, visible);
-      return unifiedDiff(visible(name), old, text, show);
+      const show = (line: string): string => hide(line).replace(/[^\t\r\n]+/g, escapeControlChars);
+      return unifiedDiff(escapeControlChars(name), old, text, show);
     })
     .join("");
 }
@@ -132,8 +132,8 @@ async function report(
   const { shownPath = (name: string) => name } = run.options;
   const unread = session
     .unread()
-    .map(({ path, line, what }) => ({ place: visible(`${shownPath(path)}:${line}`), what }));
-  for (const { place, what } of unread) stderr.write(`not read ${place}: ${visible(what)}\n`);
+    .map(({ path, line, what }) => ({ place: escapeControlChars(`${shownPath(path)}:${line}`), what }));
+  for (const { place, what } of unread) stderr.write(`not read ${place}: ${escapeControlChars(what)}\n`);
   const counts = {
     files: workspace.texts.size,
     agents: session.fleet.agents.length,
@@ -142,7 +142,7 @@ async function report(
       .length,
     excused,
     unread: unread.map(({ place }) => place),
-    computed: computedJoins(session.fleet).map(visible),
+    computed: computedJoins(session.fleet).map(escapeControlChars),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>

@@ -3,7 +3,7 @@ import type { Writable } from "node:stream";
 import path from "node:path";
 import { unreachable } from "../../../base/assert.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
-import { visible } from "../../../base/visible.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import type { LintFinding, PlacedFix } from "../../../lint/finding.ts";
 import { githubReport } from "../../../lint/report/github.ts";
 import { jsonReport } from "../../../lint/report/json.ts";
@@ -73,14 +73,14 @@ function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFi
   const shown = choices?.filter(isShown) ?? [];
   return {
     ...rest,
-    path: visible(rest.path),
-    message: visible(rest.message),
+    path: escapeControlChars(rest.path),
+    message: escapeControlChars(rest.message),
     related: rest.related.map((place) => ({
       ...place,
-      path: visible(place.path),
-      message: visible(place.message),
+      path: escapeControlChars(place.path),
+      message: escapeControlChars(place.message),
     })),
-    ...(fix === undefined || !isShown(fix) ? {} : { fix: { ...fix, title: visible(fix.title) } }),
+    ...(fix === undefined || !isShown(fix) ? {} : { fix: { ...fix, title: escapeControlChars(fix.title) } }),
     ...(shown.length === 0 ? {} : { choices: shown }),
   };
 }

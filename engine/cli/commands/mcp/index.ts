@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import type { PoolAccess } from "../../../io/network/attachRequest.ts";
-import { keyFileOption, planeOption } from "../../options.ts";
+import { keyFileOption, poolTypeOption } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   program
@@ -20,7 +20,7 @@ export function addCommand(program: Command): void {
       "file with the ACL token for HTTP APIs (default: as `consul` and `nomad` read it)",
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
-    .addOption(planeOption("which gossip pool uses these addresses"))
+    .addOption(poolTypeOption("which gossip pool uses these addresses"))
     .action(async (places: string[], options: Omit<PoolAccess, "cidr">) => {
       const { serveMcp } = await import("./server.ts");
       await serveMcp(places, { ...options, cidr: [] });

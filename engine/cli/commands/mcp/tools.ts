@@ -5,14 +5,14 @@
 import { Readable, Writable } from "node:stream";
 import * as v from "valibot";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
-import { joined, textOf } from "../../../base/sentence.ts";
-import { visible } from "../../../base/visible.ts";
+import { joinMessages, textOf } from "../../../base/message.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { explain } from "../../../diagnose/explain/explain.ts";
 import { explainText } from "../../../diagnose/explain/explainText.ts";
 import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
 import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../diagnose/verdict/diagnosisText.ts";
-import { boardOf } from "../../../remediate/runbook/runbook.ts";
+import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
 import { stepText } from "../../../remediate/runbook/runbookText.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
@@ -172,14 +172,14 @@ async function checkJoinOf(
   const other = await readJoinSide(there, access, withoutLogins(process.env));
   if (!other.ok) return answer(textOf(unreadSide(there, other.error).sentence));
   const { sentence, advice } = checkJoin(own.value, other.value);
-  return answer(textOf(joined([sentence, advice], "\n")));
+  return answer(textOf(joinMessages([sentence, advice], "\n")));
 }
 
 async function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
   const journal = await readJournal(String(folder));
   if (!journal.ok) return refusal(journal.error);
   const nowMs = Date.now();
-  return answer(stepText(journal.value, boardOf(journal.value, nothingRead(nowMs), nowMs), [], nowMs));
+  return answer(stepText(journal.value, runbookStatus(journal.value, nothingRead(nowMs), nowMs), [], nowMs));
 }
 
 function notNamed(place: string, places: readonly string[]): ToolAnswer {
@@ -200,7 +200,7 @@ function refusal(text: string): ToolAnswer {
 function shown(text: string): string {
   return hideSecrets(text)
     .split("\n")
-    .map((line) => visible(line))
+    .map((line) => escapeControlChars(line))
     .join("\n")
     .trim();
 }

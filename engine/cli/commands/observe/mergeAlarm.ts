@@ -1,9 +1,9 @@
 /** Calls a webhook when an observed pool has merged with another one: once, and again when that becomes certain. */
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { t } from "../../../base/sentence.ts";
+import { t } from "../../../base/message.ts";
 import { postJson } from "../../../io/network/webhook.ts";
-import { isMix } from "../../../diagnose/verdict/finding.ts";
-import { onePool, type NamedPool, type OnePoolFinding } from "../../../diagnose/verdict/mix.ts";
+import { isMerge } from "../../../diagnose/verdict/finding.ts";
+import { onePool, type NamedPool, type OnePoolFinding } from "../../../diagnose/verdict/findMerges.ts";
 import type { PoolView } from "../../../view/view.ts";
 import { namedFinding } from "../../poolOutput.ts";
 
@@ -29,7 +29,7 @@ export class MergeAlarm {
 
   /** Looks at the latest view. What is only possible raises no alarm. */
   look(view: PoolView, nowMs: number): void {
-    const merges = view.findings.filter((finding) => isMix(finding) && finding.certainty !== "possible");
+    const merges = view.findings.filter((finding) => isMerge(finding) && finding.certainty !== "possible");
     const seen = new Set(merges.map(({ id }) => id));
     for (const [id, { isCertain, goneAtMs = nowMs }] of this.told) {
       if (nowMs - goneAtMs >= UNDONE_MS) this.told.delete(id);

@@ -6,22 +6,27 @@ import { hostname } from "node:os";
 import { parseHostPort } from "../../../base/address.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { visible } from "../../../base/visible.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { MergeAlarm, NamedPools, parseWebhook } from "./mergeAlarm.ts";
-import { MetricsBoard, parseMetricsPlace } from "./poolMetrics.ts";
+import { PoolMetrics, parseMetricsPlace } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
-import { isMix, KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
+import { isMerge, KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/source.ts";
-import { WatchedSource } from "../../../observe/recording/tape.ts";
+import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
-import { datacenterWords, metSideWords, PoolWords, withoutLogin } from "../../input/accessArguments.ts";
+import {
+  datacenterWords,
+  originSideArguments,
+  PoolWords,
+  withoutLogin,
+} from "../../input/accessArguments.ts";
 import { eventText, findingLines, namedFinding, poolJson, poolText, verdictLines } from "../../poolOutput.ts";
-import { problemText, talk, terminalOf } from "../../terminal.ts";
+import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
@@ -78,9 +83,9 @@ export async function observeOnePool(
   watch: Watch = { title: "" },
 ): Promise<number> {
   const request = await attachRequest(place, options);
-  if (!request.ok) return talk(2, request.error);
+  if (!request.ok) return exitWith(2, request.error);
   if (options.attach !== "member" && options.yesJoin !== undefined)
-    return talk(2, "--yes-join needs --attach member");
+    return exitWith(2, "--yes-join needs --attach member");
   const attached = await (options.attach === "member"
     ? joinPool(request.value, options)
     : watch.metered === undefined && watch.alarm === undefined
@@ -88,22 +93,22 @@ export async function observeOnePool(
       : attachAtLast(request.value, stopped));
   const lacksConsent = options.attach === "member" && options.yesJoin === undefined;
   if (attached === undefined) return 1;
-  if (!attached.ok) return talk(lacksConsent ? 2 : 1, problemText(attached.error));
+  if (!attached.ok) return exitWith(lacksConsent ? 2 : 1, problemText(attached.error));
   const pool = new WatchedSource(attached.value);
   if (watch.metered !== undefined) pool.add(watch.metered);
   const recording = startRecording(pool, options);
   if (!recording.ok) {
     await pool.detach();
-    return talk(2, recording.error);
+    return exitWith(2, recording.error);
   }
   try {
     const view = pool.snapshot();
-    for (const problem of view.problems) talk(0, problemText(problem));
+    for (const problem of view.problems) warn(problemText(problem));
     const words = new PoolWords(place, options);
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
     watch.alarm?.look(view, Date.now());
     const isOne = compare(view, options, watch);
-    if (options.once === true) return isOne || view.findings.some(isMix) ? MIXED : 0;
+    if (options.once === true) return isOne || view.findings.some(isMerge) ? MIXED : 0;
     await follow(pool, options, stopped, { ...watch, words });
     return 0;
   } finally {
@@ -127,7 +132,7 @@ async function attachAtLast(
     const attached = await attachPool(request);
     if (attached.ok || !SILENT.includes(attached.error.kind)) return attached;
     if (tries === 0)
-      talk(0, `${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
+      warn(`${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, RETRY_MS);
       wake = () => {
@@ -146,7 +151,7 @@ function startRecording(
 ): Result<RunningRecording | undefined, string> {
   return path === undefined
     ? ok(undefined)
-    : record(pool, path, redact !== false, Date.now(), (message) => talk(0, message));
+    : record(pool, path, redact !== false, Date.now(), (message) => warn(message));
 }
 
 /** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
@@ -165,7 +170,7 @@ async function joinPool(
     place.value === undefined ? { name } : { name, ip: place.value.host, port: place.value.port };
   const plan = await planMember(request, access);
   if (!plan.ok) return plan;
-  for (const line of plan.value.consequences.split("\n")) talk(0, line);
+  for (const line of plan.value.consequences.split("\n")) warn(line);
   if (yesJoin !== undefined) return attachMember(request, plan.value);
   return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
 }
@@ -215,11 +220,13 @@ async function follow(
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
 function wayOutOf(view: PoolView, { words }: Watch): string {
-  const met = view.findings.filter(isMix).find((finding) => namedFinding(view, finding).sides !== undefined);
-  const sides = met === undefined ? datacenterWords(view) : metSideWords(view);
+  const met = view.findings
+    .filter(isMerge)
+    .find((finding) => namedFinding(view, finding).sides !== undefined);
+  const sides = met === undefined ? datacenterWords(view) : originSideArguments(view);
   if (sides === undefined) return "";
   const kind = met === undefined ? "" : ` --kind ${KIND_NAMES[met.kind]}`;
-  return visible(
+  return escapeControlChars(
     `  Then      lanekeeper unmix plan ${words?.reading(view) ?? "--from HOST:PORT"} ${sides}${kind} -o unmix`,
   );
 }
@@ -237,7 +244,7 @@ function firstText(view: PoolView, watch: Watch): string {
   const terminal = terminalOf(process.stdout);
   const wayOut = wayOutOf(view, watch);
   return [
-    ...(watch.title === "" ? [] : [visible(watch.title)]),
+    ...(watch.title === "" ? [] : [escapeControlChars(watch.title)]),
     poolText(view),
     // A pool that looks fine by itself may still be the same as the next one.
     ...(watch.named === undefined ? verdictLines(view, terminal) : []),
@@ -259,12 +266,12 @@ export async function runObserve(
   stopped: Promise<void>,
 ): Promise<number> {
   const misuse = wrongUse(places, options);
-  if (misuse !== undefined) return talk(2, misuse);
+  if (misuse !== undefined) return exitWith(2, misuse);
   const webhook = webhookOf(options);
-  if (webhook?.ok === false) return talk(2, webhook.error);
-  const board = options.metrics === undefined ? undefined : new MetricsBoard(options.metricsMembers === true);
+  if (webhook?.ok === false) return exitWith(2, webhook.error);
+  const board = options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
   const problem = await serve(board, options.metrics);
-  if (problem !== undefined) return talk(2, problem);
+  if (problem !== undefined) return exitWith(2, problem);
   const given = places.length === 0 ? [undefined] : places;
   const named = given.length > 1 ? new NamedPools() : undefined;
   try {
@@ -273,9 +280,7 @@ export async function runObserve(
       const name = place ?? apiName(options);
       const metered = board?.add(name);
       const alarm =
-        webhook === undefined
-          ? undefined
-          : new MergeAlarm(webhook.value, name, (message) => talk(0, message));
+        webhook === undefined ? undefined : new MergeAlarm(webhook.value, name, (message) => warn(message));
       return observeOnePool(place, options, stopped, { title, metered, named, alarm });
     });
     return Math.max(...(await Promise.all(codes)));
@@ -298,16 +303,15 @@ function wrongUse(places: readonly string[], options: ObserveOptions): string | 
   return undefined;
 }
 
-async function serve(board: MetricsBoard | undefined, text = ""): Promise<string | undefined> {
+async function serve(board: PoolMetrics | undefined, text = ""): Promise<string | undefined> {
   if (board === undefined) return undefined;
   const place = parseMetricsPlace(text);
   if (!place.ok) return `--metrics: ${place.error}`;
   const url = await board.serve(place.value);
   if (!url.ok) return url.error;
-  talk(0, `metrics at ${url.value}`);
+  warn(`metrics at ${url.value}`);
   if (place.value.isOpen)
-    talk(
-      0,
+    warn(
       "there is no password: anyone who can reach that address can read the names of pools and datacenters",
     );
   return undefined;

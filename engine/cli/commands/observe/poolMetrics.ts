@@ -27,7 +27,7 @@ export function parseMetricsPlace(text: string): Result<MetricsPlace, string> {
   return ok({ host: ip.value, port: place.value.port, isOpen: addressRange(ip.value) !== "loopback" });
 }
 
-export class MetricsBoard {
+export class PoolMetrics {
   private readonly pools: { readonly name: string; readonly metered: MeteredPool }[] = [];
   private server: MetricsServer | undefined;
 

@@ -5,11 +5,11 @@ import {
   formatOption,
   keyFileOption,
   labelOption,
-  planeOption,
+  poolTypeOption,
   rosterOptions,
 } from "../../options.ts";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
-import { DIALECTS } from "../../../remediate/firewall/formats/index.ts";
+import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
 import type { Said } from "../../../remediate/runbook/journal.ts";
@@ -36,7 +36,7 @@ function addRunbook(unmix: Command): void {
     )
     .requiredOption("--b <side>", "side B, in the same way")
     .requiredOption("-o, --output <folder>", "folder of the runbook")
-    .addOption(dialectOption())
+    .addOption(firewallFormatOption())
     .addOption(kindOption())
     .action(async (options: PlanOptions) => {
       const { unmixPlan } = await import("./runbook.ts");
@@ -71,9 +71,9 @@ function addRunbook(unmix: Command): void {
     });
 }
 
-function dialectOption(): Option {
+function firewallFormatOption(): Option {
   return new Option("--firewall, --dialect <format>", "format of the firewall rules")
-    .choices(DIALECTS.map(({ id }) => id))
+    .choices(FIREWALL_FORMATS.map(({ id }) => id))
     .default("nftables");
 }
 
@@ -95,7 +95,7 @@ function addRehearse(unmix: Command): void {
     .argument("[folder]", "folder of the runbook; or give --from, --a and --b")
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
-    .addOption(dialectOption())
+    .addOption(firewallFormatOption())
     .addOption(kindOption())
     .option(
       "--configs <dir...>",
@@ -168,7 +168,7 @@ function addVerify(unmix: Command): void {
     .addOption(cidrOption("IP ranges of members that may be contacted"))
     .addOption(keyFileOption())
     .addOption(labelOption())
-    .addOption(planeOption())
+    .addOption(poolTypeOption())
     .option("--send", "send the pings; without it, only the plan is printed", false)
     .option(
       "--record <folder>",

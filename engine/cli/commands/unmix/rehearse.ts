@@ -4,9 +4,9 @@
  */
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { DialectId } from "../../../remediate/firewall/dialect.ts";
+import type { FirewallFormatId } from "../../../remediate/firewall/format.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
-import type { MixKind } from "../../../diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
 import { FleetSession } from "../../../lint/session.ts";
 import { rehearseUnmix } from "../../../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalJson, unmixRehearsalText } from "../../../simulate/rehearse/unmix/report.ts";
@@ -18,11 +18,11 @@ import {
   type WhatIf,
 } from "../../../simulate/rehearse/unmix/selection.ts";
 import type { RunbookCase } from "../../../remediate/runbook/case.ts";
-import type { Plane } from "../../../view/view.ts";
+import type { PoolType } from "../../../view/view.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
 import { readCase } from "../../input/rosterSource.ts";
-import { talk, type CommandProblem } from "../../terminal.ts";
+import { exitWith, warn, type CommandProblem } from "../../terminal.ts";
 
 export interface RehearseUnmixOptions {
   readonly from?: string;
@@ -31,9 +31,9 @@ export interface RehearseUnmixOptions {
   readonly assign: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane?: Plane;
-  readonly dialect: DialectId;
-  readonly kind?: MixKind;
+  readonly plane?: PoolType;
+  readonly dialect: FirewallFormatId;
+  readonly kind?: MergeKind;
   /** Folders with agent configs. */
   readonly configs: readonly string[];
   /** Names of members. */
@@ -53,13 +53,13 @@ export async function unmixRehearse(
   options: RehearseUnmixOptions,
   print: (text: string) => void = (text) => void process.stdout.write(text),
 ): Promise<number> {
-  if (!/^\d{1,9}$/.test(options.seed)) return talk(2, "--seed needs a number");
+  if (!/^\d{1,9}$/.test(options.seed)) return exitWith(2, "--seed needs a number");
   const opened = await caseOf(folder, options);
-  if (!opened.ok) return talk(opened.error.code, opened.error.text);
+  if (!opened.ok) return exitWith(opened.error.code, opened.error.text);
   const whatIf = await whatIfOf(opened.value, options);
-  if (!whatIf.ok) return talk(2, whatIf.error);
+  if (!whatIf.ok) return exitWith(2, whatIf.error);
   const rehearsal = rehearseUnmix(opened.value, { seed: Number(options.seed), whatIf: whatIf.value });
-  if (!rehearsal.ok) return talk(1, rehearsal.error);
+  if (!rehearsal.ok) return exitWith(1, rehearsal.error);
   print(
     options.output === "json"
       ? `${jsonText(unmixRehearsalJson(rehearsal.value))}\n`
@@ -147,12 +147,12 @@ async function writtenLoops(
   const run = await prepareReading(places);
   if (!run.ok) return run;
   for (const line of run.value.workspace.unreadable)
-    talk(0, `note: cannot read ${line}, so its join addresses are unknown`);
+    warn(`note: cannot read ${line}, so its join addresses are unknown`);
   const session = new FleetSession(run.value.options);
   for (const [path, text] of run.value.workspace.texts) session.open(path, text);
   session.update();
   const { loops, strangers } = retryLoopsOf(session.fleet, runbookCase);
   if (strangers > 0)
-    talk(0, `note: ${strangers} agents in these files aren't members of the pool, by name or address`);
+    warn(`note: ${strangers} agents in these files aren't members of the pool, by name or address`);
   return ok(loops);
 }

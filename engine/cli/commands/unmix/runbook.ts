@@ -6,10 +6,10 @@
 import path from "node:path";
 import { existsSync } from "node:fs";
 import { formatAddress } from "../../../base/address.ts";
-import { t } from "../../../base/sentence.ts";
-import { visible } from "../../../base/visible.ts";
+import { t } from "../../../base/message.ts";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { JOURNAL_FILE, readJournal, writeFolder } from "../../../io/files/runbookFolder.ts";
-import { typedWord } from "../../../base/shell.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
 import { coveringRanges } from "../../../observe/client/admission.ts";
 import { agentsToRead } from "../../../remediate/runbook/checks.ts";
 import { commandsOf } from "../../../remediate/runbook/commands.ts";
@@ -23,12 +23,12 @@ import {
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
 import {
-  boardOf,
+  runbookStatus,
   currentStep,
   observe,
   offer,
   stated,
-  type Board,
+  type RunbookStatus,
 } from "../../../remediate/runbook/runbook.ts";
 import {
   KIND_TITLES,
@@ -47,7 +47,7 @@ import {
   readSources,
   type ReadOptions,
 } from "./runbookSource.ts";
-import { talk, terminalOf } from "../../terminal.ts";
+import { exitWith, warn, terminalOf } from "../../terminal.ts";
 
 /** Shows the commands that are allowed now, and notes that people may have run them. */
 export async function unmixNext(folder: string, options: ReadOptions): Promise<number> {
@@ -60,11 +60,11 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
 }
 
 async function step(folder: string, options: ReadOptions, isOffering: boolean): Promise<number> {
-  if (!/^\d{1,4}$/.test(options.readFor)) return talk(2, "--read-for needs a number of seconds");
+  if (!/^\d{1,4}$/.test(options.readFor)) return exitWith(2, "--read-for needs a number of seconds");
   const known = await readJournal(folder);
-  if (!known.ok) return talk(2, known.error);
+  if (!known.ok) return exitWith(2, known.error);
   const seen = await readSources(known.value, options);
-  if (!seen.ok) return talk(2, seen.error);
+  if (!seen.ok) return exitWith(2, seen.error);
   const nowMs = Date.now();
   const by = readBy(options, hasAddress(options));
   const noted = await noteFiles({ ...known.value, readBy: { ...known.value.readBy, ...by } }, options.from);
@@ -85,14 +85,14 @@ export interface SayOptions {
 /** Notes what a person says about the open step. */
 export async function unmixSay(folder: string, what: Said["what"], { member }: SayOptions): Promise<number> {
   const known = await readJournal(folder);
-  if (!known.ok) return talk(2, known.error);
+  if (!known.ok) return exitWith(2, known.error);
   const open = currentStep(known.value);
-  if (open === undefined) return talk(2, "all steps are done; there is nothing left to confirm");
+  if (open === undefined) return exitWith(2, "all steps are done; there is nothing left to confirm");
   if ((what === "down") !== (member !== undefined))
-    return talk(2, "`down` needs --member NAME, and no other answer takes it");
+    return exitWith(2, "`down` needs --member NAME, and no other answer takes it");
   const found = known.value.case.members.filter(({ name }) => name === member);
   if (member !== undefined && found.length !== 1)
-    return talk(
+    return exitWith(
       2,
       `${found.length === 0 ? "no member" : "more than one member"} is called "${member}" in this runbook`,
     );
@@ -105,7 +105,7 @@ export async function unmixSay(folder: string, what: Said["what"], { member }: S
   );
   const seen = nothingRead(nowMs);
   // If only a person can confirm the step, it is done now. Every other step still waits for an observation.
-  const isDone = boardOf(said, seen, nowMs).check.isDone;
+  const isDone = runbookStatus(said, seen, nowMs).check.isDone;
   return show(folder, { journal: isDone ? observe(said, seen, nowMs) : said, commands: [] }, seen, nowMs);
 }
 
@@ -118,12 +118,12 @@ interface Shown {
 function offerAll(start: Journal, seen: Observation, nowMs: number): Shown {
   let journal = start;
   const commands: ActionCommands[] = [];
-  for (const action of boardOf(start, seen, nowMs).actions) {
+  for (const action of runbookStatus(start, seen, nowMs).actions) {
     const key = actionKey(action);
-    if (!boardOf(journal, seen, nowMs).actions.some((each) => actionKey(each) === key)) continue;
+    if (!runbookStatus(journal, seen, nowMs).actions.some((each) => actionKey(each) === key)) continue;
     const made = commandsOf({ journal, seen, nowMs }, action);
     if (!made.ok) {
-      talk(0, `note: ${made.error}`);
+      warn(`note: ${made.error}`);
       continue;
     }
     journal = offer(journal, seen, action, nowMs);
@@ -138,7 +138,7 @@ async function show(
   seen: Observation,
   nowMs: number,
 ): Promise<number> {
-  const board = boardOf(journal, seen, nowMs);
+  const board = runbookStatus(journal, seen, nowMs);
   const document = runbookMarkdown(journal, board, commands, nowMs);
   await writeFolder(
     folder,
@@ -146,7 +146,7 @@ async function show(
     document,
     commands.flatMap(({ files }) => files),
   );
-  const next = nextCommandsText(folder, journal, board).split("\n").map(visible).join("\n");
+  const next = nextCommandsText(folder, journal, board).split("\n").map(escapeControlChars).join("\n");
   process.stdout.write(stepText(journal, board, commands, nowMs, terminalOf(process.stdout)) + next);
   return board.alarm === "" ? 0 : 1;
 }
@@ -161,29 +161,31 @@ export interface PlanOptions extends CaseSourceOptions {
 export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promise<number> {
   const { output } = options;
   if (existsSync(path.join(output, JOURNAL_FILE)))
-    return talk(2, `${output} already has a runbook. Lanekeeper never overwrites one; name another folder`);
+    return exitWith(
+      2,
+      `${output} already has a runbook. Lanekeeper never overwrites one; name another folder`,
+    );
   const opened = await readCase(options, nowMs);
-  if (!opened.ok) return talk(opened.error.code, opened.error.text);
+  if (!opened.ok) return exitWith(opened.error.code, opened.error.text);
   const from = sourcesOf(options).at(-1);
   const isLive = from !== undefined && from !== "-" && !existsSync(from);
   let journal: Journal = { ...openJournal(opened.value, nowMs), readBy: readBy(options, isLive) };
   const set = isCut(journal, nowMs) ? ruleSetOf(opened.value, "gossip") : undefined;
-  if (set?.ok === false) return talk(1, set.error);
+  if (set?.ok === false) return exitWith(1, set.error);
   if (set !== undefined) journal = withRules(journal, set.value, nowMs);
-  const board = boardOf(journal, nothingRead(nowMs), nowMs);
+  const board = runbookStatus(journal, nothingRead(nowMs), nowMs);
   await writeFolder(output, journal, runbookMarkdown(journal, board, [], nowMs), set?.value.files ?? []);
   if (opened.value.certainty !== "certain" && options.kind === undefined)
-    talk(
-      0,
+    warn(
       t`note: this kind of merge (${KIND_TITLES[opened.value.kind]}) is ${opened.value.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
     );
-  for (const warning of set?.value.policy.warnings ?? []) talk(0, `note: ${warning}`);
+  for (const warning of set?.value.policy.warnings ?? []) warn(`note: ${warning}`);
   process.stdout.write(
     openingText(journal, terminalOf(process.stdout)) +
       stepText(journal, board, [], nowMs, terminalOf(process.stdout)) +
       nextCommandsText(output, journal, board),
   );
-  return talk(0, `wrote ${output}; runbook.md in it records every step`);
+  return exitWith(0, `wrote ${output}; runbook.md in it records every step`);
 }
 
 /** The rules are written early, so that people can read them. They may be applied from now on, and the journal says so. */
@@ -193,7 +195,7 @@ function withRules(journal: Journal, { policy }: CaseRuleSet, nowMs: number): Jo
 }
 
 function isCut(journal: Journal, nowMs: number): boolean {
-  return boardOf(journal, nothingRead(nowMs), nowMs).steps.some(
+  return runbookStatus(journal, nothingRead(nowMs), nowMs).steps.some(
     ({ step: { id, actions } }) => id === "isolate" && actions !== undefined,
   );
 }
@@ -201,10 +203,14 @@ function isCut(journal: Journal, nowMs: number): boolean {
 // The commands that continue a runbook from here, ready to be copied.
 
 /** Returns "" when all steps are done. */
-function nextCommandsText(folder: string, journal: Journal, { steps, current, check }: Board): string {
+function nextCommandsText(
+  folder: string,
+  journal: Journal,
+  { steps, current, check }: RunbookStatus,
+): string {
   if (current === undefined) return "";
   // `unmix say unmix done` would read like a slip.
-  const place = typedWord(folder === "unmix" ? "./unmix" : folder);
+  const place = quoteIfNeeded(folder === "unmix" ? "./unmix" : folder);
   const isCut = (id: string): boolean => id === "isolate" || id === "cutRpc";
   const [first = "--from HOST:PORT", ...others] = placesToAsk(journal);
   const both = [first, ...others].join(" ");
@@ -265,6 +271,6 @@ function placesToAsk(journal: Journal): string[] {
   return (["a", "b"] as const).flatMap((key) => {
     const here = agents.filter(({ side, ip }) => side === key && ip !== "");
     const agent = here.find(({ state }) => state === "alive") ?? here[0];
-    return agent === undefined ? [] : [`--from ${typedWord(formatAddress(agent))}`];
+    return agent === undefined ? [] : [`--from ${quoteIfNeeded(formatAddress(agent))}`];
   });
 }

@@ -1,5 +1,5 @@
 /** What `unmix next` and `unmix status` read: lists of live agents, or files with pasted output. */
-import { t } from "../../../base/sentence.ts";
+import { t } from "../../../base/message.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
@@ -19,7 +19,7 @@ import {
 } from "../../../remediate/runbook/observation.ts";
 import { isApiAsked, readLive, type LiveOptions } from "./liveLists.ts";
 import { readWhole } from "../../input/rosterSource.ts";
-import { talk } from "../../terminal.ts";
+import { warn } from "../../terminal.ts";
 
 export interface ReadOptions extends LiveOptions {
   /** Files, `AGENT=FILE`, `-`, or HOST:PORT of a live member. */
@@ -125,14 +125,13 @@ async function readPasted(
     const name = file === "-" ? "standard input" : file;
     const { evidence } = readPaste(text, name);
     if (file !== "-" && !hasTrueTime(journal, path.resolve(file), atMs, Date.now())) {
-      talk(0, `note: ${name} ${UNDATED}`);
+      warn(`note: ${name} ${UNDATED}`);
       return ok(NOTHING_SEEN);
     }
-    for (const line of unreadLines(evidence)) talk(0, `note: ${line}`);
+    for (const line of unreadLines(evidence)) warn(`note: ${line}`);
     const seen = observeEvidence([{ evidence, teller }], journal.case, atMs);
     if (seen.lists.length + seen.raft.length + (seen.rings?.length ?? 0) === 0)
-      talk(
-        0,
+      warn(
         `note: ${name} was not used: ${journal.case.poolKind === "ring" ? WHAT_COUNTS_IN_RINGS : WHAT_COUNTS}`,
       );
     return ok(seen);
@@ -159,8 +158,7 @@ function noteUnasked(journal: Journal, cidr: readonly string[]): void {
     cidr,
   );
   if (missing.length > 0)
-    talk(
-      0,
+    warn(
       `note: members outside of --cidr are not asked. To read all of them, add --cidr ${[...cidr, ...missing].join(",")}`,
     );
 }

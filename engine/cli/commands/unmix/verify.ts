@@ -4,7 +4,7 @@
  * not shown to hold, 2 wrong use.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { t, type Words } from "../../../base/sentence.ts";
+import { t, type Message } from "../../../base/message.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { splitMembers, type Split } from "../../../remediate/firewall/sides.ts";
@@ -29,14 +29,14 @@ import {
   tellsFromMs,
 } from "../../../remediate/runbook/isolationReport.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
-import { boardOf, currentStep, isolated, observe } from "../../../remediate/runbook/runbook.ts";
+import { runbookStatus, currentStep, isolated, observe } from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import { casePlan } from "../../../remediate/runbook/runbookView.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
-import type { Plane } from "../../../view/view.ts";
-import { attachShadow, untilSeen } from "../../../io/network/attach.ts";
+import type { PoolType } from "../../../view/view.ts";
+import { attachGuest, untilSeen } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
-import { problemText, talk } from "../../terminal.ts";
+import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, writeFolder } from "../../../io/files/runbookFolder.ts";
 import { readSides, type SideOptions } from "../../input/rosterSource.ts";
 import { nothingRead } from "./runbookSource.ts";
@@ -50,7 +50,7 @@ export interface VerifyOptions {
   readonly from: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane: Plane;
+  readonly plane: PoolType;
   /** Ranges whose members may be asked. */
   readonly cidr: readonly string[];
   readonly send: boolean;
@@ -67,30 +67,35 @@ export interface VerifyOptions {
 export async function unmixVerify(options: VerifyOptions): Promise<number> {
   const { a, b, assign, from } = options;
   const journal = options.record === undefined ? undefined : await readJournal(options.record);
-  if (journal?.ok === false) return talk(2, journal.error);
+  if (journal?.ok === false) return exitWith(2, journal.error);
   if (journal?.value.case.poolKind === "ring")
-    return talk(2, "this runbook has no firewall rules to verify; `lanekeeper unmix next` checks its steps");
+    return exitWith(
+      2,
+      "this runbook has no firewall rules to verify; `lanekeeper unmix next` checks its steps",
+    );
   if (journal === undefined && (a === undefined || b === undefined))
-    return talk(2, "name both sides with --a and --b, or a runbook with --record");
+    return exitWith(2, "name both sides with --a and --b, or a runbook with --record");
   if (journal === undefined && from.length > 1)
-    return talk(2, "several --from need a runbook, whose members are known: --record FOLDER");
+    return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
   const plane = journal?.value.case.plane ?? options.plane;
   const pools: GuestPool[] = [];
   try {
     for (const place of from) {
       const request = await attachRequest(place, { ...options, plane });
-      if (!request.ok) return talk(2, request.error);
-      const attached = await attachShadow({ ...request.value, intervalMs: 1_000 });
-      if (!attached.ok) return talk(1, problemText(attached.error));
+      if (!request.ok) return exitWith(2, request.error);
+      const attached = await attachGuest({ ...request.value, intervalMs: 1_000 });
+      if (!attached.ok) return exitWith(1, problemText(attached.error));
       pools.push(attached.value);
     }
     const [first] = pools;
-    if (first === undefined) return talk(2, "--from needs HOST:PORT of a member");
+    if (first === undefined) return exitWith(2, "--from needs HOST:PORT of a member");
     const question =
       journal === undefined
         ? questionOfPool(first, { a: a ?? "", b: b ?? "", assign })
         : questionOfRunbook(journal.value, pools);
-    return question.ok ? await verify(question.value, pools, first, plane, options) : talk(2, question.error);
+    return question.ok
+      ? await verify(question.value, pools, first, plane, options)
+      : exitWith(2, question.error);
   } finally {
     await Promise.all(pools.map((pool) => pool.detach()));
   }
@@ -100,14 +105,14 @@ async function verify(
   { plan, split, lists: read, undecided }: IsolationQuestion,
   pools: readonly PoolSource[],
   asking: GuestPool,
-  plane: Plane,
+  plane: PoolType,
   options: VerifyOptions,
 ): Promise<number> {
-  if (undecided !== "") talk(0, t`not asked, because they have no side: ${undecided}`);
-  if (plan.rounds.length === 0) return talk(1, `one side has no member that can be asked${FORGOTTEN}`);
+  if (undecided !== "") warn(t`not asked, because they have no side: ${undecided}`);
+  if (plan.rounds.length === 0) return exitWith(1, `one side has no member that can be asked${FORGOTTEN}`);
   const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
-  if (!options.send) return talk(0, `would send ${size}; repeat with --send to do so`);
-  talk(0, `asking ${size}`);
+  if (!options.send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
+  warn(`asking ${size}`);
   const startedMs = Date.now();
   const results = await askAll(asking, plan);
   const kinds = new Set(results.map(({ verdict }) => verdict.kind));
@@ -125,10 +130,7 @@ function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
     ask: (probe) => pool.probe(probe),
     isCancelled: () => false,
     told: (done, { round, verdict }) =>
-      talk(
-        0,
-        `${done} of ${plan.rounds.length}: ${round.helper.name} to ${round.target.name}: ${verdict.kind}`,
-      ),
+      warn(`${done} of ${plan.rounds.length}: ${round.helper.name} to ${round.target.name}: ${verdict.kind}`),
   });
 }
 
@@ -137,7 +139,7 @@ async function readLater(
   pools: readonly PoolSource[],
   say: () => ListsSay,
   split: Split,
-  plane: Plane,
+  plane: PoolType,
   cutAtMs: number,
 ): Promise<void> {
   const members = split.a.length + split.b.length;
@@ -145,8 +147,7 @@ async function readLater(
   const readingMs = 5_000 + 1_000 * members * readScale(members);
   const tellFromMs = (["a", "b"] as const).map((side) => tellsFromMs(split, side, plane, cutAtMs));
   const longestMs = Math.max(...tellFromMs) + readingMs - Date.now();
-  talk(
-    0,
+  warn(
     `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
   );
   await untilSeen(pools, () => Object.values(say()).every((side) => side !== undefined), longestMs);
@@ -159,12 +160,11 @@ async function record(
 ): Promise<boolean> {
   const recorded = await recordIsolation(folder, results, confirmed, Date.now());
   if (!recorded.ok) {
-    talk(1, `not recorded: ${recorded.error}`);
+    exitWith(1, `not recorded: ${recorded.error}`);
     return false;
   }
   const isVoid = recorded.value.isolation?.isConfirmed !== true;
-  talk(
-    0,
+  warn(
     `recorded in ${folder}${isVoid ? " as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed" : ""}`,
   );
   return true;
@@ -178,7 +178,7 @@ export interface IsolationQuestion {
   /** What the members' lists say now; the ids are those of `split`. */
   readonly lists: () => SidedList[];
   /** Members that are not asked because nobody knows their side; "" if there are none. */
-  readonly undecided: Words;
+  readonly undecided: Message;
 }
 
 /**
@@ -234,8 +234,13 @@ async function recordIsolation(
   const seen = nothingRead(nowMs);
   // Observe only if the rows alone decide the step: `seen` is empty, and would discard what the agents showed before.
   const noted = isolated(known.value, rows.value, isConfirmed || !hasRollbackTimer(known.value.case), nowMs);
-  const board = boardOf(noted, seen, nowMs);
+  const board = runbookStatus(noted, seen, nowMs);
   const journal = board.check.isDone || board.alarm !== "" ? observe(noted, seen, nowMs) : noted;
-  await writeFolder(folder, journal, runbookMarkdown(journal, boardOf(journal, seen, nowMs), [], nowMs), []);
+  await writeFolder(
+    folder,
+    journal,
+    runbookMarkdown(journal, runbookStatus(journal, seen, nowMs), [], nowMs),
+    [],
+  );
   return ok(journal);
 }

@@ -1,20 +1,20 @@
 /** Two dialects for the agents' own configuration. Neither can deny, and only cluster labels separate a mixed pool. */
 import { formatCidr } from "../../../base/address.ts";
-import { say } from "../../../base/sentence.ts";
-import type { Dialect, RuleFile } from "../dialect.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat, RuleFile } from "../format.ts";
 import type { Policy, Side } from "../policy.ts";
 import type { PoolKind } from "../../../view/view.ts";
 import { clusterLabels } from "./clusterLabels.ts";
 import { header } from "./header.ts";
 
-export const consulAllowedCidrs: Dialect = {
+export const consulAllowedCidrs: FirewallFormat = {
   id: "consul-allowed-cidrs",
-  title: say`Consul's allowed CIDRs`,
+  title: msg`Consul's allowed CIDRs`,
   group: "Agent configuration",
   isScript: false,
   isMeasured: false,
   canDeny: false,
-  card: say`can't deny: a list of who may join · needs a restart · both sides · Consul only`,
+  card: msg`can't deny: a list of who may join · needs a restart · both sides · Consul only`,
   render: (policy) => [
     { name: "allowed-cidrs.hcl", languageId: "plaintext", text: allowedText(policy) },
     ...[policy.a, policy.b].map((side): RuleFile => ({
@@ -25,14 +25,14 @@ export const consulAllowedCidrs: Dialect = {
   ],
 };
 
-export const gossipKeys: Dialect = {
+export const gossipKeys: FirewallFormat = {
   id: "gossip-keys",
-  title: say`A gossip key per lane`,
+  title: msg`A gossip key per lane`,
   group: "Agent configuration",
   isScript: false,
   isMeasured: false,
   canDeny: false,
-  card: say`can't deny · use it once the pools are separate · keeps them from merging again`,
+  card: msg`can't deny · use it once the pools are separate · keeps them from merging again`,
   render: (policy) => [
     policy.kind === "ring"
       ? clusterLabels(policy)

@@ -1,8 +1,8 @@
 /** AWS network ACL as Terraform: numbered, stateless deny rules, one per range, protocol and run of ports. */
 import { formatCidr } from "../../../base/address.ts";
-import { say } from "../../../base/sentence.ts";
+import { msg } from "../../../base/message.ts";
 import { familyOf } from "../cidrs.ts";
-import type { Dialect } from "../dialect.ts";
+import type { FirewallFormat } from "../format.ts";
 import { closedPorts, type Policy, type Side } from "../policy.ts";
 import { header } from "./header.ts";
 
@@ -11,14 +11,14 @@ const RULES_MAX = 20;
 /** The numbers of our rules begin here; a lower number wins. */
 const FIRST_NUMBER = 10;
 
-export const awsNetworkAcl: Dialect = {
+export const awsNetworkAcl: FirewallFormat = {
   id: "aws-network-acl",
-  title: say`AWS network ACL (Terraform)`,
+  title: msg`AWS network ACL (Terraform)`,
   group: "Cloud",
   isScript: false,
   isMeasured: false,
   canDeny: true,
-  card: say`denies · stateless · IPv4 and IPv6 · between subnets only · few rules`,
+  card: msg`denies · stateless · IPv4 and IPv6 · between subnets only · few rules`,
   render: (policy) => [{ name: "network_acl.tf", languageId: "terraform", text: module(policy) }],
 };
 

@@ -3,11 +3,11 @@
  * Tried on Loki and Tempo. Without `rejoin_interval`, members that do not verify yet believe those that do, and declare
  * their own neighbours dead. Without the last part, writes fail: only memberlist forgets the other side by itself.
  */
-import { t } from "../../../base/sentence.ts";
+import { t } from "../../../base/message.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
 import { mayRun, type SideKey } from "../sides.ts";
 import { lineText } from "../plainText.ts";
-import type { RuleFile } from "../dialect.ts";
+import type { RuleFile } from "../format.ts";
 import type { Policy, Side } from "../policy.ts";
 import { header } from "./header.ts";
 

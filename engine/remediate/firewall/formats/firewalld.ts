@@ -2,21 +2,21 @@
  * firewalld: direct rules in the table `raw`, before connection tracking. Zones and rich rules of any priority come
  * after firewalld's stateful accept, where a drop never ends existing flows.
  */
-import { say } from "../../../base/sentence.ts";
-import type { Dialect } from "../dialect.ts";
-import { hostStations, type Policy, type Station } from "../policy.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat } from "../format.ts";
+import { hostStations, type Policy, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
 
-export const firewalld: Dialect = {
+export const firewalld: FirewallFormat = {
   id: "firewalld",
   title: "firewalld",
   group: "Host",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies · IPv4 and IPv6 · rule by rule, not atomic · undo`,
+  card: msg`denies · IPv4 and IPv6 · rule by rule, not atomic · undo`,
   render: (policy) =>
     hostFiles(policy, {
       title: "firewalld",
@@ -76,7 +76,7 @@ export const firewalld: Dialect = {
     }),
 };
 
-function restoreBlock(policy: Policy, station: Station, family: 4 | 6): string[] {
+function restoreBlock(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
   const chain = chainName(policy);
   return [
     "*raw",

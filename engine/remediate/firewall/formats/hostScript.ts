@@ -6,10 +6,10 @@
  */
 import { formatCidr } from "../../../base/address.ts";
 import { familyOf } from "../cidrs.ts";
-import type { RuleFile } from "../dialect.ts";
+import type { RuleFile } from "../format.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { comments } from "../plainText.ts";
-import type { Policy, Statement, Station } from "../policy.ts";
+import type { Policy, Statement, RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
 
@@ -17,7 +17,7 @@ import { hostFrame } from "./hostFrame.ts";
 export interface HostParts {
   readonly title: string;
   readonly isMeasured: boolean;
-  readonly stations: readonly Station[];
+  readonly stations: readonly RuleTarget[];
   /** Programs that must be installed. */
   readonly needs: readonly string[];
   /** What to know about this dialect, for the header. */
@@ -37,7 +37,7 @@ export interface HostParts {
   /** Prints the packets that were dropped so far, as one number. */
   readonly dropped: readonly string[];
   /** How many lines `list` prints on a station when all is in place. */
-  readonly rulesOn: (station: Station) => number;
+  readonly rulesOn: (station: RuleTarget) => number;
 }
 
 /** Maximum number of flows to delete one by one. If there are more, none is deleted: the drop does not depend on it. */
@@ -118,7 +118,7 @@ function lines(all: readonly string[]): string {
  * Deletes existing flows from the other side from the kernel's connection tracking. The drop does not need it (it comes
  * before connection tracking, or in a chain of its own), but a later stateful accept would still know them.
  */
-function flushFlows(stations: readonly Station[]): string[] {
+function flushFlows(stations: readonly RuleTarget[]): string[] {
   const flows = stations.map(({ key, statements }) => ({ key, words: statements.flatMap(flowWords) }));
   if (flows.some(({ words }) => words.length > FLUSHES_MAX)) {
     return fn("flush_flows", [": # too many ranges; the drop does not depend on it"]);

@@ -1,5 +1,5 @@
 /** All dialects: the measured ones first, in the order in which they are offered. */
-import type { Dialect } from "../dialect.ts";
+import type { FirewallFormat } from "../format.ts";
 import { consulAllowedCidrs, gossipKeys } from "./agentConfig.ts";
 import { awsNetworkAcl } from "./awsNetworkAcl.ts";
 import { firewalld } from "./firewalld.ts";
@@ -8,7 +8,7 @@ import { kubernetes } from "./kubernetes.ts";
 import { nftables, nftablesRouter } from "./nftables.ts";
 import { ufw } from "./ufw.ts";
 
-export const DIALECTS: readonly [Dialect, ...Dialect[]] = [
+export const FIREWALL_FORMATS: readonly [FirewallFormat, ...FirewallFormat[]] = [
   nftables,
   iptables,
   ufw,
@@ -22,6 +22,6 @@ export const DIALECTS: readonly [Dialect, ...Dialect[]] = [
 ];
 
 /** The dialect with that id; undefined if there is none. */
-export function dialectOf(id: string): Dialect | undefined {
-  return DIALECTS.find((dialect) => dialect.id === id);
+export function firewallFormatOf(id: string): FirewallFormat | undefined {
+  return FIREWALL_FORMATS.find((dialect) => dialect.id === id);
 }

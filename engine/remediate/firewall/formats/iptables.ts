@@ -3,9 +3,9 @@
  * before connection tracking, NAT and every stateful accept, and covers what a machine receives and what it forwards.
  * iptables-restore loads each address family in one transaction, but not both families in the same one.
  */
-import { say } from "../../../base/sentence.ts";
-import type { Dialect, RuleFile } from "../dialect.ts";
-import { hostStations, routerStations, type Policy, type Station } from "../policy.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat, RuleFile } from "../format.ts";
+import { hostStations, routerStations, type Policy, type RuleTarget } from "../policy.ts";
 import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
 import { hostFiles } from "./hostScript.ts";
 import { heredoc } from "./header.ts";
@@ -13,29 +13,29 @@ import { heredoc } from "./header.ts";
 /** A router has one rule for each pair of source and target. More rules than this slow down every forwarded packet. */
 const ROUTER_RULES_MAX = 500;
 
-export const iptables: Dialect = {
+export const iptables: FirewallFormat = {
   id: "iptables",
-  title: say`iptables and ip6tables`,
+  title: msg`iptables and ip6tables`,
   group: "Host",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies · IPv4 and IPv6 · atomic per family · undo · dry run`,
+  card: msg`denies · IPv4 and IPv6 · atomic per family · undo · dry run`,
   render: (policy) => files(policy, "iptables and ip6tables", hostStations(policy)),
 };
 
-export const iptablesRouter: Dialect = {
+export const iptablesRouter: FirewallFormat = {
   id: "iptables-router",
-  title: say`iptables on the routers between`,
+  title: msg`iptables on the routers between`,
   group: "Router",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies what crosses the router · IPv4 and IPv6 · atomic per family · undo · dry run`,
+  card: msg`denies what crosses the router · IPv4 and IPv6 · atomic per family · undo · dry run`,
   render: (policy) => files(policy, "iptables on the routers between", routerStations(policy)),
 };
 
-function files(policy: Policy, title: string, stations: readonly Station[]): RuleFile[] {
+function files(policy: Policy, title: string, stations: readonly RuleTarget[]): RuleFile[] {
   return hostFiles(policy, {
     title,
     isMeasured: true,
@@ -91,7 +91,7 @@ function files(policy: Policy, title: string, stations: readonly Station[]): Rul
   });
 }
 
-function manyRules(policy: Policy, stations: readonly Station[]): string[] {
+function manyRules(policy: Policy, stations: readonly RuleTarget[]): string[] {
   const [router] = stations;
   const count = router?.key === "R" ? countMatches(policy, router) : 0;
   return count <= ROUTER_RULES_MAX
@@ -102,7 +102,7 @@ function manyRules(policy: Policy, stations: readonly Station[]): string[] {
 }
 
 /** Naming the chain in a restore empties it; with `--noflush`, the rest of `raw` stays as it is. */
-function restoreBlock(policy: Policy, station: Station, family: 4 | 6): string[] {
+function restoreBlock(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
   return [
     "*raw",
     `:${chainName(policy)} - [0:0]`,

@@ -2,13 +2,13 @@
 import { formatCidr } from "../../../base/address.ts";
 import { tagText } from "../plainText.ts";
 import type { Traffic } from "../ports.ts";
-import type { Policy, Station } from "../policy.ts";
+import type { Policy, RuleTarget } from "../policy.ts";
 
 /** Ports that one `multiport` match takes. */
 const MULTIPORT_MAX = 15;
 
 /** Arguments from `-s` to `DROP`, without the chain. */
-export function dropMatches(policy: Policy, { key, statements }: Station, family: 4 | 6): string[] {
+export function dropMatches(policy: Policy, { key, statements }: RuleTarget, family: 4 | 6): string[] {
   const names = `${tagText(policy.a.name, 24)}-${tagText(policy.b.name, 24)}`;
   return statements
     .filter((statement) => statement.family === family)
@@ -33,7 +33,7 @@ function trafficMatches(traffic: Traffic): string[] {
 }
 
 /** Number of matches on a station, in both address families. */
-export function countMatches(policy: Policy, station: Station): number {
+export function countMatches(policy: Policy, station: RuleTarget): number {
   return dropMatches(policy, station, 4).length + dropMatches(policy, station, 6).length;
 }
 

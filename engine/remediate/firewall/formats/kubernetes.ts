@@ -3,19 +3,19 @@
  * gossip ports. It needs a label on the pods, which only their owner can add.
  */
 import { formatCidr } from "../../../base/address.ts";
-import { say } from "../../../base/sentence.ts";
-import type { Dialect } from "../dialect.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat } from "../format.ts";
 import { closedPorts, type ClosedPorts, type Policy, type Side } from "../policy.ts";
 import { header } from "./header.ts";
 
-export const kubernetes: Dialect = {
+export const kubernetes: FirewallFormat = {
   id: "kubernetes-networkpolicy",
-  title: say`Kubernetes NetworkPolicy`,
+  title: msg`Kubernetes NetworkPolicy`,
   group: "Kubernetes",
   isScript: false,
   isMeasured: false,
   canDeny: false,
-  card: say`can't deny: allows all but the other side · needs a label on the pods · IPv4 and IPv6`,
+  card: msg`can't deny: allows all but the other side · needs a label on the pods · IPv4 and IPv6`,
   render: (policy) => [{ name: "networkpolicy.yaml", languageId: "yaml", text: manifest(policy) }],
 };
 

@@ -4,37 +4,37 @@
  * Loading is one transaction. A drop anywhere is final, whatever other tables accept.
  */
 import { formatCidr, type Cidr } from "../../../base/address.ts";
-import { say } from "../../../base/sentence.ts";
-import type { Dialect, RuleFile } from "../dialect.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat, RuleFile } from "../format.ts";
 import { tagText } from "../plainText.ts";
 import type { Traffic } from "../ports.ts";
-import { hostStations, routerStations, type Policy, type Statement, type Station } from "../policy.ts";
+import { hostStations, routerStations, type Policy, type Statement, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { heredoc } from "./header.ts";
 
-export const nftables: Dialect = {
+export const nftables: FirewallFormat = {
   id: "nftables",
   title: "nftables",
   group: "Host",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies · IPv4 and IPv6 · atomic · undo · dry run`,
+  card: msg`denies · IPv4 and IPv6 · atomic · undo · dry run`,
   render: (policy) => files(policy, "nftables", hostStations(policy)),
 };
 
-export const nftablesRouter: Dialect = {
+export const nftablesRouter: FirewallFormat = {
   id: "nftables-router",
-  title: say`nftables on the routers between`,
+  title: msg`nftables on the routers between`,
   group: "Router",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies what crosses the router · IPv4 and IPv6 · atomic · undo · dry run`,
+  card: msg`denies what crosses the router · IPv4 and IPv6 · atomic · undo · dry run`,
   render: (policy) => files(policy, "nftables on the routers between", routerStations(policy)),
 };
 
-function files(policy: Policy, title: string, stations: readonly Station[]): RuleFile[] {
+function files(policy: Policy, title: string, stations: readonly RuleTarget[]): RuleFile[] {
   return hostFiles(policy, {
     title,
     isMeasured: true,
@@ -58,7 +58,7 @@ function files(policy: Policy, title: string, stations: readonly Station[]): Rul
 }
 
 /** The first two lines make a reload replace the table within one transaction. */
-function ruleset(policy: Policy, { key, statements }: Station): string[] {
+function ruleset(policy: Policy, { key, statements }: RuleTarget): string[] {
   const table = `table inet lanekeeper_${policy.id}`;
   const isRouter = key === "R";
   return [

@@ -2,21 +2,21 @@
  * ufw: a marked block in before.rules and before6.rules, ahead of the first rule of ufw-before-input. ufw's own `deny`
  * rules come after its stateful accept, where a drop never ends existing flows.
  */
-import { say } from "../../../base/sentence.ts";
-import type { Dialect } from "../dialect.ts";
-import { hostStations, type Policy, type Station } from "../policy.ts";
+import { msg } from "../../../base/message.ts";
+import type { FirewallFormat } from "../format.ts";
+import { hostStations, type Policy, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { countMatches, dropMatches } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
 
-export const ufw: Dialect = {
+export const ufw: FirewallFormat = {
   id: "ufw",
   title: "ufw",
   group: "Host",
   isScript: true,
   isMeasured: true,
   canDeny: true,
-  card: say`denies · IPv4 and IPv6 · reloads ufw · undo · dry run`,
+  card: msg`denies · IPv4 and IPv6 · reloads ufw · undo · dry run`,
   render: (policy) =>
     hostFiles(policy, {
       title: "ufw",
@@ -84,7 +84,7 @@ const NOTES = [
   "The rules stay after a reboot, but the rollback timer doesn't. To remove them, run undo.",
 ];
 
-function block(policy: Policy, station: Station, family: 4 | 6): string[] {
+function block(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
   const chain = family === 4 ? "ufw-before-input" : "ufw6-before-input";
   return dropMatches(policy, station, family).map((match) => `-A ${chain} ${match}`);
 }

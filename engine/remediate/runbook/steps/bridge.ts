@@ -1,5 +1,5 @@
 /** Kind B: an agent that belongs to neither pool is a member of one or both. Source: test/netns/consulKinds (B1). */
-import { say } from "../../../base/sentence.ts";
+import { msg } from "../../../base/message.ts";
 import type { Runbook } from "../step.ts";
 import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
 import { leaveStep } from "./leave.ts";
@@ -11,16 +11,16 @@ export const bridge: Runbook = {
     evidence,
     lanes,
     written("stopBridge", {
-      title: say`Stop the bridging agent`,
-      why: say`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
-      who: say`On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.`,
-      doneWhen: say`it is stopped and does not start by itself.`,
-      otherwise: say`If you can't stop it, block its address on every member, as in the runbook for merged pools (\`--kind=pools\`).`,
-      goBack: say`Start it again.`,
+      title: msg`Stop the bridging agent`,
+      why: msg`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
+      who: msg`On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.`,
+      doneWhen: msg`it is stopped and does not start by itself.`,
+      otherwise: msg`If you can't stop it, block its address on every member, as in the runbook for merged pools (\`--kind=pools\`).`,
+      goBack: msg`Start it again.`,
     }),
     leaveStep({
       id: "forceLeave",
-      title: say`Force-leave it in each pool`,
+      title: msg`Force-leave it in each pool`,
       on: () => ["a", "b"],
       isLast: true,
     }),

@@ -1,5 +1,5 @@
 /** Steps that several kinds of mix share. Source: test/netns on real agents, such as serfTraps and serfReturns. */
-import { joined, say, type Words } from "../../../base/sentence.ts";
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import { hasSharedRaft } from "../case.ts";
@@ -32,28 +32,28 @@ import { neverFailed } from "./waitFailed.ts";
 
 export const freeze: Step = {
   id: "freeze",
-  title: say`Remove what rejoins the pools`,
-  why: say`A retry loop, a deployment, or a snapshot file that names the other side merges the pools again within a second after the firewall rules of a later step are removed.`,
-  who: say`Remove the other side's addresses from retry_join, retry_join_wan, start_join, -join, auto-join tags, and DNS names, on both sides. Pause deployments of agents. To find the entries, run \`lanekeeper lint\` on your configs.`,
-  doneWhen: say`no retry_join, retry_join_wan, start_join, -join, auto-join tag, or DNS name of either side names the other (lint the configuration), and nothing deploys agents until the end.`,
-  otherwise: say`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
-  goBack: say`Nothing was changed.`,
+  title: msg`Remove what rejoins the pools`,
+  why: msg`A retry loop, a deployment, or a snapshot file that names the other side merges the pools again within a second after the firewall rules of a later step are removed.`,
+  who: msg`Remove the other side's addresses from retry_join, retry_join_wan, start_join, -join, auto-join tags, and DNS names, on both sides. Pause deployments of agents. To find the entries, run \`lanekeeper lint\` on your configs.`,
+  doneWhen: msg`no retry_join, retry_join_wan, start_join, -join, auto-join tag, or DNS name of either side names the other (lint the configuration), and nothing deploys agents until the end.`,
+  otherwise: msg`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
+  goBack: msg`Nothing was changed.`,
   check: ({ journal }) =>
     saidCheck(
       isSaid(journal, "freeze"),
-      say`Confirm that no configuration on either side names the other side.`,
+      msg`Confirm that no configuration on either side names the other side.`,
     ),
 };
 
 /** Needs the list of every agent, and Raft of every server if it could be merged. */
 export const evidence: Step = {
   id: "evidence",
-  title: say`Read every agent`,
-  why: say`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
-  who: say`Read the member list of every agent on both sides, and Raft on every server.`,
-  doneWhen: say`the list of every agent was read, or the agent is known to be stopped. If both sides have servers of one datacenter name, or of one Nomad region, Raft of every server must be read too.`,
-  otherwise: say`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
-  goBack: say`Nothing was changed.`,
+  title: msg`Read every agent`,
+  why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
+  who: msg`Read the member list of every agent on both sides, and Raft on every server.`,
+  doneWhen: msg`the list of every agent was read, or the agent is known to be stopped. If both sides have servers of one datacenter name, or of one Nomad region, Raft of every server must be read too.`,
+  otherwise: msg`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
+  goBack: msg`Nothing was changed.`,
   check: (context) => {
     const since = context.journal.case.openedAtMs - freshOf(context);
     const agents = agentsToRead(context.journal);
@@ -61,7 +61,7 @@ export const evidence: Step = {
     const raft = unreadRaft(context, since);
     return {
       isDone: unread.length === 0 && raft.length === 0,
-      progress: say`${agents.length - unread.length} of ${agents.length} agents were read`,
+      progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
       missing: [...unreadText(unread), ...raft],
     };
   },
@@ -73,29 +73,29 @@ export function freshOf({ journal }: Pick<Context, "journal">): number {
 }
 
 /** Names the servers whose Raft was not read; nothing if the two sides can't share a Raft. */
-export function unreadRaft(context: Context, sinceMs: number): Words[] {
+export function unreadRaft(context: Context, sinceMs: number): Message[] {
   if (!hasSharedRaft(context.journal.case)) return [];
   const read = raftSince(context, sinceMs);
   const unread = serversOf(context).filter(({ id }) => !read.has(id));
   if (unread.length === 0) return [];
   return [
-    say`Raft was not read on ${memberNames(unread)}: run \`${listPeers(context.journal.case.poolKind)}\` there.`,
+    msg`Raft was not read on ${memberNames(unread)}: run \`${listPeers(context.journal.case.poolKind)}\` there.`,
   ];
 }
 
 export const lanes: Step = {
   id: "lanes",
-  title: say`Give every member a side`,
-  why: say`A single missing member keeps the pools connected.`,
-  who: say`Give every member a side, by a fact and not by a guess.`,
-  doneWhen: say`no list names a member that is on neither side.`,
-  otherwise: say`Start a new runbook that has the new members on a side, because the rules must include them.`,
-  goBack: say`Nothing was changed.`,
+  title: msg`Give every member a side`,
+  why: msg`A single missing member keeps the pools connected.`,
+  who: msg`Give every member a side, by a fact and not by a guess.`,
+  doneWhen: msg`no list names a member that is on neither side.`,
+  otherwise: msg`Start a new runbook that has the new members on a side, because the rules must include them.`,
+  goBack: msg`Nothing was changed.`,
   check: ({ seen }) => ({
     isDone: seen.newcomers.length === 0,
     progress:
-      seen.newcomers.length === 0 ? say`every member has a side` : say`${seen.newcomers.length} have none`,
-    missing: seen.newcomers.slice(0, 10).map((name) => say`${JSON.stringify(name)} is on no side.`),
+      seen.newcomers.length === 0 ? msg`every member has a side` : msg`${seen.newcomers.length} have none`,
+    missing: seen.newcomers.slice(0, 10).map((name) => msg`${JSON.stringify(name)} is on no side.`),
   }),
 };
 
@@ -103,17 +103,17 @@ const CUT_GOSSIP: Action = { kind: "cut", ports: "gossip" };
 
 export const isolate: Step = {
   id: "isolate",
-  title: say`Isolate`,
-  why: say`While the two sides can exchange packets, a member that you force-leave comes back at once. The rules drop incoming packets, on both sides. Don't drop outgoing packets instead: older agents whose sends are refused never suspect any member.`,
-  who: say`Copy the rules to every host of both sides, and run them there as root. If the rules are for routers, use every router between the sides instead.`,
-  doneWhen: say`you confirm that \`sh rules.sh verify\` passed on every host after the rules were confirmed, and no verification between the members found an open pair. Pings alone can't prove it, because they are UDP and need both directions.`,
-  otherwise: say`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
-  goBack: say`Run \`sh undo.sh\` on every host. No member was force-left yet, so the pools merge again within 31 s.`,
+  title: msg`Isolate`,
+  why: msg`While the two sides can exchange packets, a member that you force-leave comes back at once. The rules drop incoming packets, on both sides. Don't drop outgoing packets instead: older agents whose sends are refused never suspect any member.`,
+  who: msg`Copy the rules to every host of both sides, and run them there as root. If the rules are for routers, use every router between the sides instead.`,
+  doneWhen: msg`you confirm that \`sh rules.sh verify\` passed on every host after the rules were confirmed, and no verification between the members found an open pair. Pings alone can't prove it, because they are UDP and need both directions.`,
+  otherwise: msg`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
+  goBack: msg`Run \`sh undo.sh\` on every host. No member was force-left yet, so the pools merge again within 31 s.`,
   actions: () => [CUT_GOSSIP],
   check: ({ journal }) => isolationCheck(journal, actionKey(CUT_GOSSIP), "isolate"),
 };
 
-const SAY_VERIFIED = say`Confirm that \`sh rules.sh verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;
+const SAY_VERIFIED = msg`Confirm that \`sh rules.sh verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;
 
 /**
  * Pings can only show that a cut does not hold: they are UDP and need both directions, so a cut of UDP only, or on one
@@ -132,61 +132,61 @@ export function isolationCheck(journal: Journal, cut: string, step: "isolate" | 
     progress:
       rows.length === 0
         ? isSaidSo
-          ? say`you confirmed it for every host`
-          : say`not verified yet`
+          ? msg`you confirmed it for every host`
+          : msg`not verified yet`
         : isVoid
-          ? say`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown (doesn't count: a rollback timer may have run)`
-          : say`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown`,
+          ? msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown (doesn't count: a rollback timer may have run)`
+          : msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown`,
     missing: isDone
       ? []
       : [
-          ...(rulesAtMs === undefined ? [say`The rules were not generated yet.`] : []),
+          ...(rulesAtMs === undefined ? [msg`The rules were not generated yet.`] : []),
           ...(rows.length === 0 || isVoid
-            ? [say`Run \`confirm\` on every host, then verify the isolation.`]
+            ? [msg`Run \`confirm\` on every host, then verify the isolation.`]
             : []),
           ...(rulesAtMs === undefined || isSaidSo ? [] : [SAY_VERIFIED]),
           ...rows
             .filter(({ verdict }) => verdict === "open")
             .slice(0, 10)
             .map(
-              ({ helper, target }) => say`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`,
+              ({ helper, target }) => msg`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`,
             ),
         ],
     ...(rulesAtMs === undefined || isSaidSo ? {} : { confirm: SAY_VERIFIED }),
   };
 }
 
-function nameOf({ case: { members } }: Journal, id: number): Words {
+function nameOf({ case: { members } }: Journal, id: number): Message {
   const member = members[id];
   return member === undefined ? "?" : memberNames([member]);
 }
 
 export const cause: Step = {
   id: "cause",
-  title: say`Fix the cause`,
-  why: say`What let the pools merge once does it again.`,
-  who: say`Correct the configs of both sides: different gossip keys, distinct datacenter names, and allowed IP ranges.`,
-  doneWhen: say`the lint findings that explain the merge are gone: different gossip keys, distinct datacenter names, and allowed IP ranges on both sides. No host has a Serf snapshot that names the other side.`,
-  otherwise: say`Keep the rules permanently instead of lifting them.`,
-  goBack: say`Nothing to undo.`,
+  title: msg`Fix the cause`,
+  why: msg`What let the pools merge once does it again.`,
+  who: msg`Correct the configs of both sides: different gossip keys, distinct datacenter names, and allowed IP ranges.`,
+  doneWhen: msg`the lint findings that explain the merge are gone: different gossip keys, distinct datacenter names, and allowed IP ranges on both sides. No host has a Serf snapshot that names the other side.`,
+  otherwise: msg`Keep the rules permanently instead of lifting them.`,
+  goBack: msg`Nothing to undo.`,
   actions: () => [{ kind: "readSnapshots" }],
   check: ({ journal }) =>
     saidCheck(
       isSaid(journal, "cause"),
-      say`Confirm that the cause is fixed, or that the rules stay until it is.`,
+      msg`Confirm that the cause is fixed, or that the rules stay until it is.`,
     ),
 };
 
-const SAY_LIFTED = say`Confirm that undo was run on every host, or that the rules stay.`;
+const SAY_LIFTED = msg`Confirm that undo was run on every host, or that the rules stay.`;
 
 export const lift: Step = {
   id: "lift",
-  title: say`Remove the rules`,
-  why: say`A connection attempt that is still in progress retries for 10 s and overrides a force-leave. Wait for 20 quiet seconds before you lift the rules.`,
-  who: say`Remove the rules host by host, as root. It is safer to keep them permanently.`,
-  doneWhen: say`undo was run on every host, or you decided that the rules stay.`,
-  otherwise: say`If a member of the other side is seen again, the runbook goes back to the step Isolate.`,
-  goBack: say`Apply the rules again.`,
+  title: msg`Remove the rules`,
+  why: msg`A connection attempt that is still in progress retries for 10 s and overrides a force-leave. Wait for 20 quiet seconds before you lift the rules.`,
+  who: msg`Remove the rules host by host, as root. It is safer to keep them permanently.`,
+  doneWhen: msg`undo was run on every host, or you decided that the rules stay.`,
+  otherwise: msg`If a member of the other side is seen again, the runbook goes back to the step Isolate.`,
+  goBack: msg`Apply the rules again.`,
   actions: (context) => (liftObstacle(context) === undefined ? [{ kind: "lift" }] : []),
   check: (context) => {
     const { journal } = context;
@@ -196,12 +196,12 @@ export const lift: Step = {
     return {
       isDone: isKept || isLifted,
       progress: isKept
-        ? say`the rules stay`
+        ? msg`the rules stay`
         : isLifted
-          ? say`lifted, as you confirmed`
+          ? msg`lifted, as you confirmed`
           : obstacle === undefined
-            ? say`may be lifted`
-            : say`the rules must stay for now`,
+            ? msg`may be lifted`
+            : msg`the rules must stay for now`,
       missing: isKept || isLifted ? [] : [obstacle ?? SAY_LIFTED],
       ...(isKept || isLifted || obstacle !== undefined ? {} : { confirm: SAY_LIFTED }),
       ...(journal.leftAtMs === undefined ? {} : { untilMs: journal.leftAtMs + HOLD_MS }),
@@ -210,41 +210,41 @@ export const lift: Step = {
 };
 
 /** Why the rules must stay for now; undefined if they may go. Needs new lists: a straggler keeps trying to reconnect. */
-function liftObstacle(context: Context): Words | undefined {
+function liftObstacle(context: Context): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.leftAtMs === undefined)
-    return say`Not every agent was seen to show every member of the other side as left.`;
+    return msg`Not every agent was seen to show every member of the other side as left.`;
   const untilMs = journal.leftAtMs + HOLD_MS;
   if (nowMs < untilMs)
-    return say`Wait ${waitText(untilMs - nowMs)} more, because a connection attempt may still be in progress.`;
+    return msg`Wait ${waitText(untilMs - nowMs)} more, because a connection attempt may still be in progress.`;
   if (journal.presentSinceMs === undefined) {
     const missing = context.seen.lists.length === 0 ? [] : missingAgents(context);
     return missing.length === 0
-      ? say`Read all agents first.`
-      : say`Not read, or not in contact with its own side: ${memberNames(missing)}. An agent that starts again tries to reach the members in its snapshot. Bring it back first, or stop it, delete its snapshot files, and record that it stays stopped.`;
+      ? msg`Read all agents first.`
+      : msg`Not read, or not in contact with its own side: ${memberNames(missing)}. An agent that starts again tries to reach the members in its snapshot. Bring it back first, or stop it, delete its snapshot files, and record that it stays stopped.`;
   }
   const startedMs = journal.presentSinceMs + HOLD_MS - nowMs;
   if (startedMs > 0)
-    return say`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
+    return msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
   const again = everyAgentShows(context, Math.max(journal.leftAtMs, nowMs - freshOf(context)), "out", isOut);
-  return again.isDone ? undefined : say`Read all agents again first. ${joined(again.missing)}`;
+  return again.isDone ? undefined : msg`Read all agents again first. ${joinMessages(again.missing)}`;
 }
 
 export const watch: Step = {
   id: "watch",
-  title: say`Check that no member returns`,
-  why: say`A stopped agent, a snapshot file, or a forgotten retry loop brings the other side back minutes later.`,
-  who: say`Wait, and keep reading all agents. There is nothing to run.`,
-  doneWhen: say`two minutes after the rules are gone, no agent is in contact with a member of the other side.`,
-  otherwise: say`The runbook goes back, and shows which agent adds which member again.`,
-  goBack: say`Nothing to undo: two pools that forgot each other stay separate.`,
+  title: msg`Check that no member returns`,
+  why: msg`A stopped agent, a snapshot file, or a forgotten retry loop brings the other side back minutes later.`,
+  who: msg`Wait, and keep reading all agents. There is nothing to run.`,
+  doneWhen: msg`two minutes after the rules are gone, no agent is in contact with a member of the other side.`,
+  otherwise: msg`The runbook goes back, and shows which agent adds which member again.`,
+  goBack: msg`Nothing to undo: two pools that forgot each other stay separate.`,
   window: () => ({ fromMs: WATCH_MS, toMs: WATCH_MS }),
   check: (context) => {
     const { journal, nowMs } = context;
     const sinceMs = Math.max(journal.liftedAtMs ?? 0, journal.stepSinceMs);
     const untilMs = sinceMs + WATCH_MS;
     if (nowMs < untilMs)
-      return { isDone: false, progress: say`${waitText(untilMs - nowMs)} to go`, missing: [], untilMs };
+      return { isDone: false, progress: msg`${waitText(untilMs - nowMs)} to go`, missing: [], untilMs };
     return { ...everyAgentShows(context, untilMs - 1, "out", isOut), untilMs };
   },
 };
@@ -260,11 +260,11 @@ export function cutRelapse(context: Context, stopped?: SideKey): Relapse | undef
   if (lost.length > 0)
     return {
       backTo: undefined,
-      reason: say`Some of your own members failed: ${joined(sightingText(lost))} Either the rules block too much, or these members are down. Undo the rules at once, or record the members as stopped.`,
+      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} Either the rules block too much, or these members are down. Undo the rules at once, or record the members as stopped.`,
     };
   const hole = openPair(context) ?? neverFailed(context);
   if (hole !== undefined)
-    return { backTo: "isolate", reason: say`The rules don't isolate the sides: ${hole}` };
+    return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
   const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
   if (sinceMs === undefined) return undefined;
   const heard = foreign(context, sinceMs, isHeard);
@@ -272,24 +272,24 @@ export function cutRelapse(context: Context, stopped?: SideKey): Relapse | undef
     ? undefined
     : {
         backTo: "isolate",
-        reason: joined([
+        reason: joinMessages([
           journal.liftedAtMs === undefined
-            ? say`The rules don't isolate the sides: ${joined(sightingText(heard))}`
-            : say`Members of the other side are back: ${joined(sightingText(heard))}`,
+            ? msg`The rules don't isolate the sides: ${joinMessages(sightingText(heard))}`
+            : msg`Members of the other side are back: ${joinMessages(sightingText(heard))}`,
           ...context.seen.returns.slice(0, 3),
         ]),
       };
 }
 
 /** A pair that a later verification found open. */
-function openPair({ journal }: Context): Words | undefined {
+function openPair({ journal }: Context): Message | undefined {
   const { isolation, verified, liftedAtMs } = journal;
   if (isolation === undefined || isolation.atMs <= (verified.isolate ?? 0) || liftedAtMs !== undefined)
     return undefined;
   const open = isolation.rows.find(({ verdict }) => verdict === "open");
   return open === undefined
     ? undefined
-    : say`${nameOf(journal, open.helper)} and ${nameOf(journal, open.target)} reach each other.`;
+    : msg`${nameOf(journal, open.helper)} and ${nameOf(journal, open.target)} reach each other.`;
 }
 
 /** Own members that are listed as leaving: an agent that lists one does not broadcast its force-leaves. */
@@ -299,7 +299,7 @@ export function leavingRelapse(context: Context): Relapse | undefined {
   if (stuck.length === 0) return undefined;
   return {
     backTo: undefined,
-    reason: say`Some of your own members are stuck: ${joined(sightingText(stuck))} Until they rejoin, a force-leave is not broadcast, although it exits with 0. On the stuck node, join another of your own members again.`,
+    reason: msg`Some of your own members are stuck: ${joinMessages(sightingText(stuck))} Until they rejoin, a force-leave is not broadcast, although it exits with 0. On the stuck node, join another of your own members again.`,
     mend: [{ kind: "rejoin", members: [...new Set(stuck.map(({ member }) => member.id))] }],
   };
 }
@@ -310,6 +310,6 @@ export function written(id: StepId, words: Omit<Step, "id" | "check" | "actions"
   return {
     id,
     ...words,
-    check: ({ journal }) => saidCheck(isSaid(journal, id), say`Confirm when this is true: ${words.doneWhen}`),
+    check: ({ journal }) => saidCheck(isSaid(journal, id), msg`Confirm when this is true: ${words.doneWhen}`),
   };
 }

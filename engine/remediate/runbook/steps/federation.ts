@@ -2,7 +2,7 @@
  * Kind W: two datacenters that are federated and should not be. Only the WAN pool changes: LAN pools, Raft and gossip keys stay as
  * they are. Source: test/netns/consulFederation (W1).
  */
-import { say } from "../../../base/sentence.ts";
+import { msg } from "../../../base/message.ts";
 import { knowsWanFlag } from "../forceLeave.ts";
 import type { Context, Runbook } from "../step.ts";
 import { cause, cutRelapse, evidence, freeze, isolate, lanes, watch, written } from "./common.ts";
@@ -15,12 +15,12 @@ function canForceLeave({ journal }: Pick<Context, "journal">): boolean {
 }
 
 const restart = written("rollingRestart", {
-  title: say`Restart servers older than Consul 1.11`,
-  why: say`Only Consul 1.11 and later has \`consul force-leave -wan\`. Older servers answer \`No node found\`. They forget the others only if you delete serf/remote.snapshot while they are stopped.`,
-  who: say`If any server is older than 1.11, do this on every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers.`,
-  doneWhen: say`\`consul members -wan\` on every server shows the other datacenter's servers only as left, or not at all.`,
-  otherwise: say`A server that was missed keeps the names. Repeat this step there. Never restart two servers at a time.`,
-  goBack: say`Join the WAN pools again.`,
+  title: msg`Restart servers older than Consul 1.11`,
+  why: msg`Only Consul 1.11 and later has \`consul force-leave -wan\`. Older servers answer \`No node found\`. They forget the others only if you delete serf/remote.snapshot while they are stopped.`,
+  who: msg`If any server is older than 1.11, do this on every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers.`,
+  doneWhen: msg`\`consul members -wan\` on every server shows the other datacenter's servers only as left, or not at all.`,
+  otherwise: msg`A server that was missed keeps the names. Repeat this step there. Never restart two servers at a time.`,
+  goBack: msg`Join the WAN pools again.`,
 });
 
 export const federationRunbook: Runbook = {
@@ -31,7 +31,7 @@ export const federationRunbook: Runbook = {
     lanes,
     {
       ...isolate,
-      why: say`Each server must drop the other datacenter's packets at its WAN gossip port. It must drop them at its RPC port too, because requests are forwarded over it.`,
+      why: msg`Each server must drop the other datacenter's packets at its WAN gossip port. It must drop them at its RPC port too, because requests are forwarded over it.`,
     },
     waitFailed,
     {
@@ -41,20 +41,20 @@ export const federationRunbook: Runbook = {
         canForceLeave(context)
           ? {
               isDone: true,
-              progress: say`not needed, because every server runs Consul 1.11 or later`,
+              progress: msg`not needed, because every server runs Consul 1.11 or later`,
               missing: [],
             }
           : restart.check(context),
     },
     leaveStep({
       id: "forceLeave",
-      title: say`Force-leave the other datacenter from the WAN pool`,
+      title: msg`Force-leave the other datacenter from the WAN pool`,
       on: (context) => (canForceLeave(context) ? ["a", "b"] : []),
       isLast: true,
     }),
     {
       ...cause,
-      doneWhen: say`retry_join_wan of neither side names the other, and the rules stay permanently.`,
+      doneWhen: msg`retry_join_wan of neither side names the other, and the rules stay permanently.`,
     },
     watch,
   ],

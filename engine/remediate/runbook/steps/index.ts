@@ -1,21 +1,21 @@
 /** The runbook of each kind of mix. */
-import type { MixKind } from "../../../diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
 import type { RunbookCase } from "../case.ts";
 import type { Runbook } from "../step.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
 import { bridge } from "./bridge.ts";
 import { federationRunbook } from "./federation.ts";
-import { half } from "./half.ts";
+import { half } from "./oneSided.ts";
 import { alertmanagerLabels, ringLabels } from "./labels.ts";
-import { mingleRunbook } from "./mingle.ts";
-import { plain } from "./plain.ts";
+import { lanWanRunbook } from "./lanWan.ts";
+import { plain } from "./pools.ts";
 import { raft } from "./raft.ts";
 
-const RUNBOOKS: Readonly<Record<MixKind, Runbook>> = {
+const RUNBOOKS: Readonly<Record<MergeKind, Runbook>> = {
   P: plain,
   R: raft,
   W: federationRunbook,
-  M: mingleRunbook,
+  M: lanWanRunbook,
   H: half,
   B: bridge,
 };

@@ -2,7 +2,7 @@
  * Merged pools of Loki, Tempo, Mimir or Alertmanager, separated by a label for each side. Gossip doesn't show a member's
  * settings, so each round of restarts needs a person's word, and then lists that agree with it.
  */
-import { distinct, either, listed, say, type Words } from "../../../base/sentence.ts";
+import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
 import { isPresent } from "../../../diagnose/evidence/evidence.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../firewall/sides.ts";
@@ -45,28 +45,28 @@ function isWhole({ journal }: Context, list: RingList, key: SideKey): boolean {
   return addressCount(mayBeOn(list, key)) >= sizeOf(journal, key);
 }
 
-function namesOf(names: readonly string[]): Words {
+function namesOf(names: readonly string[]): Message {
   return listed([...new Set(names)].map((name) => lineText(name, 60)));
 }
 
-function mergedText(lists: readonly RingList[]): Words[] {
+function mergedText(lists: readonly RingList[]): Message[] {
   return lists
     .filter((list) => SIDES.every((key) => on(list, key).length > 0))
     .map(
       (list) =>
-        say`${list.from} lists members of both sides, such as ${namesOf(SIDES.map((key) => on(list, key)[0]?.name ?? ""))}.`,
+        msg`${list.from} lists members of both sides, such as ${namesOf(SIDES.map((key) => on(list, key)[0]?.name ?? ""))}.`,
     );
 }
 
 /** What keeps the lists from showing both sides whole and, with `isApart`, each by itself. */
-function missingInLists(context: Context, isApart: boolean): Words[] {
+function missingInLists(context: Context, isApart: boolean): Message[] {
   const { journal } = context;
   const lists = listsOf(context);
-  const sizes = SIDES.map((key) => say`${sizeOf(journal, key)} of ${journal.case.names[key]}`);
+  const sizes = SIDES.map((key) => msg`${sizeOf(journal, key)} of ${journal.case.names[key]}`);
   const torn = lists.filter((list) => !SIDES.some((key) => isWhole(context, list, key)));
   const wrong = [
     ...(isApart ? mergedText(lists) : []),
-    ...torn.map(({ from }) => say`${from} doesn't list all members of its side (${either(sizes)}).`),
+    ...torn.map(({ from }) => msg`${from} doesn't list all members of its side (${either(sizes)}).`),
   ];
   if (wrong.length > 0) return wrong.slice(0, 5);
   const unlike = [
@@ -83,13 +83,13 @@ function missingInLists(context: Context, isApart: boolean): Words[] {
     ? []
     : [
         isApart
-          ? say`No lists since this step began show all members, ${listed(sizes)}, in two pools. Read one member of each side.`
-          : say`No lists since this step began show all members, ${listed(sizes)}. Read one member of each side.`,
+          ? msg`No lists since this step began show all members, ${listed(sizes)}, in two pools. Read one member of each side.`
+          : msg`No lists since this step began show all members, ${listed(sizes)}. Read one member of each side.`,
       ];
 }
 
 /** A side keeps the partitions of the other one, and no page removes them. While one has no owner, all its queries fail. */
-function missingOwners(context: Context): Words[] {
+function missingOwners(context: Context): Message[] {
   const missing = SIDES.flatMap((side) =>
     listsOf(context)
       .filter((list) => isWhole(context, list, side) && on(list, side).length > 0)
@@ -108,7 +108,7 @@ function missingOwners(context: Context): Words[] {
         return lacking.length === 0
           ? []
           : [
-              say`${context.journal.case.names[side]} has no owner of partition ${namesOf(lacking.map(({ number }) => `${number}`))}. Once the sides are separate, its queries fail without one. Scale its live-stores or ingesters to ${count} in each zone, and give its Kafka topic at least ${count} partitions.`,
+              msg`${context.journal.case.names[side]} has no owner of partition ${namesOf(lacking.map(({ number }) => `${number}`))}. Once the sides are separate, its queries fail without one. Scale its live-stores or ingesters to ${count} in each zone, and give its Kafka topic at least ${count} partitions.`,
             ];
       }),
   );
@@ -119,8 +119,8 @@ function runningNames(context: Context): string[] {
   return [...new Set(listsOf(context).flatMap(({ members }) => members.map(({ name }) => name)))];
 }
 
-function checkOf(missing: readonly Words[], shown: Words, confirm: Words | undefined): Check {
-  const progress = missing.length === 0 ? shown : say`not seen yet`;
+function checkOf(missing: readonly Message[], shown: Message, confirm: Message | undefined): Check {
+  const progress = missing.length === 0 ? shown : msg`not seen yet`;
   return confirm === undefined
     ? { isDone: missing.length === 0, progress, missing }
     : { isDone: false, progress, missing: [...missing, confirm], confirm };
@@ -130,11 +130,11 @@ function checkOf(missing: readonly Words[], shown: Words, confirm: Words | undef
 function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">): Step {
   const isApart = id === "verifyLabels";
   const shown = isApart
-    ? say`every member has restarted, and each side lists all its members and no others`
-    : say`every member has restarted, and each side lists all its members`;
+    ? msg`every member has restarted, and each side lists all its members and no others`
+    : msg`every member has restarted, and each side lists all its members`;
   return {
     id,
-    doneWhen: say`${shown}.`,
+    doneWhen: msg`${shown}.`,
     actions: () => [{ kind: "restart", round: id }],
     ...words,
     check: (context) => {
@@ -147,12 +147,12 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
       );
       return checkOf(
         [
-          ...(old.length === 0 ? [] : [say`Not restarted in this step: ${namesOf(old)}.`]),
+          ...(old.length === 0 ? [] : [msg`Not restarted in this step: ${namesOf(old)}.`]),
           ...missingInLists(context, isApart),
           ...(id === "acceptLabels" ? [] : missingOwners(context)),
         ],
         shown,
-        isSaid(journal, id) ? undefined : say`Confirm that every member runs with the settings of this step.`,
+        isSaid(journal, id) ? undefined : msg`Confirm that every member runs with the settings of this step.`,
       );
     },
     // If the last round is opened again, only the member with the wrong label has to restart.
@@ -188,12 +188,12 @@ function forgetActions(context: Context): Action[] {
 
 const forget: Step = {
   id: "forget",
-  title: say`Forget the other side's instances`,
-  why: say`Only the member list forgets the other side by itself. The rings keep its instances, and writes to them fail.`,
-  who: say`On each side, forget every instance of the other side in every ring.`,
-  doneWhen: say`no ring that a side uses has an instance of the other side, or an unhealthy one.`,
-  otherwise: say`Each ring has its own page, and only members that use the ring serve it. Give the script such a member too.`,
-  goBack: say`An instance that runs in the pool enters the ring again with its next heartbeat.`,
+  title: msg`Forget the other side's instances`,
+  why: msg`Only the member list forgets the other side by itself. The rings keep its instances, and writes to them fail.`,
+  who: msg`On each side, forget every instance of the other side in every ring.`,
+  doneWhen: msg`no ring that a side uses has an instance of the other side, or an unhealthy one.`,
+  otherwise: msg`Each ring has its own page, and only members that use the ring serve it. Give the script such a member too.`,
+  goBack: msg`An instance that runs in the pool enters the ring again with its next heartbeat.`,
   actions: forgetActions,
   check: (context) => {
     const { journal } = context;
@@ -203,7 +203,7 @@ const forget: Step = {
       return strays.length === 0
         ? []
         : [
-            say`${journal.case.names[key]} still has ${namesOf(strays.map(({ id }) => id))} in ${namesOf(strays.map((each) => each.key))}.`,
+            msg`${journal.case.names[key]} still has ${namesOf(strays.map(({ id }) => id))} in ${namesOf(strays.map((each) => each.key))}.`,
           ];
     });
     const untilMs = journal.stepSinceMs + UNHEALTHY_MS;
@@ -213,13 +213,13 @@ const forget: Step = {
     const check = checkOf(
       [
         ...left,
-        ...(isEarly ? [say`Some instances match no member. Wait to see whether their heartbeats stop.`] : []),
+        ...(isEarly ? [msg`Some instances match no member. Wait to see whether their heartbeats stop.`] : []),
         ...missingInLists(context, true),
         ...missingOwners(context),
       ],
-      say`no instances of the other side seen`,
+      msg`no instances of the other side seen`,
       isUnread
-        ? say`The rings were not read. Confirm that no ring page has an instance of the other side.`
+        ? msg`The rings were not read. Confirm that no ring page has an instance of the other side.`
         : undefined,
     );
     return isEarly ? { ...check, untilMs } : check;
@@ -231,31 +231,31 @@ function relapse(context: Context): Relapse | undefined {
   return reason === undefined ? undefined : { backTo: "verifyLabels", reason };
 }
 
-const ROLL = say`Restart all members, one at a time, because the sides share their rings.`;
-const UNDO = say`Restore the previous settings, and restart again.`;
+const ROLL = msg`Restart all members, one at a time, because the sides share their rings.`;
+const UNDO = msg`Restore the previous settings, and restart again.`;
 
 export const ringLabels: Runbook = {
   kind: "P",
   steps: [
     round("acceptLabels", {
-      title: say`Accept any label, and rejoin regularly`,
-      why: say`A member that verifies labels ignores its own side as soon as that has one. Without \`rejoin_interval\`, a side loses its own members in the third step.`,
-      who: say`In the \`memberlist\` block, remove the other side from \`join_members\`, and set \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\`. ${ROLL}`,
-      otherwise: say`Don't set a label yet. Check that \`join_members\` leads to members of the same side.`,
+      title: msg`Accept any label, and rejoin regularly`,
+      why: msg`A member that verifies labels ignores its own side as soon as that has one. Without \`rejoin_interval\`, a side loses its own members in the third step.`,
+      who: msg`In the \`memberlist\` block, remove the other side from \`join_members\`, and set \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\`. ${ROLL}`,
+      otherwise: msg`Don't set a label yet. Check that \`join_members\` leads to members of the same side.`,
       goBack: UNDO,
     }),
     round("setLabels", {
-      title: say`Give each side its own label`,
-      why: say`Every member must send its label before any member verifies it. The pools stay merged in this step.`,
-      who: say`Add the \`cluster_label\` that the commands of this step give each side. ${ROLL}`,
-      otherwise: say`Don't turn verification on yet. A member that is missing probably still verifies labels.`,
+      title: msg`Give each side its own label`,
+      why: msg`Every member must send its label before any member verifies it. The pools stay merged in this step.`,
+      who: msg`Add the \`cluster_label\` that the commands of this step give each side. ${ROLL}`,
+      otherwise: msg`Don't turn verification on yet. A member that is missing probably still verifies labels.`,
       goBack: UNDO,
     }),
     round("verifyLabels", {
-      title: say`Verify labels`,
-      why: say`This separates the pools. A minute later, the other side's instances are unhealthy, and writes fail unless you forget them.`,
-      who: say`Set \`cluster_label_verification_disabled: false\`. ${ROLL} Alternate between the sides, so that both finish together. Run the forget scripts as soon as the last member has started.`,
-      otherwise: say`Wait two minutes after the last restart. If the other side is still listed, a member has the wrong label or doesn't verify it.`,
+      title: msg`Verify labels`,
+      why: msg`This separates the pools. A minute later, the other side's instances are unhealthy, and writes fail unless you forget them.`,
+      who: msg`Set \`cluster_label_verification_disabled: false\`. ${ROLL} Alternate between the sides, so that both finish together. Run the forget scripts as soon as the last member has started.`,
+      otherwise: msg`Wait two minutes after the last restart. If the other side is still listed, a member has the wrong label or doesn't verify it.`,
       goBack: UNDO,
       actions: (context) => [{ kind: "restart", round: "verifyLabels" }, ...forgetActions(context)],
     }),
@@ -268,19 +268,19 @@ export const alertmanagerLabels: Runbook = {
   kind: "P",
   steps: [
     round("verifyLabels", {
-      title: say`Give each cluster its own label`,
-      why: say`A peer reconnects for 6 hours to every address that it has known, so restarts alone don't separate the clusters.`,
-      who: say`Remove the other cluster from \`--cluster.peer\`, and add the \`--cluster.label\` that the commands of this step give each cluster. Restart one peer of a cluster at a time.`,
-      otherwise: say`Check that all peers of a cluster have the same label, and that \`--cluster.peer\` leads to them.`,
+      title: msg`Give each cluster its own label`,
+      why: msg`A peer reconnects for 6 hours to every address that it has known, so restarts alone don't separate the clusters.`,
+      who: msg`Remove the other cluster from \`--cluster.peer\`, and add the \`--cluster.label\` that the commands of this step give each cluster. Restart one peer of a cluster at a time.`,
+      otherwise: msg`Check that all peers of a cluster have the same label, and that \`--cluster.peer\` leads to them.`,
       goBack: UNDO,
     }),
     written("silences", {
-      title: say`Review the silences`,
-      why: say`Each cluster keeps the silences of the other, and they can mute its alerts.`,
-      who: say`In each cluster, run \`amtool silence query\`. Expire those of the other cluster with \`amtool silence expire ID\`.`,
-      doneWhen: say`each cluster has only its own silences.`,
-      otherwise: say`Ask the author that a silence names.`,
-      goBack: say`Create an expired silence again.`,
+      title: msg`Review the silences`,
+      why: msg`Each cluster keeps the silences of the other, and they can mute its alerts.`,
+      who: msg`In each cluster, run \`amtool silence query\`. Expire those of the other cluster with \`amtool silence expire ID\`.`,
+      doneWhen: msg`each cluster has only its own silences.`,
+      otherwise: msg`Ask the author that a silence names.`,
+      goBack: msg`Create an expired silence again.`,
     }),
   ],
   relapse,

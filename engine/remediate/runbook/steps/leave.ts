@@ -1,5 +1,5 @@
 /** The step that forces one side's members out of the other's lists. It is done when every agent shows them as left. */
-import { joined, say, type Words } from "../../../base/sentence.ts";
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { largerFirst, unaddressable, type RunbookCase } from "../case.ts";
 import {
@@ -20,7 +20,7 @@ import { freshOf } from "./common.ts";
 
 export interface LeaveStepOptions {
   readonly id: StepId;
-  readonly title: Words;
+  readonly title: Message;
   /** On which sides the commands run. */
   readonly on: (context: Context) => readonly SideKey[];
   /** The side whose agents must show the result; undefined means both sides. */
@@ -33,11 +33,11 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
   return {
     id,
     title,
-    why: say`Agents keep trying to reconnect to a failed member for one to three days. Force-leave stops that.`,
-    who: say`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
-    doneWhen: say`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
-    otherwise: say`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
-    goBack: say`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,
+    why: msg`Agents keep trying to reconnect to a failed member for one to three days. Force-leave stops that.`,
+    who: msg`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
+    doneWhen: msg`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
+    otherwise: msg`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
+    goBack: msg`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,
     window: ({ case: runbookCase }) => leaveWindow(runbookCase),
     actions: (context) =>
       largerFirst(context.journal.case)
@@ -75,11 +75,11 @@ function leaveAction(context: Context, on: SideKey): Action[] {
 }
 
 /** Members that share a name: a force-leave could hit either of them. */
-function unaddressableText({ journal }: Context): Words[] {
+function unaddressableText({ journal }: Context): Message[] {
   const ids = unaddressable(journal.case);
   if (ids.size === 0) return [];
   return [
-    say`Not addressable by name: ${memberNames(journal.case.members.filter(({ id }) => ids.has(id)))}. Rename one of the agents and let it rejoin its own pool, or keep the rules until the name is reaped (serf 24 h, consul 72 h).`,
+    msg`Not addressable by name: ${memberNames(journal.case.members.filter(({ id }) => ids.has(id)))}. Rename one of the agents and let it rejoin its own pool, or keep the rules until the name is reaped (serf 24 h, consul 72 h).`,
   ];
 }
 
@@ -116,6 +116,6 @@ export function stragglerRelapse(context: Context, backTo: StepId): Relapse | un
   if (failed.length === 0) return undefined;
   return {
     backTo: liftedAtMs === undefined ? backTo : "isolate",
-    reason: say`Failed again, so agents try to reconnect to them: ${joined(sightingText(failed))}`,
+    reason: msg`Failed again, so agents try to reconnect to them: ${joinMessages(sightingText(failed))}`,
   };
 }

@@ -4,7 +4,7 @@
  * peers.json.
  * Source: test/netns/consulRaftRunbook (R1, R2), consulRaft (R3) and nomadRaft (R4).
  */
-import { distinct, joined, say } from "../../../base/sentence.ts";
+import { distinct, joinMessages, msg } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { otherSide, unaddressable } from "../case.ts";
 import { foreign, isHeard } from "../checks.ts";
@@ -46,11 +46,11 @@ import {
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, readSinceMs, stragglerRelapse } from "./leave.ts";
 
-const SAY_SAVED = say`Confirm that a snapshot of each site is on disk.`;
+const SAY_SAVED = msg`Confirm that a snapshot of each site is on disk.`;
 
 const snapshots: Step = {
   ...evidence,
-  doneWhen: say`the list of every agent and Raft of every server were read, and a snapshot of each site is on disk, with its index noted.`,
+  doneWhen: msg`the list of every agent and Raft of every server were read, and a snapshot of each site is on disk, with its index noted.`,
   actions: () => [{ kind: "saveSnapshots" }],
   check: (context) => {
     const read = evidence.check(context);
@@ -75,20 +75,20 @@ const snapshots: Step = {
 
 const QUORUM_LOST: Check = {
   isDone: false,
-  progress: say`the quorum is lost on both sides`,
+  progress: msg`the quorum is lost on both sides`,
   missing: [
-    say`No server names a leader. Open the RPC port between the sites again, or undo all rules, and wait for a leader. If that is not possible, both sites need peers.json.`,
+    msg`No server names a leader. Open the RPC port between the sites again, or undo all rules, and wait for a leader. If that is not possible, both sites need peers.json.`,
   ],
 };
 
 const survivor: Step = {
   id: "survivor",
-  title: say`Find the site that keeps Raft`,
-  why: say`The site with the leader keeps Raft as it is. The other site is recovered from its own snapshot afterwards.`,
-  who: say`There is nothing to run. The site with the leader keeps Raft.`,
-  doneWhen: say`all servers that were read agree on one leader.`,
-  otherwise: say`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sites need peers.json.`,
-  goBack: say`Nothing was changed.`,
+  title: msg`Find the site that keeps Raft`,
+  why: msg`The site with the leader keeps Raft as it is. The other site is recovered from its own snapshot afterwards.`,
+  who: msg`There is nothing to run. The site with the leader keeps Raft.`,
+  doneWhen: msg`all servers that were read agree on one leader.`,
+  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sites need peers.json.`,
+  goBack: msg`Nothing was changed.`,
   check: (context) => {
     const leader = agreedLeader(context, context.journal.stepSinceMs);
     const isRead = serversOf(context).every(({ id }) =>
@@ -98,12 +98,12 @@ const survivor: Step = {
     return leader === undefined || leader.side === "apart" || !isRead
       ? {
           isDone: false,
-          progress: say`no leader is agreed on`,
-          missing: [say`Read Raft on every server. All must name one leader.`],
+          progress: msg`no leader is agreed on`,
+          missing: [msg`Read Raft on every server. All must name one leader.`],
         }
       : {
           isDone: true,
-          progress: say`${context.journal.case.names[leader.side]} has the leader`,
+          progress: msg`${context.journal.case.names[leader.side]} has the leader`,
           missing: [],
         };
   },
@@ -115,12 +115,12 @@ const survivor: Step = {
 
 const leaveServers: Step = {
   id: "leaveServers",
-  title: say`Force-leave the other site's servers`,
-  why: say`Before Consul 1.9, Autopilot refuses to remove half of the servers. Since then it removes them bit by bit. One at a time keeps the quorum.`,
-  who: say`Run the commands on ONE agent of the site that keeps Raft, one server at a time. Read Raft after each.`,
-  doneWhen: say`Raft on every server of that site names only its own peers, and a leader.`,
-  otherwise: say`If one of your own servers is down, bring it back before you remove the next one.`,
-  goBack: say`Nothing to do on the site that keeps Raft.`,
+  title: msg`Force-leave the other site's servers`,
+  why: msg`Before Consul 1.9, Autopilot refuses to remove half of the servers. Since then it removes them bit by bit. One at a time keeps the quorum.`,
+  who: msg`Run the commands on ONE agent of the site that keeps Raft, one server at a time. Read Raft after each.`,
+  doneWhen: msg`Raft on every server of that site names only its own peers, and a leader.`,
+  otherwise: msg`If one of your own servers is down, bring it back before you remove the next one.`,
+  goBack: msg`Nothing to do on the site that keeps Raft.`,
   actions: (context) => {
     const side = context.journal.survivor;
     return side === undefined ? [] : nextServer(context, side);
@@ -150,7 +150,7 @@ function nextServer(context: Context, side: "a" | "b"): Action[] {
 
 const leaveClients = leaveStep({
   id: "leaveClients",
-  title: say`Force-leave the rest`,
+  title: msg`Force-leave the rest`,
   on: ({ journal: { survivor: side } }) => (side === undefined ? [] : [side]),
   shownOn: ({ journal: { survivor: side } }) => side,
   isLast: false,
@@ -160,12 +160,12 @@ const CUT_ALL: Action = { kind: "cut", ports: "gossipAndRpc" };
 
 const cutRpc: Step = {
   id: "cutRpc",
-  title: say`Block the RPC port too`,
-  why: say`Over the open RPC port, the two sites would form one Raft cluster again.`,
-  who: say`Copy the rules to every machine that has the first ones, and run them there as root.`,
-  doneWhen: say`\`sh rules.sh verify\` was read on every host. The site that keeps Raft has its leader. The other site has none, as expected.`,
-  otherwise: say`If the site that keeps Raft loses its leader, apply the rule set of the step Isolate again at once. It opens the RPC port and keeps gossip blocked. Don't run \`undo.sh\`, which removes both.`,
-  goBack: say`Apply the rule set of the step Isolate again. It has the same name and replaces this one.`,
+  title: msg`Block the RPC port too`,
+  why: msg`Over the open RPC port, the two sites would form one Raft cluster again.`,
+  who: msg`Copy the rules to every machine that has the first ones, and run them there as root.`,
+  doneWhen: msg`\`sh rules.sh verify\` was read on every host. The site that keeps Raft has its leader. The other site has none, as expected.`,
+  otherwise: msg`If the site that keeps Raft loses its leader, apply the rule set of the step Isolate again at once. It opens the RPC port and keeps gossip blocked. Don't run \`undo.sh\`, which removes both.`,
+  goBack: msg`Apply the rule set of the step Isolate again. It has the same name and replaces this one.`,
   actions: (context) =>
     ownPeersOnly(context, context.journal.survivor ?? "a", freshSince(context)).isDone ? [CUT_ALL] : [],
   check: (context) => {
@@ -178,12 +178,12 @@ const cutRpc: Step = {
 
 const recover: Step = {
   id: "recover",
-  title: say`Recover the other site`,
-  why: say`Its servers still have the other site's voters in their configuration and can't elect a leader.`,
-  who: say`On the other site: stop all its servers, put the same peers.json into the raft folder of each, and start them.`,
-  doneWhen: say`Raft on every server of that site names only its own peers, and a leader. Their logs say \`deleted peers.json file after successful recovery\`.`,
-  otherwise: say`Look for \`found peers.json file\` in the log. If it isn't there, the file is in the wrong folder.`,
-  goBack: say`Only with the saved snapshot of that site.`,
+  title: msg`Recover the other site`,
+  why: msg`Its servers still have the other site's voters in their configuration and can't elect a leader.`,
+  who: msg`On the other site: stop all its servers, put the same peers.json into the raft folder of each, and start them.`,
+  doneWhen: msg`Raft on every server of that site names only its own peers, and a leader. Their logs say \`deleted peers.json file after successful recovery\`.`,
+  otherwise: msg`Look for \`found peers.json file\` in the log. If it isn't there, the file is in the wrong folder.`,
+  goBack: msg`Only with the saved snapshot of that site.`,
   window: () => ({ fromMs: 20_000, toMs: 30_000 }),
   actions: (context) => {
     const side = context.journal.survivor;
@@ -198,40 +198,40 @@ const recover: Step = {
 
 const restore: Step = {
   id: "restore",
-  title: say`Restore its state`,
-  why: say`If any of its servers accepted Raft entries of the other site, the logs are spliced without an error, because indexes may match by accident.`,
-  who: say`On the other site: compare the checksum of each server's state, then restore its own snapshot.`,
-  doneWhen: say`the state is equal on all servers of that site and as it was before.`,
-  otherwise: say`Restore again, from the snapshot of its own server.`,
-  goBack: say`Only with the saved snapshot.`,
+  title: msg`Restore its state`,
+  why: msg`If any of its servers accepted Raft entries of the other site, the logs are spliced without an error, because indexes may match by accident.`,
+  who: msg`On the other site: compare the checksum of each server's state, then restore its own snapshot.`,
+  doneWhen: msg`the state is equal on all servers of that site and as it was before.`,
+  otherwise: msg`Restore again, from the snapshot of its own server.`,
+  goBack: msg`Only with the saved snapshot.`,
   actions: ({ journal: { survivor: side } }) =>
     side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
   check: ({ journal }) =>
-    saidCheck(isSaid(journal, "restore"), say`Confirm that the state of the other site is its own again.`),
+    saidCheck(isSaid(journal, "restore"), msg`Confirm that the state of the other site is its own again.`),
 };
 
 const leaveOther: Step = leaveStep({
   id: "leaveOther",
-  title: say`Force-leave on the other site`,
+  title: msg`Force-leave on the other site`,
   on: ({ journal: { survivor: side } }) => (side === undefined ? [] : [otherSide(side)]),
   isLast: true,
 });
 
 const bothRafts: Step = {
   id: "raftPeers",
-  title: say`Check the Raft peers of both sides`,
-  why: say`Otherwise the sites form one Raft cluster again over the RPC port when the rules are lifted, although gossip stays separate.`,
-  who: say`Read Raft on every server of both sides.`,
-  doneWhen: say`Raft on every server of each side names only its own peers, and a leader.`,
-  otherwise: say`Go back to the step that names the server.`,
-  goBack: say`Nothing was changed.`,
+  title: msg`Check the Raft peers of both sides`,
+  why: msg`Otherwise the sites form one Raft cluster again over the RPC port when the rules are lifted, although gossip stays separate.`,
+  who: msg`Read Raft on every server of both sides.`,
+  doneWhen: msg`Raft on every server of each side names only its own peers, and a leader.`,
+  otherwise: msg`Go back to the step that names the server.`,
+  goBack: msg`Nothing was changed.`,
   check: (context) => {
     const [a, b] = (["a", "b"] as const).map((side) =>
       ownPeersOnly(context, side, context.journal.stepSinceMs),
     );
     return {
       isDone: a?.isDone === true && b?.isDone === true,
-      progress: joined([a?.progress ?? "", b?.progress ?? ""], "; "),
+      progress: joinMessages([a?.progress ?? "", b?.progress ?? ""], "; "),
       missing: [...(a?.missing ?? []), ...(b?.missing ?? [])],
     };
   },
@@ -240,12 +240,12 @@ const bothRafts: Step = {
 /** Servers with one datacenter name also join each other's WAN pool by themselves, as scenario R1 shows. */
 const forgetWan: Step = {
   ...written("rollingRestart", {
-    title: say`Clean the WAN lists`,
-    why: say`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other site is failed by now, or not even that. A minute after the rules are gone, both sites are one WAN pool again.`,
-    who: say`On every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers. From Consul 1.11 on, \`consul force-leave -wan\` does it.`,
-    doneWhen: say`\`consul members -wan\` on every server shows the other site's servers only as left, and within a minute its own site again. Or the rules stay permanently.`,
-    otherwise: say`A server that was missed keeps the names. Repeat this step there. Never restart two servers of a site at a time.`,
-    goBack: say`Nothing to undo: the file is written again.`,
+    title: msg`Clean the WAN lists`,
+    why: msg`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other site is failed by now, or not even that. A minute after the rules are gone, both sites are one WAN pool again.`,
+    who: msg`On every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers. From Consul 1.11 on, \`consul force-leave -wan\` does it.`,
+    doneWhen: msg`\`consul members -wan\` on every server shows the other site's servers only as left, and within a minute its own site again. Or the rules stay permanently.`,
+    otherwise: msg`A server that was missed keeps the names. Repeat this step there. Never restart two servers of a site at a time.`,
+    goBack: msg`Nothing to undo: the file is written again.`,
   }),
   actions: () => [{ kind: "forgetWan" }],
 };
@@ -275,7 +275,7 @@ function raftRelapse(context: Context): Relapse | undefined {
   if (own.length > 0 && leaderless.length === own.length)
     return {
       backTo: undefined,
-      reason: say`There is no leader on the site that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
+      reason: msg`There is no leader on the site that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
     };
   const mended = verified.leaveServers;
   const again =
@@ -289,7 +289,7 @@ function raftRelapse(context: Context): Relapse | undefined {
     ? undefined
     : {
         backTo: "leaveServers",
-        reason: say`The site that keeps Raft has servers of the other site in Raft again.`,
+        reason: msg`The site that keeps Raft has servers of the other site in Raft again.`,
       };
 }
 

@@ -1,5 +1,5 @@
 /** The wait after a cut, until each side shows the other one as failed. */
-import { joined, say, type Words } from "../../../base/sentence.ts";
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { STILL_HEARD } from "../brokenCuts.ts";
 import { largerFirst, type RunbookCase } from "../case.ts";
 import { everyAgentShows, foreign, isHeard, sightingText } from "../checks.ts";
@@ -8,12 +8,12 @@ import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "
 
 export const waitFailed: Step = {
   id: "waitFailed",
-  title: say`Wait until failed`,
-  why: say`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
-  who: say`Wait, and keep reading all agents. There is nothing to run.`,
-  doneWhen: say`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
-  otherwise: say`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
-  goBack: say`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
+  title: msg`Wait until failed`,
+  why: msg`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
+  who: msg`Wait, and keep reading all agents. There is nothing to run.`,
+  doneWhen: msg`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
+  otherwise: msg`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
+  goBack: msg`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
   window: ({ case: runbookCase }) => {
     const { fromMs, toMs } = bothFailedWindow(runbookCase);
     const calmMs = settleMs(runbookCase.plane);
@@ -38,7 +38,7 @@ export const waitFailed: Step = {
         nowMs >= untilMs
           ? []
           : [
-              say`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`,
+              msg`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`,
             ],
       untilMs,
       bySide,
@@ -58,7 +58,7 @@ function bothFailedLimitMs(runbookCase: RunbookCase): number {
 }
 
 /** Why the wait is long; nothing if both sides need about the same time. */
-function smallSideText({ journal: { case: runbookCase } }: Context): Words[] {
+function smallSideText({ journal: { case: runbookCase } }: Context): Message[] {
   const [more, fewer] = largerFirst(runbookCase);
   const { plane, names } = runbookCase;
   const [soonMs, lateMs] = [
@@ -68,17 +68,17 @@ function smallSideText({ journal: { case: runbookCase } }: Context): Words[] {
   return lateMs < 2 * soonMs
     ? []
     : [
-        say`${names[more.key]} is ready within ${waitText(soonMs)}. ${names[fewer.key]} has fewer agents, which find the other ${more.count} one by one: up to ${waitText(lateMs)}.`,
+        msg`${names[more.key]} is ready within ${waitText(soonMs)}. ${names[fewer.key]} has fewer agents, which find the other ${more.count} one by one: up to ${waitText(lateMs)}.`,
       ];
 }
 
 /** Possible reasons if members take longer to fail than usual. */
-function lateText({ journal, nowMs }: Context): Words[] {
+function lateText({ journal, nowMs }: Context): Message[] {
   const { toMs } = bothFailedWindow(journal.case);
   if (nowMs < journal.stepSinceMs + toMs) return [];
   const limit = waitText(bothFailedLimitMs(journal.case));
   return [
-    say`This takes longer than the ${waitText(toMs)} that healthy agents need. Either the rules don't isolate the sides, or agents are overloaded and probe more slowly, for up to ${limit}. Verify the isolation again.`,
+    msg`This takes longer than the ${waitText(toMs)} that healthy agents need. Either the rules don't isolate the sides, or agents are overloaded and probe more slowly, for up to ${limit}. Verify the isolation again.`,
   ];
 }
 
@@ -93,7 +93,7 @@ export function allFailed(context: Context): Check {
 }
 
 /** Members that are still heard after the longest time that a failure takes are not cut off. */
-export function neverFailed(context: Context): Words | undefined {
+export function neverFailed(context: Context): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
   const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
@@ -101,14 +101,14 @@ export function neverFailed(context: Context): Words | undefined {
   const heard = foreign(context, overMs, isHeard);
   return heard.length === 0
     ? undefined
-    : joined([
-        say`after the longest time that a failure takes, ${joined(sightingText(heard))}`,
+    : joinMessages([
+        msg`after the longest time that a failure takes, ${joinMessages(sightingText(heard))}`,
         silentText(context),
       ]);
 }
 
 /** If no ping passes but nobody fails, it is one of two broken cuts. */
-function silentText({ journal: { isolation } }: Context): Words {
+function silentText({ journal: { isolation } }: Context): Message {
   const isSilent = isolation?.rows.every(({ verdict }) => verdict === "blocked") ?? false;
-  return isSilent ? say`Even so, no ping passed. ${STILL_HEARD}` : "";
+  return isSilent ? msg`Even so, no ping passed. ${STILL_HEARD}` : "";
 }

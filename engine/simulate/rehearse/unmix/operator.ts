@@ -1,12 +1,12 @@
 /** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
 import { unreachable } from "../../../base/assert.ts";
-import { listed, t } from "../../../base/sentence.ts";
+import { listed, t } from "../../../base/message.ts";
 import { mingled } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/case.ts";
 import { planIsolation, type Round } from "../../../remediate/runbook/isolation.ts";
 import type { IsolationRow, Observation } from "../../../remediate/runbook/observation.ts";
-import { ruleSetOf, type CutPorts } from "../../../remediate/runbook/ruleSet.ts";
+import { ruleSetOf, type BlockedPorts } from "../../../remediate/runbook/ruleSet.ts";
 import type { Action } from "../../../remediate/runbook/step.ts";
 import { Rafts } from "./rafts.ts";
 import type { RehearsalCase } from "./selection.ts";
@@ -105,7 +105,7 @@ export class RunbookOperator {
   }
 
   /** Applies the rules of the case to every host, except where `whatIf` says otherwise. */
-  cut(ports: CutPorts): void {
+  cut(ports: BlockedPorts): void {
     const { case: own, whatIf } = this.selection;
     const set = ruleSetOf(own, ports);
     if (!set.ok) return;

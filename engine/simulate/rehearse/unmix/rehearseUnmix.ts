@@ -3,14 +3,21 @@
  * cut, to show the consequences. Same case, same seed, same rehearsal. The result holds as far as the assumptions do.
  */
 import { ok, type Result } from "../../../base/result.ts";
-import { joined, say, t, textOf, type Words } from "../../../base/sentence.ts";
+import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
 import { largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import { foreign, isHeard, sightingText } from "../../../remediate/runbook/checks.ts";
 import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import { isMerged } from "../../../remediate/runbook/raftChecks.ts";
-import { boardOf, isolated, observe, offer, stated, type Board } from "../../../remediate/runbook/runbook.ts";
+import {
+  runbookStatus,
+  isolated,
+  observe,
+  offer,
+  stated,
+  type RunbookStatus,
+} from "../../../remediate/runbook/runbook.ts";
 import { actionKey } from "../../../remediate/runbook/step.ts";
 import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../../remediate/runbook/windows.ts";
 import { RunbookOperator } from "./operator.ts";
@@ -160,7 +167,7 @@ class Performance {
       this.noteRetries();
       const reopened = this.handle(observe(this.journal, seen, this.nowMs));
       if (reopened !== undefined) return this.result(false, reopened);
-      const board = boardOf(this.journal, seen, this.nowMs);
+      const board = runbookStatus(this.journal, seen, this.nowMs);
       const { current, alarm } = board;
       if (current === undefined) return this.end(seen);
       if (current.id !== before) [before, stepAt] = [current.id, this.nowMs];
@@ -170,7 +177,7 @@ class Performance {
       if (this.nowMs - stepAt > longestMs)
         return this.result(
           false,
-          t`The runbook stops at “${current.title}”. ${joined([t`${board.check.progress}.`, ...board.check.missing])}`,
+          t`The runbook stops at “${current.title}”. ${joinMessages([t`${board.check.progress}.`, ...board.check.missing])}`,
         );
       if (alarm === "") this.act(board, seen);
       this.operator.pass(READ_EVERY_MS);
@@ -178,7 +185,7 @@ class Performance {
   }
 
   /** One turn of a person who follows the runbook: runs what is offered, and confirms what is done. */
-  private act(board: Board, seen: Observation): void {
+  private act(board: RunbookStatus, seen: Observation): void {
     const step = board.current?.id;
     if (step === undefined) return;
     const done = new Set<string>();
@@ -189,7 +196,8 @@ class Performance {
         action.kind !== "forceLeave" &&
         this.journal.offered.some((each) => each.action === key && each.atMs >= this.journal.stepSinceMs);
       if (isPrune || isAgain || done.has(key)) continue;
-      if (!boardOf(this.journal, seen, this.nowMs).actions.some((each) => actionKey(each) === key)) continue;
+      if (!runbookStatus(this.journal, seen, this.nowMs).actions.some((each) => actionKey(each) === key))
+        continue;
       done.add(key);
       this.handle(offer(this.journal, seen, action, this.nowMs));
       this.operator.do(action);
@@ -205,9 +213,9 @@ class Performance {
   /** Reports a step as done, if that brings the runbook forward. */
   private speak(step: StepId): void {
     const seen = this.operator.read(this.nowMs);
-    const { check } = boardOf(this.journal, seen, this.nowMs);
+    const { check } = runbookStatus(this.journal, seen, this.nowMs);
     const said = stated(this.journal, { step, what: "done" }, this.nowMs);
-    const after = boardOf(said, seen, this.nowMs).check;
+    const after = runbookStatus(said, seen, this.nowMs).check;
     const counts = (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
     if (counts && this.isNews(step)) this.handle(said);
   }
@@ -290,7 +298,7 @@ class Performance {
 
   private heardIn(seen: Observation): string {
     const context = { journal: this.journal, seen, nowMs: this.nowMs };
-    return textOf(joined(sightingText(foreign(context, this.nowMs - 1, isHeard)).slice(0, 3)));
+    return textOf(joinMessages(sightingText(foreign(context, this.nowMs - 1, isHeard)).slice(0, 3)));
   }
 
   private log(text: string): void {
@@ -312,10 +320,10 @@ class Performance {
   }
 }
 
-const ACT_TEXTS: Readonly<Record<Act, Words>> = {
-  cut: say`the rules are applied`,
-  wait: say`wait until all members of the other side are listed as failed, then 30 seconds more`,
-  leave: say`each side forces the other out`,
-  hold: say`20 s for reconnects under way`,
-  lift: say`the rules are lifted`,
+const ACT_TEXTS: Readonly<Record<Act, Message>> = {
+  cut: msg`the rules are applied`,
+  wait: msg`wait until all members of the other side are listed as failed, then 30 seconds more`,
+  leave: msg`each side forces the other out`,
+  hold: msg`20 s for reconnects under way`,
+  lift: msg`the rules are lifted`,
 };

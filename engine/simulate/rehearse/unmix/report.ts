@@ -1,6 +1,6 @@
 /** A rehearsed unmix in words: the verdict, a transcript with virtual times, and what was assumed. */
 import { markdownSentence } from "../../../base/markdown.ts";
-import { t } from "../../../base/sentence.ts";
+import { t } from "../../../base/message.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { UnmixRehearsal } from "./rehearseUnmix.ts";

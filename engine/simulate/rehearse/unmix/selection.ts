@@ -1,7 +1,7 @@
 /** Chooses the members that take part (in a large case only some), gives each an address, and lists the assumptions. */
 import { parseIp, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { t } from "../../../base/sentence.ts";
+import { t } from "../../../base/message.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";

@@ -1,5 +1,5 @@
 /** One join makes one pool of two LAN pools; then the runbook for kind P takes them apart again. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 /** Time from the last `failed` to the first force-leave: before, part of the gossip is wasted on dead members. */
@@ -7,8 +7,8 @@ const QUIET_MS = 30_000;
 
 export const accidentalJoin: ClusterScenario = {
   id: "accidental-join",
-  title: say`Accidental join of two LAN pools, and its repair`,
-  teaches: say`One join of one client merges two pools. Firewall rules alone don't separate them for good: it also takes a wait and force-leave.`,
+  title: msg`Accidental join of two LAN pools, and its repair`,
+  teaches: msg`One join of one client merges two pools. Firewall rules alone don't separate them for good: it also takes a wait and force-leave.`,
   rules: ["lan-join-other-datacenter", "lan-join-shared-seed"],
   product: "serf",
   datacenters: [

@@ -1,6 +1,6 @@
 /** All guided scenarios, the most common accident first. */
 import { accidentalJoin } from "./accidental-join.ts";
-import { lanWanMingle } from "./lan-wan-mingle.ts";
+import { lanWanMerge } from "./lan-wan-mingle.ts";
 import { oneWayPartition } from "./one-way-partition.ts";
 import { recycledIp } from "./recycled-ip.ts";
 import type { ClusterScenario } from "./scenario.ts";
@@ -16,7 +16,7 @@ export const SCENARIOS: readonly ClusterScenario[] = [
   recycledIp,
   twoNetworks,
   staleSnapshot,
-  lanWanMingle,
+  lanWanMerge,
 ];
 
 /** The guided scenarios as a list to choose from. */

@@ -1,11 +1,11 @@
 /** A member hears the others, but they do not hear it, so it cannot refute what they say about it. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 export const oneWayPartition: ClusterScenario = {
   id: "one-way-partition",
-  title: say`One-way partition`,
-  teaches: say`A member that can receive but not send is marked as failed, although it is alive. When it can send again, it refutes that and is alive for all.`,
+  title: msg`One-way partition`,
+  teaches: msg`A member that can receive but not send is marked as failed, although it is alive. When it can send again, it refutes that and is alive for all.`,
   rules: ["gossip-advertise-unreachable"],
   product: "consul",
   datacenters: [{ name: "dc1", servers: 3, clients: 5 }],

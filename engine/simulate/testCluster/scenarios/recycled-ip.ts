@@ -1,11 +1,11 @@
 /** An agent of another pool gets a failed member's address, and the first pool finds it there when it reconnects. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 export const recycledIp: ClusterScenario = {
   id: "recycled-ip",
-  title: say`Recycled IP address`,
-  teaches: say`Serf tries to reconnect to failed members for a day. If their address belongs to another pool by then, this merges the two pools.`,
+  title: msg`Recycled IP address`,
+  teaches: msg`Serf tries to reconnect to failed members for a day. If their address belongs to another pool by then, this merges the two pools.`,
   rules: ["stale-members-kept", "gossip-address-reused"],
   product: "serf",
   datacenters: [

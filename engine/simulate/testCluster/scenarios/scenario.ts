@@ -6,16 +6,16 @@
 import { assert } from "../../../base/assert.ts";
 import { faultText, type ClusterSpec, type DatacenterSpec, type Fault } from "../../../view/cluster.ts";
 import { simulateCluster } from "../simulatedCluster.ts";
-import { t, textOf, type Words } from "../../../base/sentence.ts";
+import { t, textOf, type Message } from "../../../base/message.ts";
 import type { SerfStatus } from "../../../protocol/serf/tags.ts";
 import type { ClusterAgent } from "../agent.ts";
 import type { Cluster } from "../cluster.ts";
 
 export interface ClusterScenario {
   readonly id: string;
-  readonly title: Words;
+  readonly title: Message;
   /** What it shows, in a sentence or two. */
-  readonly teaches: Words;
+  readonly teaches: Message;
   /** Rules whose pages explain how this accident gets into configurations. */
   readonly rules: readonly string[];
   readonly product: ClusterSpec["product"];

@@ -1,11 +1,11 @@
 /** A member that misses most packets accuses others, but with Lifeguard no healthy member declares them failed. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 export const sickAccuser: ClusterScenario = {
   id: "sick-accuser",
-  title: say`Overloaded member suspects others`,
-  teaches: say`A member that misses answers suspects healthy members. They refute in time, and it probes more slowly because of its low health score.`,
+  title: msg`Overloaded member suspects others`,
+  teaches: msg`A member that misses answers suspects healthy members. They refute in time, and it probes more slowly because of its low health score.`,
   rules: [],
   product: "consul",
   datacenters: [{ name: "dc1", servers: 3, clients: 7 }],

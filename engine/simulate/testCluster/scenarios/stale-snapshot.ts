@@ -1,13 +1,13 @@
 /** A host moves to another pool under a new name, but still has its old snapshot on disk. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import { snapshotIn } from "../../../protocol/serf/snapshot.ts";
 import { formatAddress } from "../../../base/address.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 export const staleSnapshot: ClusterScenario = {
   id: "stale-snapshot",
-  title: say`Stale Serf snapshot`,
-  teaches: say`A Serf snapshot lists the members to rejoin. If a host moves to another pool with its old snapshot, it also joins the old pool.`,
+  title: msg`Stale Serf snapshot`,
+  teaches: msg`A Serf snapshot lists the members to rejoin. If a host moves to another pool with its old snapshot, it also joins the old pool.`,
   rules: ["serf-snapshot-reused", "rejoin-after-leave"],
   product: "serf",
   datacenters: [

@@ -1,11 +1,11 @@
 /** An agent that reaches two networks joins the pools of both; Consul's own members stay apart. */
-import { say, t } from "../../../base/sentence.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
 export const twoNetworks: ClusterScenario = {
   id: "two-networks",
-  title: say`Agent with two networks`,
-  teaches: say`Consul lets a plain Serf agent into any pool, because it checks only Consul agents. An agent in two pools at once connects them.`,
+  title: msg`Agent with two networks`,
+  teaches: msg`Consul lets a plain Serf agent into any pool, because it checks only Consul agents. An agent in two pools at once connects them.`,
   rules: ["serf-join-foreign-product"],
   product: "consul",
   datacenters: [

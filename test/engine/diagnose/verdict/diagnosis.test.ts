@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { isMix } from "../../../../engine/diagnose/verdict/finding.ts";
+import { isMerge } from "../../../../engine/diagnose/verdict/finding.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/verdict/lane.ts";
 import { checksText, checkText, FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
@@ -165,7 +165,7 @@ it("takes refused joins for what they are", () => {
   const { notes, findings } = diagnose([
     { name: "e1", text: readFileSync(`${LOGS}/consul-1.8.7-encryption-mismatch.log`, "utf8") },
   ]);
-  expect(findings.filter(isMix)).toEqual([]);
+  expect(findings.filter(isMerge)).toEqual([]);
   expect(new Set(findings.map(({ step }) => step))).toEqual(new Set(["removeJoin", "findSender"]));
   expect(worded(notes.map(({ sentence }) => sentence))).toEqual([
     "Refused 4 times: the gossip keys differ, or one side has none. A refusal by itself doesn't merge pools.",

@@ -1,11 +1,13 @@
 import { openRecording } from "../../../../engine/io/files/recordings.ts";
-import type { TapeEntry } from "../../../../engine/observe/recording/tape.ts";
+import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 
 /** Reads a whole recording; undefined if the file is none. */
-export function readWhole(
-  path: string,
-):
-  | { readonly rest: readonly TapeEntry[]; readonly redacted: boolean; readonly report: string | undefined }
+export function readWhole(path: string):
+  | {
+      readonly rest: readonly RecordedUpdate[];
+      readonly redacted: boolean;
+      readonly report: string | undefined;
+    }
   | undefined {
   const opened = openRecording(path);
   if (!opened.ok) return undefined;

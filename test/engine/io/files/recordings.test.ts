@@ -4,10 +4,10 @@ import path from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runReplay } from "../../../../engine/cli/commands/replay.ts";
 import { record, redactRecording } from "../../../../engine/io/files/recordings.ts";
-import { WatchedSource } from "../../../../engine/observe/recording/tape.ts";
+import { WatchedSource } from "../../../../engine/observe/recording/updateSink.ts";
 import { Replay } from "../../../../engine/observe/recording/replay.ts";
 import { readWhole } from "./readWhole.ts";
-import { sampleTape, SECRETS, START_MS } from "../../observe/recording/sampleTape.ts";
+import { sampleRecording, SECRETS, START_MS } from "../../observe/recording/sampleRecording.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-recordings-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -16,7 +16,7 @@ const NEVER = new Promise<void>(() => undefined);
 /** Records the sample in the form in which a pool gives it. */
 function recorded(name: string, isRedacted: boolean): string {
   const file = path.join(folder, name);
-  const { entries } = sampleTape();
+  const { entries } = sampleRecording();
   const [first] = entries;
   if (first?.kind !== "view") throw new Error("a tape begins with a view");
   const replay = new Replay(first.view, entries.slice(1));

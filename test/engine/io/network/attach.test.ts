@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/sentence.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
 import type { ApiAccess } from "../../../../engine/view/poolProtocol.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { keyFingerprint } from "../../../../engine/base/secret.ts";
 import { readGossipKey, type GossipKey } from "../../../../engine/lint/model/gossipKey.ts";
-import type { Where } from "../../../../engine/lint/model/source.ts";
+import type { Location } from "../../../../engine/lint/model/source.ts";
 
-const at: Where = { path: "a.hcl", span: { start: 0, end: 0 } };
+const at: Location = { path: "a.hcl", span: { start: 0, end: 0 } };
 const read = (value: string): GossipKey | undefined =>
   readGossipKey({ known: true, value, at, entry: at, written: "encrypt" });
 

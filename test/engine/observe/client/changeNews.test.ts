@@ -1,6 +1,6 @@
 /** Which changes of a member make an event, and which happened before we heard of it. */
 import { expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/sentence.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
 import type { PoolInfo } from "../../../../engine/view/view.ts";

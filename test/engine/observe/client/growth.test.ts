@@ -20,7 +20,7 @@ function consul(name: string, ip: string, isServer = true): ListedMember {
 }
 
 /** The mixes that anybody was told of while these lists followed each other, 30 s apart. */
-function mixesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): readonly string[] {
+function mergesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): readonly string[] {
   const observer = new Observer({
     id: "p",
     name: "p",
@@ -52,22 +52,22 @@ const SERF = [1, 2, 3].map((host) => agent(`a${host}`, `10.1.1.${host}`));
 it("a subnet is not new because the first agent there has left", () => {
   const late = [agent("b2", "10.1.2.2"), agent("b3", "10.1.2.3")];
   const left = agent("b1", "10.1.2.1", {}, "left");
-  expect(mixesOf("serf", [SERF, [...SERF, agent("b1", "10.1.2.1")], [...SERF, left, ...late]])).toEqual([]);
-  expect(mixesOf("serf", [SERF, SERF, [...SERF, ...late]])).toEqual(["b2"]);
+  expect(mergesOf("serf", [SERF, [...SERF, agent("b1", "10.1.2.1")], [...SERF, left, ...late]])).toEqual([]);
+  expect(mergesOf("serf", [SERF, SERF, [...SERF, ...late]])).toEqual(["b2"]);
 });
 
 it("servers that the first one waits for are no second set", () => {
   const first = consul("s1", "10.60.0.1");
   const own = [first, consul("s2", "10.60.0.2"), consul("s3", "10.60.0.3")];
   const rest = [consul("t1", "10.61.0.1"), consul("t2", "10.62.0.1"), consul("c1", "10.63.0.1", false)];
-  expect(mixesOf("consul", [[first], [first, ...rest]])).toEqual([]);
-  expect(mixesOf("consul", [own, [...own, ...rest]])).toEqual(["t1"]);
+  expect(mergesOf("consul", [[first], [first, ...rest]])).toEqual([]);
+  expect(mergesOf("consul", [own, [...own, ...rest]])).toEqual(["t1"]);
 });
 
 it("a datacenter's name that is changed member by member mixes nothing", () => {
   const named = (changed: number): readonly ListedMember[] =>
     SERF.map(({ name, ip }, i) => agent(name, ip, { dc: i < changed ? "east" : "us-east" }));
-  expect(mixesOf("serf", [0, 1, 2, 3].map(named))).toEqual([]);
+  expect(mergesOf("serf", [0, 1, 2, 3].map(named))).toEqual([]);
   const stranger = agent("x", "10.1.1.9", { dc: "west" });
-  expect(mixesOf("serf", [named(0), named(1), [...named(1), stranger]])).toEqual(["x"]);
+  expect(mergesOf("serf", [named(0), named(1), [...named(1), stranger]])).toEqual(["x"]);
 });

@@ -5,7 +5,7 @@ import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/aead.ts";
 import { guestBudget } from "../../../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { Guest, type GuestEvent } from "../../../../engine/observe/client/guest.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import type { StreamMessage } from "../../../../engine/protocol/wire/messages.ts";
@@ -19,7 +19,7 @@ const SECURITY = { label: "" };
 function watching(members: readonly FakeMember[]): FakeNetwork {
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const options = { seed: SEED, security: SECURITY, budget: guestBudget(5_000), ...times };
-  const guest = new Guest(new GuestDoor(SECURITY, [SEED], []), options, new SeededRandom(1));
+  const guest = new Guest(new GuestTransport(SECURITY, [SEED], []), options, new SeededRandom(1));
   return new FakeNetwork(guest, members, [], new SeededRandom(2));
 }
 
@@ -69,7 +69,7 @@ function encrypted(
   const security = { label: "", keyring: guestKeys };
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const options = { seed: SEED, security, budget: guestBudget(5_000), ...times };
-  const guest = new Guest(new GuestDoor(security, [SEED], []), options, new SeededRandom(1));
+  const guest = new Guest(new GuestTransport(security, [SEED], []), options, new SeededRandom(1));
   const kinds: string[] = [];
   const pending: (() => void)[] = [];
   let [now, sent, streams] = [0, 0, 0];

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { guestBudget } from "../../../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { Guest, type GuestEvent } from "../../../../engine/observe/client/guest.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../engine/protocol/serf/tags.ts";
@@ -116,7 +116,7 @@ it("what thousands of asked members said is not kept for ever", () => {
 
 it("in a flood, no more packets are opened than our questions could ever bring back", () => {
   const seed = { ip: "10.1.0.1", port: 7946 };
-  const door = new GuestDoor({ label: "" }, [seed], []);
+  const door = new GuestTransport({ label: "" }, [seed], []);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const options = { seed, security: { label: "" }, budget: guestBudget(5_000), ...times };
   const guest = new Guest(door, options, new SeededRandom(1));

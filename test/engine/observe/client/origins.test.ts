@@ -1,11 +1,11 @@
 /** Newcomers whose time lies ahead of the pool's clock: another pool that has lived longer, or an agent that kept its data. */
 import { expect, it } from "vitest";
-import { Ledger } from "../../../../engine/observe/client/ledger.ts";
+import { ViewBuilder } from "../../../../engine/observe/client/viewBuilder.ts";
 import { Origins } from "../../../../engine/observe/client/origins.ts";
 import { ORIGINS } from "../../../../engine/view/columns.ts";
 
-function newLedger(): Ledger {
-  return new Ledger({
+function newViewBuilder(): ViewBuilder {
+  return new ViewBuilder({
     id: "p",
     name: "p",
     kind: "serf",
@@ -20,7 +20,7 @@ function newLedger(): Ledger {
 function originOf(
   ...answers: readonly (readonly [number, number, Readonly<Record<string, number>>])[]
 ): string | undefined {
-  const ledger = newLedger();
+  const ledger = newViewBuilder();
   const origins = new Origins(ledger);
   for (const [second, time, newcomers] of [[0, 3, {}] as const, ...answers]) {
     const known = new Map(Object.entries({ a1: 1, a2: 2, a3: 3, ...newcomers }));
@@ -42,7 +42,7 @@ it("a member of which the first answer had not heard yet is not taken for one th
     [20, 3, { a2: 2, b0: 0, b1: 0 }],
     [25, 3, { a2: 2, b0: 0, b1: 1 }],
   ] as const;
-  const ledger = newLedger();
+  const ledger = newViewBuilder();
   const origins = new Origins(ledger);
   for (const [second, time, others] of answers) {
     const known = new Map(Object.entries({ a1: 0, ...others }));

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { formatAddress } from "../../../../engine/base/address.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { guestBudget } from "../../../../engine/observe/client/budget.ts";
-import { GuestDoor } from "../../../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../../../engine/observe/client/guest.ts";
 import type { MemberProbe, ProbeAnswer } from "../../../../engine/view/poolProtocol.ts";
 import { encodeMessage } from "../../../../engine/protocol/wire/messageCodec.ts";
@@ -16,7 +16,7 @@ const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: { ip: `10.1.0.${
 const outside = { name: "far", address: { ip: "10.9.0.1", port: 8301 } };
 
 function watched(): FakeNetwork {
-  const door = new GuestDoor(security, [seed], [{ base: "10.1.0.0", prefixBits: 24 }]);
+  const door = new GuestTransport(security, [seed], [{ base: "10.1.0.0", prefixBits: 24 }]);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
     door,
@@ -102,7 +102,7 @@ it("asks no member more than once a second, however many questions wait", () => 
 });
 
 it("distinguishes an unasked packet from a late answer", () => {
-  const door = new GuestDoor(security, [seed], []);
+  const door = new GuestTransport(security, [seed], []);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
     door,

@@ -1,7 +1,7 @@
 /** Which members a guest goes on asking although others list them as dead. */
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
-import { GuestDoor } from "../../../../engine/observe/client/door.ts";
+import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { Rounds } from "../../../../engine/observe/client/rounds.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
@@ -31,7 +31,7 @@ function asked(rounds: Rounds, fromMinute: number): string[] {
 }
 
 it("a member that answers from behind a cut is asked and found until it is silent", () => {
-  const door = new GuestDoor({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const door = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
   const rounds = new Rounds(door, SEED, new SeededRandom(1));
   rounds.learn(answer({ a: "alive", b: "alive" }));
   const other = door.admit(OTHER);
@@ -48,7 +48,7 @@ it("a member that answers from behind a cut is asked and found until it is silen
 });
 
 it("a member that left in order is not asked again while others answer", () => {
-  const door = new GuestDoor({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const door = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
   const rounds = new Rounds(door, SEED, new SeededRandom(1));
   const [seed, other] = [door.admit(SEED), door.admit(OTHER)];
   if (typeof seed === "string" || typeof other === "string") throw new Error("not admitted");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { MetricsBoard, parseMetricsPlace } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
+import { PoolMetrics, parseMetricsPlace } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
 import { CONTENT_TYPE, expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import {
   DATACENTERS_MAX,
@@ -194,7 +194,7 @@ describe("where metrics are served", () => {
   );
 
   it("answers /metrics in OpenMetrics, and nothing else", async () => {
-    const board = new MetricsBoard(false);
+    const board = new PoolMetrics(false);
     board.add("dc1 LAN").hear({ kind: "view", view: samplePool(5) });
     const served = await board.serve({ host: `${LOOPBACK}.0.2`, port: 0, isOpen: false });
     if (!served.ok) throw new Error(served.error);

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { parseAssertion } from "../../../../engine/observe/recording/assertion.ts";
 import { Replay } from "../../../../engine/observe/recording/replay.ts";
-import { sampleTape, START_MS } from "./sampleTape.ts";
+import { sampleRecording, START_MS } from "./sampleRecording.ts";
 
 function isTrue(text: string): boolean {
   const assertion = parseAssertion(text);
   if (!assertion.ok) throw new Error(assertion.error);
-  const { entries } = sampleTape();
+  const { entries } = sampleRecording();
   const [first] = entries;
   if (first?.kind !== "view") throw new Error("a tape begins with a view");
   const replay = new Replay(first.view, entries.slice(1));

@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../../../engine/observe/recording/history.ts";
 import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
 import { stateOf, type PoolView } from "../../../../engine/view/view.ts";
-import { SampleTape, sampleTape, START_MS } from "./sampleTape.ts";
+import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
 
 function filled(bytesMax: number): History {
   const history = new History(bytesMax);
-  for (const entry of sampleTape().entries) history.hear(entry);
+  for (const entry of sampleRecording().entries) history.hear(entry);
   return history;
 }
 
@@ -39,7 +39,7 @@ describe("a history", () => {
   });
 
   it("lets the oldest go when its room is used up, and still shows the rest as it was", () => {
-    const tape = new SampleTape();
+    const tape = new SampleRecording();
     const history = new History(600_000);
     for (const entry of tape.entries) history.hear(entry);
     for (let second = 1; second <= 3_000; second += 1) {
@@ -58,7 +58,7 @@ describe("a history", () => {
 });
 
 it("folding in place gives the view that applying gives", () => {
-  const { entries } = sampleTape();
+  const { entries } = sampleRecording();
   const [first, ...rest] = entries;
   if (first?.kind !== "view") throw new Error("a tape begins with a view");
   const fold = new ViewFold(first.view);

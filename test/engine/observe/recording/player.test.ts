@@ -4,10 +4,10 @@ import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
 import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
 import { EventMarks } from "../../../../engine/observe/recording/pastEvents.ts";
 import { Player } from "../../../../engine/observe/recording/player.ts";
-import { TapeIndex, type LineSource } from "../../../../engine/observe/recording/tapeIndex.ts";
-import type { TapeEntry } from "../../../../engine/observe/recording/tape.ts";
+import { RecordingIndex, type LineSource } from "../../../../engine/observe/recording/recordingIndex.ts";
+import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts";
-import { SampleTape, sampleTape, START_MS } from "./sampleTape.ts";
+import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
 
 /** Lines in memory; the offset of a line is its number. */
 class Lines implements LineSource {
@@ -28,7 +28,7 @@ class Lines implements LineSource {
   }
 }
 
-function linesOf(entries: readonly TapeEntry[]): string[] {
+function linesOf(entries: readonly RecordedUpdate[]): string[] {
   const lines: string[] = [];
   const options = { tool: "test", startedAtMs: START_MS, redactor: undefined, lengthMax: 1e9 };
   const writer = new RecordingWriter((line) => lines.push(line), options);
@@ -40,16 +40,16 @@ function linesOf(entries: readonly TapeEntry[]): string[] {
 function opened(
   texts: readonly string[],
   bytesMax = 1e7,
-): { player: Player; index: TapeIndex; lines: Lines } {
+): { player: Player; index: RecordingIndex; lines: Lines } {
   const lines = new Lines(texts);
-  const index = new TapeIndex(lines, bytesMax);
+  const index = new RecordingIndex(lines, bytesMax);
   while (index.readSome(50));
   return { player: new Player(lines, index), index, lines };
 }
 
 /** A member that fails and comes back every second. */
-function flapping(seconds: number): TapeEntry[] {
-  const tape = new SampleTape();
+function flapping(seconds: number): RecordedUpdate[] {
+  const tape = new SampleRecording();
   for (let second = 1; second <= seconds; second += 1) {
     const flap = second % 2 === 0 ? "alive" : "failed";
     tape.list(second * 1_000, { "ledger-db-1": "alive", "ledger-db-2": flap, "ledger-web-7": "alive" });
@@ -63,7 +63,7 @@ const states = (view: PoolView): string[] =>
 
 describe("a recording that is shown", () => {
   it("stands at its begin, and steps from event to event and back", () => {
-    const { player } = opened(linesOf(sampleTape().entries));
+    const { player } = opened(linesOf(sampleRecording().entries));
     expect(states(player.view)).toEqual(["alive", "alive", "alive"]);
     expect(player.playback(0)).toMatchObject({
       fromMs: START_MS,
@@ -86,7 +86,7 @@ describe("a recording that is shown", () => {
   });
 
   it("never leaves its span, and tells what happened last wherever it was moved to", () => {
-    const { player } = opened(linesOf(sampleTape().entries));
+    const { player } = opened(linesOf(sampleRecording().entries));
     player.moveTo(Infinity);
     expect([player.atMs, states(player.view)[1]]).toEqual([START_MS + 20_000, "left"]);
     expect(player.playback(0)).toMatchObject({ hasLater: false, hasEarlier: true });
@@ -139,7 +139,7 @@ describe("a recording that is shown", () => {
   });
 
   it("shows what comes before a line that is broken, and says where that is", () => {
-    const texts = linesOf(sampleTape().entries);
+    const texts = linesOf(sampleRecording().entries);
     const { player } = opened([...texts.slice(0, 4), texts[4]?.slice(0, 30) ?? ""]);
     expect(player.playback(0).report).toContain("Line 5 cannot be read");
     player.moveTo(Infinity);
@@ -147,7 +147,7 @@ describe("a recording that is shown", () => {
   });
 
   it("stops where the file is another one than it was", () => {
-    const texts = linesOf(sampleTape().entries);
+    const texts = linesOf(sampleRecording().entries);
     const { player, lines } = opened(texts);
     Object.assign(lines, { lines: texts.map((text, at) => (at > 2 ? "???" : text)) });
     player.moveTo(Infinity);

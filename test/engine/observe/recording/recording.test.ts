@@ -1,20 +1,20 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { say, textOf } from "../../../../engine/base/sentence.ts";
+import { msg, textOf } from "../../../../engine/base/message.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { LineDecoder } from "../../../../engine/observe/recording/decode.ts";
 
 import { RecordingReader } from "../../../../engine/observe/recording/reader.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
-import type { TapeEntry } from "../../../../engine/observe/recording/tape.ts";
+import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts";
 import { ViewFold } from "../../../../engine/view/delta.ts";
 import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
-import { INFO, sampleTape, SECRETS, START_MS } from "./sampleTape.ts";
+import { INFO, sampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";
 
-function written(entries: readonly TapeEntry[], salt?: Uint8Array, lengthMax = 1e9): string[] {
+function written(entries: readonly RecordedUpdate[], salt?: Uint8Array, lengthMax = 1e9): string[] {
   const lines: string[] = [];
   const redactor = salt === undefined ? undefined : new Redactor(salt);
   const writer = new RecordingWriter((line) => lines.push(line), {
@@ -48,12 +48,12 @@ it("tells which event ends which fault, also in a recording that says so only in
   ]);
 });
 
-function read(lines: readonly string[]): { reader: RecordingReader; entries: TapeEntry[] } {
+function read(lines: readonly string[]): { reader: RecordingReader; entries: RecordedUpdate[] } {
   const reader = new RecordingReader();
   return { reader, entries: lines.flatMap((line) => reader.push(line) ?? []) };
 }
 
-function lastView(entries: readonly TapeEntry[]): PoolView | undefined {
+function lastView(entries: readonly RecordedUpdate[]): PoolView | undefined {
   let fold: ViewFold | undefined;
   for (const entry of entries) {
     if (entry.kind === "view") fold = new ViewFold(entry.view);
@@ -67,11 +67,11 @@ const rows = (view: PoolView | undefined): unknown[] =>
 
 describe("a recording", () => {
   it("gives back every view, change and event that was written", () => {
-    const { entries: tape } = sampleTape();
+    const { entries: tape } = sampleRecording();
     const { reader, entries } = read(written(tape));
     expect(reader.report).toBeUndefined();
     expect(rows(lastView(entries))).toEqual(rows(lastView(tape)));
-    const events = (from: readonly TapeEntry[]): unknown =>
+    const events = (from: readonly RecordedUpdate[]): unknown =>
       from
         .flatMap((entry) => (entry.kind === "events" ? entry.events : []))
         .map((event) => ({
@@ -104,7 +104,7 @@ describe("a recording", () => {
   });
 
   it("shows what came before a line that is cut off, and says so", () => {
-    const lines = written(sampleTape().entries);
+    const lines = written(sampleRecording().entries);
     const cut = [...lines.slice(0, -2), lines.at(-2)?.slice(0, 40) ?? ""];
     const { reader, entries } = read(cut);
     expect(reader.report).toContain(`Line ${cut.length} cannot be read`);
@@ -113,15 +113,15 @@ describe("a recording", () => {
   });
 
   it("says that it was not ended when the end is missing", () => {
-    const { reader } = read(written(sampleTape().entries).slice(0, -1));
+    const { reader } = read(written(sampleRecording().entries).slice(0, -1));
     expect(reader.report).toBe("The recording was interrupted. What was saved is shown.");
   });
 
   it("ends in good order at its largest size", () => {
-    const lines = written(sampleTape().entries, undefined, 2_000);
+    const lines = written(sampleRecording().entries, undefined, 2_000);
     const { reader } = read(lines);
     expect(reader.endReason).toBe("the largest size was reached");
-    expect(lines.length).toBeLessThan(written(sampleTape().entries).length);
+    expect(lines.length).toBeLessThan(written(sampleRecording().entries).length);
   });
 
   it.each([
@@ -136,7 +136,7 @@ describe("a recording", () => {
   });
 
   it("is refused where it names members, texts or tags that are not there", () => {
-    const lines = written(sampleTape().entries);
+    const lines = written(sampleRecording().entries);
     const spoilt = lines.map((line) => line.replace('"name":[1', '"name":[1000000'));
     expect(read(spoilt).reader.problem).toContain("a text that is not there");
   });
@@ -146,7 +146,7 @@ describe("a redacted recording", () => {
   const salt = Uint8Array.from({ length: 32 }, (_, i) => i);
 
   it("holds none of the names, addresses and tags that tell who runs the pool", () => {
-    const text = written(sampleTape().entries, salt).join("\n");
+    const text = written(sampleRecording().entries, salt).join("\n");
     for (const secret of SECRETS) expect(text).not.toContain(secret);
     expect(text).toContain("1.8.7");
     expect(text).toContain('"redacted":true');
@@ -180,9 +180,10 @@ describe("a redacted recording", () => {
   });
 
   it("leaves every sentence of ours as it was but for the names", () => {
-    const { entries } = read(written(sampleTape().entries, salt));
+    const { entries } = read(written(sampleRecording().entries, salt));
     const sentences = lastView(entries)?.findings.map(({ sentence }) => textOf(sentence)) ?? [];
-    const original = lastView(sampleTape().entries)?.findings.map(({ sentence }) => textOf(sentence)) ?? [];
+    const original =
+      lastView(sampleRecording().entries)?.findings.map(({ sentence }) => textOf(sentence)) ?? [];
     const words = (text: string): number => text.split(/\s+/).length;
     const hidden = (text: string): number => text.match(/x[0-9a-f]{8}/g)?.length ?? 0;
     expect(sentences.map(words)).toEqual(original.map(words));
@@ -192,9 +193,9 @@ describe("a redacted recording", () => {
   });
 
   it("hides a name that is a common word, and keeps our words however rare, also when a file is redacted later", () => {
-    const detail = say`Quixotically, ${"network"} answers.`;
+    const detail = msg`Quixotically, ${"network"} answers.`;
     const event = { atMs: START_MS, kind: "note", member: "", by: "", incarnation: 0, detail } as const;
-    const tape: TapeEntry[] = [{ kind: "events", events: [event] }];
+    const tape: RecordedUpdate[] = [{ kind: "events", events: [event] }];
     const plain = written(tape);
     expect(plain[1]).toContain('"detail":"Quixotically, network answers."');
     for (const entries of [tape, read(plain).entries]) {
@@ -205,7 +206,7 @@ describe("a redacted recording", () => {
   });
 
   it("calls the same member the same throughout, and keeps its states", () => {
-    const { entries: tape } = sampleTape();
+    const { entries: tape } = sampleRecording();
     const { entries } = read(written(tape, salt));
     const [original, redacted] = [lastView(tape), lastView(entries)];
     expect(redacted?.columns.state).toEqual(original?.columns.state);
@@ -229,7 +230,7 @@ describe("a redacted recording", () => {
       incarnation: 1,
       detail: "",
     } as const;
-    const tape: TapeEntry[] = [
+    const tape: RecordedUpdate[] = [
       { kind: "view", view },
       { kind: "events", events: [event] },
     ];
@@ -273,7 +274,7 @@ describe("a redacted recording", () => {
 });
 
 describe("the reader", () => {
-  const lines = written(sampleTape().entries);
+  const lines = written(sampleRecording().entries);
 
   it("refuses sentences that would grow or nest without end", () => {
     const event = {

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatCidr } from "../../../../engine/base/address.ts";
-import { textOf } from "../../../../engine/base/sentence.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY, trafficText } from "../../../../engine/remediate/firewall/ports.ts";
 import { assign, datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
 import { droppedBy, type Policy, type PolicyOptions } from "../../../../engine/remediate/firewall/policy.ts";
-import { roster, member, mixedRoster, someRoster, someIp } from "./rosters.ts";
+import { roster, member, mergedRoster, someRoster, someIp } from "./rosters.ts";
 
 const SIDES = datacenterSides("dc1", "dc2");
 
@@ -26,7 +26,7 @@ function refusal(of: Roster, sides = SIDES): unknown {
 
 describe("a cut between two datacenters", () => {
   it("drops on each side what the other side's addresses send to this side's own gossip ports", () => {
-    const shown = policyOf(mixedRoster()).statements.map(({ on, from, traffic }) => ({
+    const shown = policyOf(mergedRoster()).statements.map(({ on, from, traffic }) => ({
       on,
       from: from.map(formatCidr).join(" "),
       to: trafficText(traffic),
@@ -42,9 +42,9 @@ describe("a cut between two datacenters", () => {
   it("leaves the WAN edge between the servers open, and their RPC, unless more was chosen", () => {
     const wan = { at: "a", from: "10.2.0.10", protocol: "udp", port: 8302 } as const;
     const rpc = { at: "a", from: "10.2.0.10", protocol: "tcp", port: 8300 } as const;
-    const careful = policyOf(mixedRoster());
+    const careful = policyOf(mergedRoster());
     expect([droppedBy(careful, wan), droppedBy(careful, rpc)]).toEqual([undefined, undefined]);
-    const wide = policyOf(mixedRoster(), { ports: { wan: true, serverRpc: true, everything: false } });
+    const wide = policyOf(mergedRoster(), { ports: { wan: true, serverRpc: true, everything: false } });
     expect(droppedBy(wide, wan)?.reason).toBe("WAN gossip of dc2 must not reach dc1.");
     expect(droppedBy(wide, rpc)?.reason).toBe("Server RPC of dc2 must not reach dc1.");
     expect(droppedBy(wide, { ...rpc, protocol: "udp" })).toBeUndefined();
@@ -53,8 +53,8 @@ describe("a cut between two datacenters", () => {
   it("drops everything between the two sides only when whole addresses were chosen, and says what that costs", () => {
     const ports = { ...GOSSIP_ONLY, everything: true };
     const ssh = { at: "a", from: "10.2.0.10", protocol: "tcp", port: 22 } as const;
-    expect(droppedBy(policyOf(mixedRoster()), ssh)).toBeUndefined();
-    const whole = policyOf(mixedRoster(), { ports, observerIps: ["10.2.0.11"] });
+    expect(droppedBy(policyOf(mergedRoster()), ssh)).toBeUndefined();
+    const whole = policyOf(mergedRoster(), { ports, observerIps: ["10.2.0.11"] });
     expect(droppedBy(whole, ssh)?.reason).toBe("No packet of dc2 may reach dc1.");
     expect(droppedBy(whole, { ...ssh, from: "10.2.0.99" })).toBeUndefined();
     const warnings = whole.warnings.join("\n");
@@ -99,8 +99,8 @@ describe("a cut between two datacenters", () => {
   });
 
   it("keeps its name when members come and go, and tells the versions apart", () => {
-    const before = policyOf(mixedRoster());
-    const after = policyOf({ ...mixedRoster(), members: mixedRoster().members.slice(0, 6) });
+    const before = policyOf(mergedRoster());
+    const after = policyOf({ ...mergedRoster(), members: mergedRoster().members.slice(0, 6) });
     expect(after.id).toBe(before.id);
     expect(after.revision).not.toBe(before.revision);
     expect(before.id).toMatch(/^[a-z][a-z0-9_]{0,16}$/);
@@ -120,7 +120,7 @@ describe("a cut is refused, and nothing guessed,", () => {
   it("while a member has no side", () => {
     const odd = member({ id: 7, name: "odd", ip: "10.3.0.1" });
     const third = member({ id: 8, name: "third", ip: "10.3.0.2", datacenter: "dc3" });
-    const all = roster([...mixedRoster().members, odd, third]);
+    const all = roster([...mergedRoster().members, odd, third]);
     expect(refusal(all)).toEqual({ kind: "unassigned", members: ["odd", "third"] });
     expect(refusal(all, assign(assign(SIDES, [7], "b"), [8], "apart"))).toBeUndefined();
     expect(policyOf(all, {}, assign(assign(SIDES, [7], "b"), [8], "apart")).warnings.join()).toContain(
@@ -130,7 +130,7 @@ describe("a cut is refused, and nothing guessed,", () => {
 
   it("when one address is on both sides", () => {
     const twin = member({ id: 7, name: "old-web", ip: "10.1.0.11", datacenter: "dc2", state: "left" });
-    expect(refusal(roster([...mixedRoster().members, twin]))).toEqual({
+    expect(refusal(roster([...mergedRoster().members, twin]))).toEqual({
       kind: "sharedAddress",
       members: ["old-web"],
     });
@@ -145,18 +145,18 @@ describe("a cut is refused, and nothing guessed,", () => {
       port: 8302,
       isServer: true,
     });
-    expect(refusal(roster([...mixedRoster().members, mingled]))).toEqual({
+    expect(refusal(roster([...mergedRoster().members, mingled]))).toEqual({
       kind: "mingled",
       members: ["srv-1.dc1"],
     });
   });
 
   it("when a side is empty", () => {
-    expect(refusal(mixedRoster(), datacenterSides("dc1", "dc9"))).toEqual({
+    expect(refusal(mergedRoster(), datacenterSides("dc1", "dc9"))).toEqual({
       kind: "unassigned",
       members: ["srv-9", "edge-1", "edge-6"],
     });
-    expect(refusal(mixedRoster(), { ...datacenterSides("dc1", "dc9"), rest: "a" })).toEqual({
+    expect(refusal(mergedRoster(), { ...datacenterSides("dc1", "dc9"), rest: "a" })).toEqual({
       kind: "emptySide",
       members: [],
     });
@@ -172,8 +172,8 @@ describe("a cut is refused, and nothing guessed,", () => {
 
   it("when somebody put members on both sides, until they are assigned again", () => {
     const both = { ...SIDES, a: { ...SIDES.a, members: [1] }, b: { ...SIDES.b, members: [1] } };
-    expect(refusal(mixedRoster(), both)).toEqual({ kind: "contested", members: ["web-1"] });
-    expect(refusal(mixedRoster(), assign(both, [1], "a"))).toBeUndefined();
+    expect(refusal(mergedRoster(), both)).toEqual({ kind: "contested", members: ["web-1"] });
+    expect(refusal(mergedRoster(), assign(both, [1], "a"))).toBeUndefined();
   });
 });
 
@@ -196,19 +196,19 @@ describe("a warning is given", () => {
 
   it("when a name stands at two addresses of one family, which may be two machines", () => {
     const moved = member({ id: 9, name: "web-1", ip: "10.1.0.99", datacenter: "dc1" });
-    const { warnings } = policyOf(roster([...mixedRoster().members, moved]));
+    const { warnings } = policyOf(roster([...mergedRoster().members, moved]));
     expect(warnings.join()).toContain("web-1 of dc1 is listed at 10.1.0.11 and 10.1.0.99");
   });
 
   it("when the asking machine stands in a side", () => {
-    const { warnings } = policyOf(mixedRoster(), { observerIps: ["10.2.0.11", "10.9.0.1"] });
+    const { warnings } = policyOf(mergedRoster(), { observerIps: ["10.2.0.11", "10.9.0.1"] });
     expect(warnings).toContain(
       "The address of your machine, 10.2.0.11, is in dc2: what you send to the gossip ports of dc1 is dropped too. SSH still works.",
     );
   });
 
   it("when the list of members was filtered, before all others", () => {
-    const { warnings } = policyOf({ ...mixedRoster(), isPartial: true });
+    const { warnings } = policyOf({ ...mergedRoster(), isPartial: true });
     expect(warnings[0]).toContain("A single missing member keeps the pools connected");
   });
 
@@ -216,7 +216,7 @@ describe("a warning is given", () => {
     const shared = ["x", "y"].map((name, index) =>
       member({ id: 7 + index, name, ip: "10.2.0.99", datacenter: "dc2" }),
     );
-    expect(policyOf(roster([...mixedRoster().members, ...shared])).warnings.join()).toContain(
+    expect(policyOf(roster([...mergedRoster().members, ...shared])).warnings.join()).toContain(
       "2 members of dc2 share 10.2.0.99 (x, y)",
     );
   });
@@ -246,7 +246,7 @@ describe("a warning is given", () => {
   });
 
   it("when a WAN pool is cut: that un-federates", () => {
-    expect(policyOf({ ...mixedRoster(), plane: "wan" }).warnings[0]).toContain(
+    expect(policyOf({ ...mergedRoster(), plane: "wan" }).warnings[0]).toContain(
       "end the federation of the two datacenters",
     );
   });
@@ -273,7 +273,7 @@ describe("a warning is given", () => {
 
   it("when a LAN port of some is the WAN port of others", () => {
     const odd = member({ id: 7, name: "odd", ip: "10.1.0.77", datacenter: "dc1", port: 8302 });
-    expect(policyOf(roster([...mixedRoster().members, odd])).warnings.join()).toContain(
+    expect(policyOf(roster([...mergedRoster().members, odd])).warnings.join()).toContain(
       "block WAN gossip to srv-1",
     );
   });

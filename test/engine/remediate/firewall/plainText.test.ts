@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { bytesFromText } from "../../../../engine/base/bytes.ts";
-import { visible } from "../../../../engine/base/visible.ts";
+import { escapeControlChars } from "../../../../engine/base/controlChars.ts";
 import { shellWord } from "../../../../engine/base/shell.ts";
 
 it.each([
@@ -11,5 +11,5 @@ it.each([
   const script = `printf '%s\\0' ${words.map(shellWord).join(" ")}`;
   const { stdout } = spawnSync("sh", ["-c", script]);
   expect(stdout).toEqual(Buffer.concat(words.flatMap((word) => [bytesFromText(word), Buffer.of(0)])));
-  expect(visible(script.replaceAll("\n", ""))).toBe(script.replaceAll("\n", ""));
+  expect(escapeControlChars(script.replaceAll("\n", ""))).toBe(script.replaceAll("\n", ""));
 });

@@ -8,10 +8,10 @@ import {
 } from "../../../../engine/remediate/firewall/roster.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
-import type { Plane } from "../../../../engine/view/view.ts";
+import type { PoolType } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
-const read = (text: string, plane?: Plane) =>
+const read = (text: string, plane?: PoolType) =>
   rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", plane);
 
 const short = (roster: Roster | undefined): unknown => ({

@@ -20,7 +20,7 @@ export function roster(members: readonly RosterMember[], part: Partial<Roster> =
 }
 
 /** Two datacenters in one LAN pool, IPv4 and IPv6, servers with their ports. */
-export function mixedRoster(): Roster {
+export function mergedRoster(): Roster {
   const server = { isServer: true, wanPort: 8302, rpcPort: 8300 };
   return roster([
     member({ id: 0, name: "srv-1", ip: "10.1.0.10", datacenter: "dc1", ...server }),

@@ -12,9 +12,9 @@ import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { ListReading, Observation } from "../../../../engine/remediate/runbook/observation.ts";
 import type { Action, ActionCommands } from "../../../../engine/remediate/runbook/step.ts";
-import type { MixKind } from "../../../../engine/diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../../engine/diagnose/verdict/finding.ts";
 import type { MemberState } from "../../../../engine/view/view.ts";
-import { roster, member, mixedRoster } from "../firewall/rosters.ts";
+import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
 
 const NOW = 1_790_000_000_000;
@@ -23,8 +23,8 @@ const NODE_ID = "a1b2c3d4-0000-4000-8000-00000000000";
 const NOTHING: Observation = { atMs: LATER, lists: [], raft: [], newcomers: [], returns: [] };
 
 function journalOf(
-  kind: MixKind,
-  of: Roster = mixedRoster(),
+  kind: MergeKind,
+  of: Roster = mergedRoster(),
   sides = datacenterSides("dc1", "dc2"),
 ): Journal {
   const opened = openCase(of, sides, { dialect: "nftables", findings: [], kind, nowMs: NOW });
@@ -114,10 +114,10 @@ describe("a force-leave", () => {
   });
 
   it("names the admin partition of its pool, and so does the join that helps a stuck agent", () => {
-    const members = mixedRoster().members.map((each) =>
+    const members = mergedRoster().members.map((each) =>
       each.isServer ? each : { ...each, partition: "team-a" },
     );
-    const journal = journalOf("P", { ...mixedRoster(), members });
+    const journal = journalOf("P", { ...mergedRoster(), members });
     const seen = { ...NOTHING, lists: [0, 1, 2, 3].map((agent) => reading(agent, "failed")) };
     const leaving = made(journal, { kind: "forceLeave", on: "a", members: [4], prune: false }, seen);
     expect(leaving.files[0]?.text).toContain("force-leave -partition 'team-a'");

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/sentence.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
 import { datacenterSides, splitMembers, type SideKey } from "../../../../engine/remediate/firewall/sides.ts";
 import {

@@ -5,17 +5,17 @@ import { datacenterSides, splitMembers } from "../../../../engine/remediate/fire
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { planIsolation, type RoundResult } from "../../../../engine/remediate/runbook/isolation.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
-import { mixedRoster } from "../firewall/rosters.ts";
+import { mergedRoster } from "../firewall/rosters.ts";
 
 const SIDES = datacenterSides("dc1", "dc2");
 
 function opened(): Journal {
-  const found = openCase(mixedRoster(), SIDES, { dialect: "nftables", findings: [], kind: "P", nowMs: 1 });
+  const found = openCase(mergedRoster(), SIDES, { dialect: "nftables", findings: [], kind: "P", nowMs: 1 });
   if (!found.ok) throw new Error(found.error);
   return openJournal(found.value, 1);
 }
 
-const results: RoundResult[] = planIsolation(splitMembers(mixedRoster().members, SIDES)).rounds.map(
+const results: RoundResult[] = planIsolation(splitMembers(mergedRoster().members, SIDES)).rounds.map(
   (round) => ({
     round,
     verdict: { kind: "blocked" },

@@ -9,7 +9,7 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { forgetCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
 import { NOTHING_SEEN, observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
-import { boardOf, currentStep, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, currentStep, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
 import type { OwnedPartition, StrayInstance } from "../../../../engine/view/view.ts";
 
 const A = ["prod-0", "prod-1"];
@@ -107,7 +107,7 @@ it("goes back when the sides merge again", () => {
 
 it("offers to forget only the other side, and only in the last round", () => {
   const offered = (journal: Journal): unknown[] =>
-    boardOf(journal, NOTHING_SEEN, 0).actions.filter(({ kind }) => kind === "forget");
+    runbookStatus(journal, NOTHING_SEEN, 0).actions.filter(({ kind }) => kind === "forget");
   expect(offered(second)).toEqual([]);
   expect(offered(third)).toMatchObject([
     { on: "a", instances: B },

@@ -13,7 +13,7 @@ import {
   observeView,
 } from "../../../../engine/remediate/runbook/observation.ts";
 import {
-  boardOf,
+  runbookStatus,
   isCutStep,
   needsPerson,
   observe,
@@ -24,7 +24,7 @@ import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed
 import { failureLimitMs, failureWindow } from "../../../../engine/remediate/runbook/windows.ts";
 import { OPENED_AT_MS, sampleJournal } from "../../../extension/unmix/board.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
-import { roster, member, mixedRoster } from "../firewall/rosters.ts";
+import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
 
 const NOW = 1_790_000_000_000;
@@ -38,22 +38,26 @@ function caseOf(found: ReturnType<typeof openCase>): RunbookCase {
 describe("a case", () => {
   it("is not opened while a member has no side", () => {
     const stray = member({ id: 7, name: "stray", ip: "10.3.0.1" });
-    const found = openCase(roster([...mixedRoster().members, stray]), datacenterSides("dc1", "dc2"), OPTIONS);
+    const found = openCase(
+      roster([...mergedRoster().members, stray]),
+      datacenterSides("dc1", "dc2"),
+      OPTIONS,
+    );
     expect(found.ok ? "" : found.error).toContain("stray");
   });
 
   it("takes the kind that forbids more when findings are equally sure", () => {
     const finding = (kind: string) => ({ kind, certainty: "likely" as const, sentence: kind });
     const findings = [finding("P"), finding("R")];
-    const opened = openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, findings });
+    const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, findings });
     expect(caseOf(opened)).toMatchObject({ kind: "R", certainty: "likely" });
   });
 
   it("of Nomad's merged Raft has no WAN lists to clean, and Nomad's own commands", () => {
-    const nomad = { ...mixedRoster(), kind: "nomad" as const, plane: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
     const opened = caseOf(openCase(nomad, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "R" }));
     const journal = openJournal(opened, NOW);
-    const { steps } = boardOf(journal, observeEvidence([], opened, NOW), NOW);
+    const { steps } = runbookStatus(journal, observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("rollingRestart");
     const context = { journal, seen: observeEvidence([], opened, NOW), nowMs: NOW };
     const lines = (["saveSnapshots", "recoverPeers"] as const).flatMap((kind) => {
@@ -66,7 +70,7 @@ describe("a case", () => {
   });
 
   it("of two regions of Nomad is kind W, unless both have servers of one region", () => {
-    const nomad = { ...mixedRoster(), kind: "nomad" as const, plane: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
     const sides = datacenterSides("dc1", "dc2");
     expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("W");
     const members = nomad.members.map((each) => ({ ...each, datacenter: "global", isServer: true }));
@@ -83,14 +87,14 @@ describe("a case", () => {
     ]);
     const opened = caseOf(openCase(mingled, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
     expect(opened.kind).toBe("M");
-    const { steps } = boardOf(openJournal(opened, NOW), observeEvidence([], opened, NOW), NOW);
+    const { steps } = runbookStatus(openJournal(opened, NOW), observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("isolate");
     expect(steps.map(({ step }) => step.id)).not.toContain("forceLeave");
   });
 });
 
 describe("what was read", () => {
-  const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), OPTIONS));
+  const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), OPTIONS));
   const table = [
     "Node    Address         Status  Type    Build  Protocol  DC   Segment",
     "srv-1   10.1.0.10:8301  alive   server  1.8.7  2         dc1  <all>",
@@ -168,7 +172,7 @@ describe("what was read", () => {
 });
 
 it("a member that had left is read as soon as a list hears it, and all of a side that was forced out", () => {
-  const members = mixedRoster().members.map((each): RosterMember =>
+  const members = mergedRoster().members.map((each): RosterMember =>
     each.name === "web-2" || each.datacenter === "dc2" ? { ...each, state: "left" } : each,
   );
   const opened = caseOf(openCase(roster(members), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
@@ -182,7 +186,7 @@ it("a member that had left is read as soon as a list hears it, and all of a side
 });
 
 it("whom ACLs may hide counts as gone only after everybody was seen to fail", () => {
-  const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+  const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
   const lists = opened.members.map(({ id, side }) => ({
     agent: id,
     atMs: NOW + 1,
@@ -199,7 +203,7 @@ it("whom ACLs may hide counts as gone only after everybody was seen to fail", ()
 
 describe("the first steps", () => {
   it("go on by a reading of every agent and stop at the cut, which alone is offered", () => {
-    const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
     const everybody = opened.members.map(({ id }) => ({
       agent: id,
       atMs: NOW + 1,
@@ -208,14 +212,14 @@ describe("the first steps", () => {
     const seen = { atMs: NOW + 1, lists: everybody, raft: [], newcomers: [], returns: [] };
     const frozen = stated(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
     const half = observe(frozen, { ...seen, lists: everybody.slice(1) }, NOW + 2);
-    expect(boardOf(half, seen, NOW + 2).current?.id).toBe("evidence");
-    const board = boardOf(observe(half, seen, NOW + 3), seen, NOW + 3);
+    expect(runbookStatus(half, seen, NOW + 2).current?.id).toBe("evidence");
+    const board = runbookStatus(observe(half, seen, NOW + 3), seen, NOW + 3);
     expect(board.current?.id).toBe("isolate");
     expect(board.actions).toEqual([{ kind: "cut", ports: "gossip" }]);
   });
 
   it("of kind P offer no cut while Raft holds servers of both sides, whenever that is read", () => {
-    const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
     const servers = opened.members.filter(({ isServer }) => isServer);
     const peers = servers.map(({ id, name }, at) => ({ id, raftId: name, voter: true, leader: at === 0 }));
     const read = (atMs: number, of: typeof peers) => ({
@@ -227,23 +231,23 @@ describe("the first steps", () => {
     });
     const frozen = stated(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
     const merged = read(NOW + 1, peers);
-    const early = boardOf(observe(frozen, merged, NOW + 2), merged, NOW + 2);
+    const early = runbookStatus(observe(frozen, merged, NOW + 2), merged, NOW + 2);
     expect(worded([early.current?.id, early.actions, early.check.progress])).toEqual([
       "evidence",
       [],
       "Raft is merged",
     ]);
     const apart = observe(frozen, read(NOW + 1, peers.slice(0, 1)), NOW + 2);
-    expect(boardOf(apart, merged, NOW + 2).current?.id).toBe("isolate");
+    expect(runbookStatus(apart, merged, NOW + 2).current?.id).toBe("isolate");
     const late = read(NOW + 3, peers);
-    const board = boardOf(observe(apart, late, NOW + 4), late, NOW + 4);
+    const board = runbookStatus(observe(apart, late, NOW + 4), late, NOW + 4);
     expect([board.current?.id, board.actions]).toEqual(["evidence", []]);
   });
 });
 
 describe("an own member that is stuck leaving", () => {
   it("stops the force-leave, and its join to an own member is what is offered", () => {
-    const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
     const [reader, stuck] = opened.members.filter(({ side }) => side === "a");
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW, waitFailed: NOW };
     const journal = { ...openJournal(opened, NOW), verified };
@@ -251,7 +255,7 @@ describe("an own member that is stuck leaving", () => {
       opened.members[id]?.side === "b" ? "failed" : id === stuck?.id ? "leaving" : "alive";
     const list = { agent: reader?.id ?? -1, atMs: NOW + 1, stateOf };
     const seen = { atMs: NOW + 1, lists: [list], raft: [], newcomers: [], returns: [] } as const;
-    const board = boardOf(journal, seen, NOW + 2);
+    const board = runbookStatus(journal, seen, NOW + 2);
     expect(board.alarm).toContain("not broadcast");
     expect(board.actions).toEqual([{ kind: "rejoin", members: [stuck?.id] }]);
   });
@@ -259,7 +263,7 @@ describe("an own member that is stuck leaving", () => {
 
 describe("the wait for failures", () => {
   it("reports no hole while slow agents may be the reason", () => {
-    const opened = caseOf(openCase(mixedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW };
     const journal = { ...openJournal(opened, NOW), verified, stepSinceMs: NOW };
     const [more, fewer] = largerFirst(opened);
@@ -272,7 +276,7 @@ describe("the wait for failures", () => {
         stateOf: () => "alive" as const,
       }));
       const seen = { atMs: NOW + ms, lists, raft: [], newcomers: [], returns: [] };
-      return boardOf(observe(journal, seen, NOW + ms), seen, NOW + ms);
+      return runbookStatus(observe(journal, seen, NOW + ms), seen, NOW + ms);
     };
     expect(worded(after(toMs - 1_000).check.missing).join(" ")).not.toContain("longer");
     expect(worded(after(toMs + 1_000).check.missing).join(" ")).toContain("or agents are overloaded");
@@ -286,7 +290,7 @@ const later = OPENED_AT_MS + 1_000;
 it("asks for a person's word where nothing can be observed", () => {
   const journal = sampleJournal();
   expect(wordsThatCount(journal, NOTHING_SEEN, later)).toEqual(["done"]);
-  expect(needsPerson(journal, boardOf(journal, NOTHING_SEEN, later), NOTHING_SEEN, later)).toBe(true);
+  expect(needsPerson(journal, runbookStatus(journal, NOTHING_SEEN, later), NOTHING_SEEN, later)).toBe(true);
 });
 
 it("takes no word for what is observed: evidence waits for the agents' lists", () => {
@@ -295,7 +299,7 @@ it("takes no word for what is observed: evidence waits for the agents' lists", (
     NOTHING_SEEN,
     later,
   );
-  const board = boardOf(journal, NOTHING_SEEN, later + 1);
+  const board = runbookStatus(journal, NOTHING_SEEN, later + 1);
   expect(board.current?.id).toBe("evidence");
   expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
   expect(needsPerson(journal, board, NOTHING_SEEN, later + 1)).toBe(false);
@@ -304,7 +308,7 @@ it("takes no word for what is observed: evidence waits for the agents' lists", (
 it("accepts no statement about a cut whose rules were never shown, and offers a verification there", () => {
   const opened = sampleJournal();
   const journal = { ...opened, verified: { freeze: later, evidence: later, lanes: later } };
-  const board = boardOf(journal, NOTHING_SEEN, later + 1);
+  const board = runbookStatus(journal, NOTHING_SEEN, later + 1);
   expect(board.current?.id).toBe("isolate");
   expect(isCutStep(board)).toBe(true);
   expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);

@@ -8,7 +8,7 @@ import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
 import { datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase, type RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
-import { boardOf, observe, type Board } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, type RunbookStatus } from "../../../../engine/remediate/runbook/runbook.ts";
 import {
   observePools,
   testClusterOf,
@@ -86,7 +86,7 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
   });
 
   /** Looks every three seconds, as the window does. */
-  function look(forMs: number, views: () => readonly PoolView[]): { board: Board; through: string } {
+  function look(forMs: number, views: () => readonly PoolView[]): { board: RunbookStatus; through: string } {
     const untilMs = merged.runtime.wallMs + forMs;
     for (;;) {
       for (const { runtime } of [merged, twin]) runtime.runFor(3_000);
@@ -94,7 +94,7 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
       const pools = views().map((view) => ({ view, aheadMs: 0 }));
       const { seen, through } = observePools(pools, own, journal.case, nowMs);
       if (seen !== undefined) journal = observe(journal, seen, nowMs);
-      const board = boardOf(
+      const board = runbookStatus(
         journal,
         seen ?? { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] },
         nowMs,

@@ -5,13 +5,13 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { Observation } from "../../../../engine/remediate/runbook/observation.ts";
-import { boardOf, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
 import { runbookMarkdown, stepText } from "../../../../engine/remediate/runbook/runbookText.ts";
-import { roster, member, mixedRoster } from "../firewall/rosters.ts";
+import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 
 const NOW = Date.UTC(2026, 10, 25, 7);
 
-function opened(of = mixedRoster()): Journal {
+function opened(of = mergedRoster()): Journal {
   const found = openCase(of, datacenterSides("dc1", "dc2"), {
     dialect: "nftables",
     findings: [{ kind: "P", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
@@ -31,7 +31,7 @@ describe("the record", () => {
     const frozen = stated(opened(), { step: "freeze", what: "done" }, NOW);
     const seen = seenBy(frozen, NOW + 1_000);
     const journal = observe(frozen, seen, NOW + 2_000);
-    const board = boardOf(journal, seen, NOW + 2_000);
+    const board = runbookStatus(journal, seen, NOW + 2_000);
     const commands = board.actions.flatMap((action) => {
       const made = commandsOf({ journal, seen, nowMs: NOW + 2_000 }, action);
       return made.ok ? [made.value] : [];
@@ -49,11 +49,11 @@ describe("the record", () => {
 
   it("shows foreign names as they are, not as markup", () => {
     const odd = roster([
-      ...mixedRoster().members,
+      ...mergedRoster().members,
       member({ id: 7, name: "`x` | **b** <img>\n# h", ip: "10.2.0.99", datacenter: "dc2" }),
     ]);
     const journal = opened(odd);
-    const text = runbookMarkdown(journal, boardOf(journal, seenBy(journal, NOW), NOW), [], NOW);
+    const text = runbookMarkdown(journal, runbookStatus(journal, seenBy(journal, NOW), NOW), [], NOW);
     expect(text).toContain("| \\`x\\` \\| \\*\\*b\\*\\* \\<img\\>\ufffd\\# h |");
   });
 });

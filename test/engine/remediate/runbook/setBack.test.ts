@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/sentence.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import {
@@ -10,14 +10,14 @@ import {
   type Journal,
 } from "../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../engine/remediate/runbook/observation.ts";
-import { boardOf, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
-import { mixedRoster } from "../firewall/rosters.ts";
+import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { mergedRoster } from "../firewall/rosters.ts";
 
 const NOW = 1_790_000_000_000;
 const HOUR = 3_600_000;
 
 function opened(): Journal {
-  const found = openCase(mixedRoster(), datacenterSides("dc1", "dc2"), {
+  const found = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
     dialect: "nftables",
     findings: [],
     kind: "P",
@@ -54,7 +54,7 @@ it("a step takes new readings at once after the clock was set back, and none fro
       atMs,
       stateOf: () => "alive" as const,
     }));
-    return textOf(boardOf(journal, { ...NOTHING_SEEN, lists }, nowMs + 1_000).check.progress);
+    return textOf(runbookStatus(journal, { ...NOTHING_SEEN, lists }, nowMs + 1_000).check.progress);
   };
   expect(read(nowMs + 500)).toBe("7 of 7 agents were read");
   expect(read(nowMs - HOUR)).toBe("0 of 7 agents were read");

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { SwimPool } from "../../../../engine/simulate/world/swimPool.ts";
 import { lan, wan } from "../../../../engine/protocol/swim/config.ts";
 import { failureWindow, stillMs } from "../../../../engine/remediate/runbook/windows.ts";
-import type { Plane } from "../../../../engine/view/view.ts";
+import type { PoolType } from "../../../../engine/view/view.ts";
 
 // The longest of several cuts, in seconds: memberlist 0.5.0 in virtual time, then real agents of Serf and Consul.
 it.each([
@@ -23,7 +23,7 @@ it.each([
 );
 
 /** Until when each side heard the other one, and the longest time without a change on an agent that did; ms after the cut. */
-function cut([a, b]: readonly [number, number], plane: Plane, seed: number) {
+function cut([a, b]: readonly [number, number], plane: PoolType, seed: number) {
   const pool = new SwimPool(plane === "lan" ? lan() : wan(), seed);
   pool.addConverged(Array.from({ length: a + b }, (_, index) => `${index < a ? "a" : "b"}${index}`));
   // Somewhere in a round of probes.

@@ -42,7 +42,7 @@ describe("as real agents did", () => {
         crossings: 0,
       });
     if (real.onlyIn !== undefined)
-      expect(merges.flatMap(({ result }) => result.mixedPools.map(({ product }) => product))).toEqual([
+      expect(merges.flatMap(({ result }) => result.mergedPools.map(({ product }) => product))).toEqual([
         real.onlyIn,
       ]);
     if (real.medianSeconds !== undefined) {

@@ -5,7 +5,7 @@ import type { CaseMember, RunbookCase } from "../../../../../engine/remediate/ru
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
 import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/observation.ts";
 import {
-  boardOf,
+  runbookStatus,
   isolated,
   observe,
   offer,
@@ -49,7 +49,7 @@ export class Play {
   run(turns: number): Outcome {
     for (let turn = 0; turn < turns && this.offence === undefined; turn += 1) {
       this.turn();
-      if (boardOf(this.journal, this.seen, this.world.nowMs).current === undefined) {
+      if (runbookStatus(this.journal, this.seen, this.world.nowMs).current === undefined) {
         return { offence: this.offence, isFinished: true, done: this.done };
       }
     }
@@ -103,7 +103,7 @@ export class Play {
   }
 
   private act(): void {
-    const { actions } = boardOf(this.journal, this.seen, this.world.nowMs);
+    const { actions } = runbookStatus(this.journal, this.seen, this.world.nowMs);
     const action = actions[this.random.below(Math.max(1, actions.length))];
     if (action === undefined) return this.speak();
     this.journal = offer(this.journal, this.seen, action, this.world.nowMs);
@@ -168,7 +168,7 @@ export class Play {
 
   /** A person says that the step is done, whether it is true or not. */
   private speak(): void {
-    const { current } = boardOf(this.journal, this.seen, this.world.nowMs);
+    const { current } = runbookStatus(this.journal, this.seen, this.world.nowMs);
     if (current === undefined) return;
     const what = current.id === "lift" && this.random.below(4) === 0 ? "kept" : "done";
     this.journal = stated(this.journal, { step: current.id, what }, this.world.nowMs);

@@ -67,7 +67,7 @@ export function nomadRaftCase(): RunbookCase {
 }
 
 /** Three servers, each twice, and two clients of one datacenter. */
-export function mingleCase(): RunbookCase {
+export function lanWanCase(): RunbookCase {
   const servers = [1, 2, 3].flatMap((n) => {
     const place = { ip: `10.77.1.${10 + n}`, datacenter: "dc1", ...SERVER };
     return [

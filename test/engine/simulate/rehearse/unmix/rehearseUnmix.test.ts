@@ -10,7 +10,7 @@ import {
 } from "../../../../../engine/simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, type WhatIf } from "../../../../../engine/simulate/rehearse/unmix/selection.ts";
 import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
-import { federationCase, mingleCase, nomadRaftCase, raftCase, serfCase } from "./cases.ts";
+import { federationCase, lanWanCase, nomadRaftCase, raftCase, serfCase } from "./cases.ts";
 
 function rehearsed(runbookCase: RunbookCase, whatIf: Partial<WhatIf> = {}, seed = 1): UnmixRehearsal {
   const made = rehearseUnmix(runbookCase, { seed, whatIf: { ...AS_ASKED, ...whatIf } });
@@ -68,7 +68,7 @@ describe("a runbook that is followed", () => {
   });
 
   it("ends a mingle by a short stop, and never cuts or forces out anybody", () => {
-    const rehearsal = rehearsed(mingleCase());
+    const rehearsal = rehearsed(lanWanCase());
     expect(rehearsal).toMatchObject({ holds: true, kind: "M" });
     expect(told(rehearsal)).not.toMatch(/cut|forceLeave/);
   });
@@ -121,8 +121,8 @@ describe("a rehearsal says so when", () => {
   });
 
   it("an agent runs on through the stop of a mingle, and tells the doubled names again", () => {
-    const running = mingleCase().members.find(({ name }) => name === "c1")?.id ?? -1;
-    const rehearsal = rehearsed(mingleCase(), { forgotten: [running] });
+    const running = lanWanCase().members.find(({ name }) => name === "c1")?.id ?? -1;
+    const rehearsal = rehearsed(lanWanCase(), { forgotten: [running] });
     expect(rehearsal.holds).toBe(false);
     expect(rehearsal.verdict).toMatch(/c1/);
   });

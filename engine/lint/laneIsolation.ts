@@ -1,0 +1,160 @@
+/**
+ * Makes the agents of two lanes a fleet for firewall rules, before any of them runs. An address that only a join list
+ * names gets no side: the user must assign it, because a wrong seed may be the very mistake.
+ */
+import { listed, msg, t, textOf } from "../base/message.ts";
+import { lineText } from "../remediate/firewall/plainText.ts";
+import type { Roster, RosterMember } from "../remediate/firewall/roster.ts";
+import type { SideRule, SidesRule } from "../remediate/firewall/sides.ts";
+import { agentName, lanPortOf, whyNoWanPool, type Agent } from "./model/agent.ts";
+import type { Fleet } from "./model/fleet.ts";
+import { isLinkLocal, isLoopbackHost, isUnspecified } from "./model/host.ts";
+import type { Join } from "./model/join.ts";
+import type { ConfigLane } from "./model/lane.ts";
+
+const SOURCE_NOTE = msg`These rules may be incomplete, because their hosts come from configuration files. A single missing host keeps the pools connected. If the pools are running, read their members instead (--from HOST:PORT).`;
+
+export interface LaneIsolation {
+  readonly roster: Roster;
+  /** The agents of each lane, as if assigned by hand. The user must assign the other members. */
+  readonly sides: SidesRule;
+}
+
+/** The sides of a cut between lanes of one product. */
+export function rosterOfLanes(
+  configs: Fleet,
+  a: readonly ConfigLane[],
+  b: readonly ConfigLane[],
+): LaneIsolation {
+  const lanes = [...a, ...b];
+  const product = lanes[0]?.product ?? "consul";
+  const sites = new Set(lanes.map(({ site }) => site));
+  const nameless = configs.agents.filter(
+    (agent) =>
+      agent.product === product && !agent.isDev && sites.has(agent.site) && agent.cluster.kind === "unknown",
+  );
+  const known = [
+    ...lanes.flatMap((lane) => lane.agents.filter(isMember).flatMap((agent) => membersOf(agent, lane))),
+    ...nameless
+      .filter(isMember)
+      .flatMap((agent) => membersOf(agent).filter(({ member }) => member.ip !== "")),
+  ];
+  const seeds = unownedSeeds(configs, lanes);
+  const placed = [...known, ...seeds.members];
+  const side = (of: readonly ConfigLane[]): SideRule => ({
+    name: [...new Set(of.map(({ name }) => name))].join("+"),
+    datacenters: [],
+    ranges: [],
+    members: placed.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
+  });
+  const ours = new Set(placed.map(({ member }) => member.ip));
+  const others = configs.agents.filter(({ isDev }) => !isDev).flatMap(literalIps);
+  return {
+    roster: {
+      name: t`as configured`,
+      kind: product,
+      plane: "lan",
+      members: placed.map(({ member }, id) => ({ ...member, id })),
+      unread: [],
+      bystanders: [...new Set(others)].filter((ip) => !ours.has(ip)),
+      notes: [textOf(SOURCE_NOTE), ...seeds.notes],
+    },
+    sides: { a: side(a), b: side(b), apart: [] },
+  };
+}
+
+interface Placed {
+  readonly member: Omit<RosterMember, "id">;
+  /** undefined: no file tells its lane. */
+  readonly lane: ConfigLane | undefined;
+}
+
+/** Nomad's clients speak RPC only. */
+function isMember({ product, isServer }: Agent): boolean {
+  return product !== "nomad" || isServer !== false;
+}
+
+/** One member for each literal address, since a host may send from any of them; without any, one without an address. */
+function membersOf(agent: Agent, lane?: ConfigLane): Placed[] {
+  const ips = literalIps(agent);
+  // An agent that may be a server counts as one: better to close too many of its ports than too few.
+  const isServer = agent.isServer !== false && (agent.product === "consul" || agent.product === "nomad");
+  const hasWan = agent.product === "consul" && whyNoWanPool(agent) === undefined;
+  const rpc = [...agent.ports.others].find(([, purpose]) => purpose === "RPC")?.[0];
+  return (ips.length === 0 ? [""] : ips).map((ip) => ({
+    lane,
+    member: {
+      name: agentName(agent),
+      ip,
+      port: lanPortOf(agent),
+      datacenter: lane?.name ?? "",
+      isServer,
+      state: "unknown",
+      wanPort: hasWan ? (agent.ports.wan ?? 0) : 0,
+      rpcPort: isServer ? (rpc ?? 0) : 0,
+      build: "",
+    },
+  }));
+}
+
+function literalIps({ addresses }: Agent): string[] {
+  const literal = addresses.filter(
+    ({ host, isName, plane }) =>
+      !isName && plane !== "wan" && !isLoopbackHost(host) && !isUnspecified(host) && !isLinkLocal(host),
+  );
+  return [...new Set(literal.map(({ host }) => host))];
+}
+
+/** Members for join addresses at which no file describes an agent. */
+function unownedSeeds(
+  configs: Fleet,
+  lanes: readonly ConfigLane[],
+): { readonly members: readonly Placed[]; readonly notes: readonly string[] } {
+  const joiners = new Map<string, { readonly port: number; readonly lanes: Set<string> }>();
+  const names = new Set<string>();
+  const selecting = new Set<string>();
+  for (const lane of lanes)
+    for (const agent of lane.agents)
+      for (const join of agent.joins.filter(isLanJoin)) {
+        const { target } = join;
+        if (target.kind === "autoJoin") selecting.add(lane.name);
+        if (target.kind !== "host" || configs.ownersOf(join, agent).length > 0) continue;
+        if (target.isName) names.add(target.host);
+        else {
+          const port = target.port ?? lanPortOf(agent);
+          const seen = joiners.get(target.host) ?? { port, lanes: new Set() };
+          joiners.set(target.host, { ...seen, lanes: seen.lanes.add(lane.name) });
+        }
+      }
+  return {
+    members: [...joiners].map(([ip, { port, lanes: by }]) => ({
+      lane: undefined,
+      member: {
+        name: ip,
+        ip,
+        port,
+        datacenter: "",
+        clue: t`joined by ${listed([...by].map((name) => lineText(name, 40)))}`,
+        isServer: false,
+        state: "unknown",
+        wanPort: 0,
+        rpcPort: 0,
+        build: "",
+      },
+    })),
+    notes: [
+      ...(names.size === 0
+        ? []
+        : [t`These rules don't include the hosts behind ${listed([...names])}, which are joined by name.`]),
+      ...(selecting.size === 0
+        ? []
+        : [
+            t`${listed([...selecting])} ${selecting.size}{finds|find} members by a cloud selector. These rules don't include the machines that it finds.`,
+          ]),
+    ],
+  };
+}
+
+function isLanJoin({ list }: Join): boolean {
+  return list === "lan";
+}

@@ -1,0 +1,132 @@
+/** What the files around a file do to its text: `.env` beside a Compose file, a script that replaces words in a config. */
+import { folderOf } from "../fileNames.ts";
+import { memoize } from "../../base/collections.ts";
+import type { Source } from "../model/source.ts";
+
+/** What a file does to others. */
+export interface Influence {
+  /** Of `.env`. */
+  readonly values: ReadonlyMap<string, string>;
+  /** Words that its `sed` replaces. */
+  readonly words: readonly string[];
+  /** Settings that its `sed` gives another value, by their names. */
+  readonly settings: readonly string[];
+  /** Whether these are a chart's values that say nothing of a ring. */
+  readonly isWithoutRing: boolean;
+}
+
+export interface FileContext extends Omit<Influence, "isWithoutRing"> {
+  /** Files of values beside it, or below, that say nothing of a ring: `overlays/prod/values.yaml`. */
+  readonly withoutRing: ReadonlySet<string>;
+  /** Equal for equal surroundings. */
+  readonly key: string;
+}
+
+const NOTHING: Influence = { values: new Map(), words: [], settings: [], isWithoutRing: false };
+export const ALONE: FileContext = {
+  values: new Map(),
+  words: [],
+  settings: [],
+  withoutRing: new Set(),
+  key: "",
+};
+
+export function influenceOf(source: Source): Influence {
+  if (isValues(source.path)) return { ...NOTHING, values: valuesOf(source.text) };
+  if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
+    return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };
+  if (!/\bsed\b/.test(source.text)) return NOTHING;
+  const patterns = replacedPatterns(source.text);
+  return { ...NOTHING, words: patterns.flatMap(wordIn), settings: patterns.flatMap(settingIn) };
+}
+
+function isValues(path: string): boolean {
+  return /(?:^|\/)\.env$/.test(path);
+}
+
+function valuesOf(text: string): ReadonlyMap<string, string> {
+  const lines = text.matchAll(
+    /^[ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*(["']?)([^\n]*?)\2[ \t]*$/gm,
+  );
+  return new Map([...lines].map(([, name = "", , value = ""]) => [name, value]));
+}
+
+function replacedPatterns(text: string): string[] {
+  const commands = text.matchAll(/(?<![\w/])s([|/#,@!~])([^\n]{3,80}?)\1/g);
+  return [...commands].map(([, , pattern = ""]) => pattern);
+}
+
+/** `+SITE+`: what is replaced, if it is a plain word that marks a place. */
+function wordIn(pattern: string): string[] {
+  const word = pattern.replace(/\\([^\w])/g, "$1");
+  const isPlain = !/\\\w|[.*^$[\]]/.test(pattern.replace(/\\[^\w]/g, ""));
+  return isPlain && /[A-Z_]|^\W.*\W$/.test(word) && !/[\s=]/.test(word) ? [word] : [];
+}
+
+/** `encrypt` of `encrypt = ""` and `^"encrypt": .*`. */
+function settingIn(pattern: string): string[] {
+  return /^\W*([a-z]\w*)\W*?[=:]/.exec(pattern)?.slice(1) ?? [];
+}
+
+export function hasInfluence({ influence }: { readonly influence: Influence }): boolean {
+  const { values, words, settings, isWithoutRing } = influence;
+  return isWithoutRing || values.size + words.length + settings.length > 0;
+}
+
+/** A release of a chart that brings a ring, and names files of values. */
+const RING = /\b(?:loki|mimir|tempo)\b/;
+const VALUES = /\bvalue(?:s|Files|sFile)\b/;
+
+const WORD = /[\w.-]+/g;
+
+/** Where most names of files can stand in a text. Each file is looked for in each script, and this is a small part of it. */
+const dottedWords = memoize(({ text }: Source): string =>
+  [...new Set(text.match(WORD))].filter((word) => word.includes(".")).join(" "),
+);
+
+/** The influences of a workspace, by the folder of their files. */
+export class Neighbourhood {
+  private readonly values = new Map<string, ReadonlyMap<string, string>>();
+  private readonly withoutRing: string[] = [];
+  private readonly scripts: {
+    readonly folder: string;
+    readonly source: Source;
+    readonly influence: Influence;
+  }[] = [];
+
+  constructor(files: Iterable<{ readonly source: Source; readonly influence: Influence }>) {
+    for (const { source, influence } of files) {
+      const folder = folderOf(source.path);
+      if (influence.isWithoutRing) this.withoutRing.push(source.path);
+      if (influence.values.size > 0) this.values.set(folder, influence.values);
+      if (influence.words.length + influence.settings.length > 0)
+        this.scripts.push({ folder, source, influence });
+    }
+  }
+
+  of({ path, text }: Source): FileContext {
+    const folder = folderOf(path);
+    if (this.withoutRing.length > 0 && /\.(?:ya?ml|tf)$/.test(path) && RING.test(text) && VALUES.test(text)) {
+      const start = folder === "" ? "" : `${folder}/`;
+      const near = this.withoutRing.filter((file) => file.startsWith(start) && file !== path);
+      const withoutRing = new Set(near.map((file) => file.slice(start.length)));
+      if (near.length > 0) return { ...ALONE, withoutRing, key: JSON.stringify(near) };
+    }
+    if (this.values.size === 0 && this.scripts.length === 0) return ALONE;
+    const name = path.slice(folder.length).replace(/^\//, "");
+    const isDotted = name.includes(".") && name.replace(WORD, "") === "";
+    const near = this.scripts.filter(
+      (script) =>
+        script.folder === folder ||
+        (isDotted ? dottedWords(script.source) : script.source.text).includes(name),
+    );
+    const given = (of: (influence: Influence) => readonly string[]): string[] =>
+      [...new Set(near.flatMap(({ influence }) => of(influence)))].filter((word) => text.includes(word));
+    const words = given((influence) => influence.words);
+    const settings = given((influence) => influence.settings);
+    const values = text.includes("$") ? this.values.get(folder) : undefined;
+    if (words.length + settings.length === 0 && values === undefined) return ALONE;
+    const key = JSON.stringify([words, settings, [...(values ?? [])]]);
+    return { ...ALONE, values: values ?? new Map(), words, settings, key };
+  }
+}

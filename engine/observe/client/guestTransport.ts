@@ -1,0 +1,138 @@
+/**
+ * The only place that sends bytes to a pool that isn't ours. It can send four kinds of message, and only to
+ * addresses that it has admitted for its own pool. An endpoint of another pool is refused, whatever the caller does.
+ *
+ * The four are a ping (over UDP or TCP), an indirect ping, and a push/pull without nodes, without user state and with
+ * join = false, which changes nobody's membership. Source: memberlist net.go, readStream and mergeRemoteState.
+ */
+import { addressRange, cidrContains, formatAddress, type Address, type Cidr } from "../../base/address.ts";
+import { assert } from "../../base/assert.ts";
+import type { Outbox, StreamId } from "../../base/machine.ts";
+import { t } from "../../base/message.ts";
+import { encodeMessage } from "../../protocol/wire/messageCodec.ts";
+import { MESSAGE_TYPE, type StreamMessage } from "../../protocol/wire/messages.ts";
+import { sealPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
+import { RING_STREAM_START, sealStream } from "../../protocol/wire/stream.ts";
+import { MessageTally } from "../../protocol/wire/tally.ts";
+
+/** All that a guest may say in a datagram. */
+export type GuestMessage =
+  | { readonly kind: "ping"; readonly seqNo: number; readonly node: string }
+  | {
+      readonly kind: "indirectPing";
+      readonly seqNo: number;
+      readonly node: string;
+      readonly target: Endpoint;
+    };
+
+/** An address that a door has admitted for its own pool. Only doors create endpoints. */
+export class Endpoint {
+  constructor(
+    readonly address: Address,
+    readonly owner: GuestTransport,
+  ) {}
+
+  get text(): string {
+    return formatAddress(this.address);
+  }
+}
+
+export interface TransportTraffic {
+  packetsOut: number;
+  bytesOut: number;
+  streamsOut: number;
+}
+
+export class GuestTransport {
+  readonly traffic: TransportTraffic = { packetsOut: 0, bytesOut: 0, streamsOut: 0 };
+  /** Messages that the guest sent and received, by kind. */
+  readonly tally = new MessageTally();
+  private readonly seeds: Set<string>;
+  private readonly seedIsLoopback: boolean;
+
+  /** The user named the `seeds` and confirmed the ranges. Members of a ring are asked over streams only. */
+  constructor(
+    private readonly security: PacketSecurity,
+    seeds: readonly Address[],
+    private readonly confirmed: readonly Cidr[],
+    readonly isRing = false,
+  ) {
+    this.seeds = new Set(seeds.map(formatAddress));
+    this.seedIsLoopback = seeds.some(({ ip }) => addressRange(ip) === "loopback");
+  }
+
+  /** Adds a new address of the host name that the user gave. The user has not seen it, so it may not be of any range. */
+  addSeed(seed: Address): void {
+    if (this.refusal(seed) === undefined) this.seeds.add(formatAddress(seed));
+  }
+
+  /** The endpoint of an address, or why nothing may be sent there. */
+  admit(address: Address): Endpoint | string {
+    const text = formatAddress(address);
+    if (this.seeds.has(text)) return new Endpoint(address, this);
+    const refusal = this.refusal(address);
+    if (refusal !== undefined) return refusal;
+    if (this.confirmed.some((cidr) => cidrContains(cidr, address.ip))) return new Endpoint(address, this);
+    return t`${text} is outside the ranges that you allowed`;
+  }
+
+  /** Why nothing may be sent to an address, whatever ranges were confirmed. */
+  private refusal(address: Address): string | undefined {
+    const text = formatAddress(address);
+    const range = address.port === 0 || address.ip === "" ? "incomplete" : addressRange(address.ip);
+    if (range === "loopback" && !this.seedIsLoopback)
+      return t`${text} is a loopback address, but the first member's isn't`;
+    return ["linkLocal", "multicast", "broadcast", "unspecified", "incomplete"].includes(range)
+      ? t`${text} is ${range}: nothing is ever sent there`
+      : undefined;
+  }
+
+  /** Sends one datagram. */
+  say(what: GuestMessage, to: Endpoint, out: Outbox<unknown>): void {
+    assert(!this.isRing, "members of Loki, Tempo and Mimir don't receive datagrams");
+    const message =
+      what.kind === "ping"
+        ? encodeMessage({ kind: "ping", seqNo: what.seqNo, node: what.node })
+        : encodeMessage({
+            ...what,
+            nack: true,
+            target: this.own(what.target).ip,
+            port: what.target.address.port,
+          });
+    const bytes = sealPacket([message], { ...this.security, crc: false, compress: false });
+    this.traffic.packetsOut += 1;
+    this.traffic.bytesOut += bytes.length;
+    this.tally.countSent(MESSAGE_TYPE[what.kind]);
+    out.send(this.own(to), bytes);
+  }
+
+  /** Opens a stream; when it is open, `ask` or `pingOver` writes the question. */
+  dial(to: Endpoint, out: Outbox<unknown>): StreamId {
+    this.traffic.streamsOut += 1;
+    return out.dial(this.own(to));
+  }
+
+  /** Writes the empty push/pull. */
+  ask(stream: StreamId, out: Outbox<unknown>): void {
+    this.write(stream, { kind: "pushPull", join: false, nodes: [], userState: new Uint8Array(0) }, out);
+  }
+
+  /** Writes a ping to an open stream: liveness without any side effect. */
+  pingOver(stream: StreamId, ping: { seqNo: number; node: string }, out: Outbox<unknown>): void {
+    this.write(stream, { kind: "ping", seqNo: ping.seqNo, node: ping.node }, out);
+  }
+
+  private write(stream: StreamId, question: StreamMessage, out: Outbox<unknown>): void {
+    const sealed = sealStream(question, { ...this.security, dialed: true, compress: true });
+    const bytes = this.isRing ? Uint8Array.of(RING_STREAM_START, ...sealed) : sealed;
+    this.traffic.packetsOut += 1;
+    this.traffic.bytesOut += bytes.length;
+    this.tally.countSent(MESSAGE_TYPE[question.kind]);
+    out.write(stream, bytes);
+  }
+
+  private own(endpoint: Endpoint): Address {
+    assert(endpoint.owner === this, "an endpoint is used by the pool that it belongs to");
+    return endpoint.address;
+  }
+}

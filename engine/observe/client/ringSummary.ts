@@ -1,0 +1,144 @@
+/**
+ * What the store in an answer of Loki, Tempo, Mimir or Alertmanager shows of the members: product and roles, and which of
+ * them ran long before they came. Keys alone prove nothing, because separated pools keep each other's.
+ */
+import { parseHostPort, parseIp } from "../../base/address.ts";
+import type { Origin } from "../../view/columns.ts";
+import { hostOf, ringBit, startOfPeer, systemOfRings } from "../../view/ring.ts";
+import type { MemberId, OwnedPartition, StrayInstance } from "../../view/view.ts";
+import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import type { RingInstance, RingStore } from "../../protocol/wire/ringStore.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+
+/** A ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
+const HEARTBEAT_TIMEOUT_MS = 60_000;
+/** A member is listed within this time after its start, ms. */
+const JOIN_MS = 20_000;
+/** Members of another pool are all listed within this time, ms. */
+const TOGETHER_MS = 30_000;
+const STRAYS_MAX = 1_000;
+
+/** A store, held against the running members of the same answer. */
+export interface RingSummary {
+  readonly isAlertmanager: boolean;
+  /** By name: bits of `view/ring.ts`, and how long ago it entered its first ring, ms. */
+  readonly members: ReadonlyMap<string, { readonly rings: number; readonly ageMs: number }>;
+  /** Keys under which a running member has a fresh heartbeat. */
+  readonly keys: readonly string[];
+  /** Only of those keys: no member reads the others. */
+  readonly strays: readonly StrayInstance[];
+  readonly partitions: readonly OwnedPartition[];
+}
+
+export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
+  const isAlertmanager = of === "alertmanager";
+  const members = new Map<string, { rings: number; ageMs: number }>();
+  const [atIp, onHost] = [new Map<string, string[]>(), new Map<string, string[]>()];
+  for (const [row, name] of rows.names.entries()) {
+    if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
+    members.set(name, { rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });
+    append(atIp, rows.ip(row), name);
+    append(onHost, hostOf(name), name);
+  }
+  const placed = instances
+    .filter(({ state }) => state !== "left")
+    .map((instance) => ({ ...instance, ip: ipOf(instance) }));
+  // Where ids are the hosts' names, an address proves nothing: a pod may have that of an instance that is gone.
+  const isByHost = new Set(placed.flatMap(({ key, id }) => (onHost.has(id) ? [key] : [])));
+  const ownersOf = ({ key, id, ip }: (typeof placed)[number]): readonly string[] =>
+    onHost.get(id) ?? (isByHost.has(key) ? undefined : atIp.get(ip)) ?? [];
+  // The pool's own time: this machine's clock may differ, and so may that of one member.
+  const beats = placed.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
+  const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
+  const keys = new Set<string>();
+  const running = new Map<string, readonly string[]>();
+  const strays: StrayInstance[] = [];
+  for (const instance of placed) {
+    const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
+    const owners = ownersOf(instance);
+    const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
+    if (owners.length === 0 || (!isFresh && !onHost.has(id)))
+      strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
+    if (owners.length === 0 || !isFresh) continue;
+    keys.add(key);
+    running.set(id, owners);
+    const [owner = "", ...others] = owners.length === 1 ? owners : (atIp.get(ip)?.slice(0, 2) ?? []);
+    const member = others.length === 0 ? members.get(owner) : undefined;
+    if (member === undefined) continue;
+    member.rings |= ringBit(key);
+    if (registeredMs > 0) member.ageMs = Math.max(member.ageMs, heartbeatMs - registeredMs);
+  }
+  const used = strays.filter(({ key }) => keys.has(key)).slice(0, STRAYS_MAX);
+  const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
+    key,
+    number,
+    members: owners.flatMap((id) => running.get(id) ?? []),
+  }));
+  return { isAlertmanager, members, keys: [...keys].sort(), strays: used, partitions: owned };
+}
+
+function append(lists: Map<string, string[]>, key: string, name: string): void {
+  if (lists.get(key)?.push(name) === undefined) lists.set(key, [name]);
+}
+
+function ipOf({ address }: RingInstance): string {
+  const place = parseHostPort(address, 0);
+  const ip = parseIp(place.ok ? place.value.host : address.replace(/:0$/, "").replace(/^\[|\]$/g, ""));
+  return ip.ok ? ip.value : "";
+}
+
+/** A member through all its restarts, each of which gives it another name. */
+interface Resident {
+  /** The last answer without it, and the first with it, ms since 1970; `absentAtMs` is 0 if it was always there. */
+  readonly absentAtMs: number;
+  readonly cameAtMs: number;
+  /** It was running when the pool didn't have it yet. */
+  ranBefore: boolean;
+  origin: Origin;
+}
+
+export class RingWitness {
+  /** By host, or for Alertmanager by address. */
+  private readonly residents = new Map<string, Resident>();
+  private answeredAtMs = 0;
+
+  constructor(private readonly ledger: ViewBuilder) {}
+
+  /** Writes products, roles and origins to the ledger. */
+  handleAnswer(nowMs: number, { isAlertmanager, members, strays }: RingSummary): void {
+    // An ingester that is restarting just now keeps its old entry.
+    if (this.answeredAtMs === 0) for (const { id } of strays) this.resident(id, nowMs);
+    const present = new Map<MemberId, Resident>();
+    for (const [name, { rings, ageMs }] of members) {
+      const id = this.ledger.table.find(name);
+      if (id === undefined) continue;
+      this.ledger.setRings(id, rings, systemOfRings(rings, name));
+      const startMs = isAlertmanager ? startOfPeer(name) : nowMs - ageMs;
+      if (startMs === undefined) continue;
+      const resident = this.resident(isAlertmanager ? this.ledger.address(id) : hostOf(name), nowMs);
+      resident.ranBefore ||= startMs < resident.absentAtMs - JOIN_MS;
+      present.set(id, resident);
+    }
+    const lately = [...new Set(present.values())].filter(
+      ({ absentAtMs, cameAtMs }) => absentAtMs > 0 && cameAtMs >= this.answeredAtMs - TOGETHER_MS,
+    );
+    // One alone may only have been slow to join.
+    if (lately.filter(({ ranBefore }) => ranBefore).length > 1)
+      for (const resident of lately) resident.origin = resident.ranBefore ? "elsewhere" : "either";
+    const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");
+    for (const resident of lately) if (isMerged && resident.origin === "here") resident.origin = "either";
+    for (const [id, { origin }] of present) this.ledger.setOrigin(id, origin);
+    this.answeredAtMs = nowMs;
+  }
+
+  private resident(key: string, cameAtMs: number): Resident {
+    const resident = this.residents.get(key) ?? {
+      absentAtMs: this.answeredAtMs,
+      cameAtMs,
+      ranBefore: false,
+      origin: "here",
+    };
+    this.residents.set(key, resident);
+    return resident;
+  }
+}

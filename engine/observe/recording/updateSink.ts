@@ -1,0 +1,103 @@
+/** What is kept of a watched pool, in the order in which it was taken: a view, then changes and events. */
+import { t, type Message } from "../../base/message.ts";
+import type { PoolSource } from "../client/source.ts";
+import type { ViewDelta } from "../../view/delta.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import type { FindingRow, PoolProblem, PoolView, Vantage } from "../../view/view.ts";
+
+export type RecordedUpdate =
+  | { readonly kind: "view"; readonly view: PoolView }
+  /** Continues the entry before; after a gap comes a new view. */
+  | { readonly kind: "delta"; readonly delta: ViewDelta }
+  | { readonly kind: "events"; readonly events: readonly PoolEvent[] };
+
+/** Anything that keeps entries: the history, or a recording. */
+export interface UpdateSink {
+  hear(entry: RecordedUpdate): void;
+}
+
+/** Time of an entry, ms since 1970: for events that of the first one, and undefined if there is none. */
+export function timeOf(entry: RecordedUpdate): number | undefined {
+  if (entry.kind === "view") return entry.view.atMs;
+  return entry.kind === "delta" ? entry.delta.atMs : entry.events[0]?.atMs;
+}
+
+/** A source that passes every snapshot, delta and event on to tapes too: the history, and a recording while one runs. */
+export class WatchedSource implements PoolSource {
+  private readonly tapes = new Set<UpdateSink>();
+  readonly probe?: (probe: MemberProbe) => Promise<ProbeAnswer>;
+
+  constructor(private readonly source: PoolSource) {
+    if (source.probe !== undefined) this.probe = (probe) => source.probe?.(probe) ?? notAsked();
+  }
+
+  /** Lets a tape hear everything from now on; returns a function that stops that. */
+  add(tape: UpdateSink): () => void {
+    this.tapes.add(tape);
+    return () => this.tapes.delete(tape);
+  }
+
+  snapshot(): PoolView {
+    const view = this.source.snapshot();
+    this.tell({ kind: "view", view });
+    return view;
+  }
+
+  takeDelta(): ViewDelta | undefined {
+    const delta = this.source.takeDelta();
+    if (delta !== undefined) this.tell({ kind: "delta", delta });
+    return delta;
+  }
+
+  takeEvents(): readonly PoolEvent[] {
+    const events = this.source.takeEvents();
+    if (events.length > 0) this.tell({ kind: "events", events });
+    return events;
+  }
+
+  onChange(listener: () => void): void {
+    this.source.onChange(listener);
+  }
+
+  detach(): Promise<void> {
+    return this.source.detach();
+  }
+
+  private tell(entry: RecordedUpdate): void {
+    for (const tape of this.tapes) tape.hear(entry);
+  }
+}
+
+function notAsked(): Promise<ProbeAnswer> {
+  return Promise.resolve({ kind: "notAsked", reason: t`this pool sends no requests` });
+}
+
+/** The entry with each of its texts changed: those of findings, problems and events. */
+export function withWords(entry: RecordedUpdate, change: (words: Message) => Message): RecordedUpdate {
+  const problemOf = (problem: PoolProblem): PoolProblem => ({
+    ...problem,
+    message: change(problem.message),
+    advice: change(problem.advice),
+  });
+  const vantageOf = (vantage: Vantage): Vantage => ({
+    ...vantage,
+    problem: vantage.problem && problemOf(vantage.problem),
+    ...(vantage.partial === undefined ? {} : { partial: change(vantage.partial) }),
+  });
+  const findingOf = (finding: FindingRow): FindingRow => ({
+    ...finding,
+    sentence: change(finding.sentence),
+    evidence: finding.evidence.map((each) => change(each)),
+    toBeCertain: change(finding.toBeCertain),
+    firstStep: change(finding.firstStep),
+  });
+  const listsOf = ({ vantages, findings, problems }: PoolView | ViewDelta) => ({
+    ...(vantages && { vantages: vantages.map(vantageOf) }),
+    ...(findings && { findings: findings.map(findingOf) }),
+    ...(problems && { problems: problems.map(problemOf) }),
+  });
+  if (entry.kind === "view") return { ...entry, view: { ...entry.view, ...listsOf(entry.view) } };
+  if (entry.kind === "delta") return { ...entry, delta: { ...entry.delta, ...listsOf(entry.delta) } };
+  return { ...entry, events: entry.events.map((event) => ({ ...event, detail: change(event.detail) })) };
+}

@@ -1,0 +1,40 @@
+/** A dialect turns a policy into files that somebody else applies. Nothing is ever run from here. */
+import type { Message } from "../../base/message.ts";
+import type { Policy } from "./policy.ts";
+
+export const FIREWALL_FORMAT_IDS = [
+  "nftables",
+  "iptables",
+  "ufw",
+  "firewalld",
+  "nftables-router",
+  "iptables-router",
+  "aws-network-acl",
+  "kubernetes-networkpolicy",
+  "consul-allowed-cidrs",
+  "gossip-keys",
+] as const;
+export type FirewallFormatId = (typeof FIREWALL_FORMAT_IDS)[number];
+
+export interface RuleFile {
+  readonly name: string;
+  /** VS Code's name of the language. */
+  readonly languageId: "shellscript" | "yaml" | "terraform" | "plaintext" | "markdown";
+  readonly text: string;
+}
+
+export interface FirewallFormat {
+  readonly id: FirewallFormatId;
+  readonly title: Message;
+  readonly group: "Host" | "Router" | "Cloud" | "Kubernetes" | "Agent configuration";
+  /** It renders a script with a rollback timer, and an undo script. If not, the header says how to undo it. */
+  readonly isScript: boolean;
+  /** Our tests apply it to real clusters, exactly as generated. The header of any other dialect says that nobody did. */
+  readonly isMeasured: boolean;
+  /** Whether it can drop some addresses and let all others pass. If not, it renders the nearest thing that it can do. */
+  readonly canDeny: boolean;
+  /** What it can and can't do, in one line, for people who choose a dialect. */
+  readonly card: Message;
+  /** The first file is the one to show. */
+  render(policy: Policy): readonly RuleFile[];
+}

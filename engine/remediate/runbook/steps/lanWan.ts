@@ -1,0 +1,225 @@
+/**
+ * Kind M: LAN and WAN of one datacenter are mingled, so each server exists twice with one node id. Any cut or
+ * force-leave would take healthy servers out of Raft. So this runbook has neither: it stops all agents for a short time.
+ * Source: test/netns/consulMingle (M1).
+ */
+import { msg } from "../../../base/message.ts";
+import { secondNames } from "../case.ts";
+import { agentsToRead, isHeard, memberNames, readingsSince, unreadText } from "../checks.ts";
+import { isSaid, offeredAt } from "../journal.ts";
+import type { MemberState } from "../../../view/view.ts";
+import { ownPeersOnly, raftSince, serversOf } from "../raftChecks.ts";
+import { saidCheck, type Check, type Context, type Relapse, type Runbook, type Step } from "../step.ts";
+import { evidence, freshOf, watch } from "./common.ts";
+
+const freeze: Step = {
+  id: "freeze",
+  title: msg`Announce a stop`,
+  why: msg`All agents of the datacenter stop for some seconds. An agent that keeps running sends the duplicate names to all others again.`,
+  who: msg`Announce the stop to all users of the datacenter, and to the people who run federated datacenters whose WAN list shows port 8301.`,
+  doneWhen: msg`the stop is agreed on, a snapshot of Raft is on disk, and nothing restarts agents by itself during the stop.`,
+  otherwise: msg`Don't begin yet. After 72 h, reaping does the same harm as a force-leave, but until then there is time.`,
+  goBack: msg`Nothing was changed.`,
+  actions: () => [{ kind: "saveSnapshots" }],
+  check: ({ journal }) =>
+    saidCheck(isSaid(journal, "freeze"), msg`Confirm that the stop is announced and a snapshot is on disk.`),
+};
+
+const stopAll: Step = {
+  id: "stopAll",
+  title: msg`Stop all agents`,
+  why: msg`Each agent that still runs sends the duplicate names to the others again.`,
+  who: msg`On every host: stop the agent, clients first, then servers. Don't let it leave.`,
+  doneWhen: msg`no agent answers, and you confirm that all are stopped.`,
+  otherwise: msg`Find the agent that still answers. Stop it before you delete anything.`,
+  goBack: msg`Start the agents again. Everything is as before.`,
+  actions: () => [{ kind: "stopAll" }],
+  check: (context) => {
+    const { journal } = context;
+    const saidAtMs = Math.max(
+      ...journal.said
+        .filter(({ step, what }) => step === "stopAll" && what === "done")
+        .map(({ atMs }) => atMs),
+    );
+    const said = saidCheck(isSaid(journal, "stopAll"), msg`Confirm that every agent is stopped.`);
+    const running = saidAtMs === -Infinity ? [] : answering(context, saidAtMs);
+    return running.length === 0
+      ? said
+      : {
+          isDone: false,
+          progress: msg`${running.length} still answer`,
+          missing: [msg`Still running: ${memberNames(running)}.`],
+        };
+  },
+};
+
+function answering(context: Context, sinceMs: number): ReturnType<typeof agentsToRead> {
+  const read = readingsSince(context, sinceMs);
+  return agentsToRead(context.journal).filter(({ id }) => read.has(id));
+}
+
+const clean: Step = {
+  id: "clean",
+  title: msg`Delete the agents' snapshot files`,
+  why: msg`serf/local.snapshot and serf/remote.snapshot have the duplicate names and the wrong port.`,
+  who: msg`On every host, while its agent is stopped, delete the snapshot files. Raft's data stays.`,
+  doneWhen: msg`both files are gone on every host, as you confirm.`,
+  otherwise: msg`A single missed file brings the names back when its agent starts. If that happens, begin with the stop again.`,
+  goBack: msg`Nothing to undo: the files are written again.`,
+  actions: (context) => (stillStopping(context).length === 0 ? [{ kind: "clean" }] : []),
+  check: (context) => {
+    const said = saidCheck(
+      isSaid(context.journal, "clean"),
+      msg`Confirm that both snapshot files are deleted on every host.`,
+    );
+    const running = stillStopping(context);
+    return running.length === 0
+      ? said
+      : {
+          isDone: false,
+          progress: msg`${running.length} still answer`,
+          missing: [
+            msg`Still stopping: ${memberNames(running)}. Wait, and don't delete anything yet, because an agent writes these files until it ends.`,
+          ],
+        };
+  },
+};
+
+/** On a busy machine an agent may be silent, then answer once more before it ends. After this time, ms, it runs on. */
+const STOPPING_MS_MAX = 60_000;
+
+/** Agents that answered since all were said to be stopped. */
+function stillStopping(context: Context): ReturnType<typeof agentsToRead> {
+  const stoppedAtMs = context.journal.verified.stopAll;
+  return stoppedAtMs === undefined ? [] : answering(context, stoppedAtMs);
+}
+
+const startServers: Step = {
+  id: "startServers",
+  title: msg`Start the servers`,
+  why: msg`Clients that start first would find no servers.`,
+  who: msg`Start the servers. Let them join each other by port 8301 only.`,
+  doneWhen: msg`Raft of every server names its peers and a leader, and no list shows a name twice.`,
+  otherwise: msg`Wait. On a busy machine, a start takes minutes. Stop all agents again only if this runbook goes back to that step, which happens if a server that came back lists a name twice.`,
+  goBack: msg`Stop them again.`,
+  window: () => START_WINDOW,
+  actions: () => [{ kind: "startServers" }],
+  check: (context) => {
+    const sinceMs = context.journal.stepSinceMs;
+    const check = ownPeersOnly(context, "a", sinceMs);
+    const read = raftSince(context, sinceMs);
+    const away = serversOf(context).filter(({ id }) => !read.has(id));
+    return check.isDone || away.length === 0
+      ? check
+      : {
+          isDone: false,
+          progress: msg`${read.size} of ${read.size + away.length} servers are back`,
+          missing: [
+            msg`Not back yet, or Raft not read there: ${memberNames(away)}. Wait for them. Don't stop any agent.`,
+          ],
+        };
+  },
+};
+
+/** Until agents that start have found each other, ms; an idle machine needs the shorter time. */
+const START_WINDOW = { fromMs: 4_000, toMs: 180_000 };
+
+const startClients: Step = {
+  id: "startClients",
+  title: msg`Start the clients`,
+  why: msg`They must join by port 8301 only, because the join to port 8302 caused the merge.`,
+  who: msg`Start the agents on the clients.`,
+  doneWhen: msg`the list of every agent was read and shows no name twice.`,
+  otherwise: msg`Wait for the agents that are not back yet. If a name is listed twice, check the agent that joined by port 8302. Its retry_join or its script is the cause.`,
+  goBack: msg`Stop them again.`,
+  window: () => START_WINDOW,
+  actions: () => [{ kind: "startClients" }],
+  check: (context) => cleanLists(context, context.journal.stepSinceMs),
+};
+
+function cleanLists(context: Context, sinceMs: number): Check {
+  const agents = agentsToRead(context.journal);
+  const read = readingsSince(context, sinceMs);
+  const unread = agents.filter(({ id }) => !read.has(id));
+  const double = doublesSeen(context, sinceMs);
+  return {
+    isDone: unread.length === 0 && double.length === 0,
+    progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
+    missing: [
+      ...unreadText(unread),
+      ...(double.length === 0 ? [] : [msg`Twice in a list: ${memberNames(double)}.`]),
+    ],
+  };
+}
+
+function doublesSeen(
+  context: Context,
+  sinceMs: number,
+  isShown = (state: MemberState | undefined): boolean => state !== undefined && state !== "reaped",
+): ReturnType<typeof agentsToRead> {
+  const ids = secondNames(context.journal.case);
+  const shown = [...readingsSince(context, sinceMs).values()];
+  return context.journal.case.members.filter(
+    ({ id }) => ids.has(id) && shown.some(({ stateOf }) => isShown(stateOf(id))),
+  );
+}
+
+const guard: Step = {
+  id: "cause",
+  title: msg`Protect the WAN port`,
+  why: msg`After that, the same mistake ends in an i/o timeout.`,
+  who: msg`On the servers, as root, accept port 8302 (TCP and UDP) from servers' addresses only. Then correct retry_join in the configs.`,
+  doneWhen: msg`no join of the datacenter names port 8302, and servers accept packets at it from servers only.`,
+  otherwise: msg`Keep checking the lists: without this rule, one join is enough to merge the pools again.`,
+  goBack: msg`Remove the rule.`,
+  check: ({ journal }) => saidCheck(isSaid(journal, "cause"), msg`Confirm that no join names port 8302.`),
+};
+
+const lanWanWatch: Step = {
+  ...watch,
+  doneWhen: msg`two minutes later, no list shows a name twice.`,
+  otherwise: msg`Stop all agents again: one of them kept a snapshot.`,
+  check: (context) => {
+    const timed = watch.check(context);
+    return timed.missing.length === 0 &&
+      !timed.isDone &&
+      timed.untilMs !== undefined &&
+      context.nowMs < timed.untilMs
+      ? timed
+      : cleanLists(context, Math.max(context.journal.stepSinceMs, context.nowMs - freshOf(context)));
+  },
+};
+
+/**
+ * Goes back to the stop if an agent that answers since the start hears a name twice again, or if one ran on while the files
+ * were deleted. Who does not answer is not back yet, and shows nothing.
+ */
+function relapse(context: Context): Relapse | undefined {
+  const { journal, nowMs } = context;
+  const { stopAll: stoppedAtMs, clean: cleanedAtMs } = journal.verified;
+  if (cleanedAtMs !== undefined) {
+    const double = doublesSeen(context, cleanedAtMs, isHeard);
+    return double.length === 0
+      ? undefined
+      : {
+          backTo: "stopAll",
+          reason: msg`Twice in a list again: ${memberNames(double)}. An agent kept running, or kept a snapshot.`,
+        };
+  }
+  if (stoppedAtMs === undefined) return undefined;
+  const offeredAtMs = offeredAt(journal, "clean") ?? 0;
+  const isDeleting = offeredAtMs >= stoppedAtMs;
+  const running = answering(context, Math.max(stoppedAtMs, offeredAtMs));
+  return running.length === 0 || (!isDeleting && nowMs < stoppedAtMs + STOPPING_MS_MAX)
+    ? undefined
+    : {
+        backTo: "stopAll",
+        reason: msg`${memberNames(running)} still runs. It would send the duplicate names to all others again.`,
+      };
+}
+
+export const lanWanRunbook: Runbook = {
+  kind: "M",
+  steps: [freeze, evidence, stopAll, clean, startServers, startClients, guard, lanWanWatch],
+  relapse,
+};

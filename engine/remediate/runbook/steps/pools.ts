@@ -1,0 +1,101 @@
+/**
+ * Kind P: two plain pools that became one. Cut, wait, force out, wait, lift.
+ * Source: test/netns on real Serf agents, scenarios P1 to P9.
+ */
+import { msg } from "../../../base/message.ts";
+import type { PoolKind } from "../../../view/view.ts";
+import { hasSharedRaft } from "../case.ts";
+import { isMerged, serversOf } from "../raftChecks.ts";
+import type { Context, Relapse, Runbook, Step } from "../step.ts";
+import {
+  cause,
+  cutRelapse,
+  evidence,
+  freeze,
+  freshOf,
+  isolate,
+  lanes,
+  leavingRelapse,
+  lift,
+  unreadRaft,
+  watch,
+} from "./common.ts";
+import { waitFailed } from "./waitFailed.ts";
+import { leaveStep, pruneActions, stragglerRelapse } from "./leave.ts";
+
+const forceLeave: Step = leaveStep({
+  id: "forceLeave",
+  title: msg`Force-leave`,
+  on: () => ["a", "b"],
+  isLast: true,
+});
+
+/** If both sides share a Raft, a cut takes the leader from one of them. So Raft must be read before. */
+const plainEvidence: Step = {
+  ...evidence,
+  otherwise: msg`${evidence.otherwise} If Raft has servers of both sides, start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`,
+  check: (context) => {
+    const check = evidence.check(context);
+    if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
+    return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+  },
+};
+
+const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`;
+
+/** A later reading may still show a shared Raft. After the cut, the rules stay and a runbook of kind R has to follow. */
+function mergedRelapse(context: Context): Relapse | undefined {
+  const { case: runbookCase, verified, stepSinceMs, liftedAtMs } = context.journal;
+  if (verified.isolate === undefined)
+    return verified.evidence !== undefined && isMerged(context, stepSinceMs)
+      ? { backTo: "evidence", reason: RAFT_IS_MERGED }
+      : undefined;
+  const sinceMs = liftedAtMs ?? verified.waitFailed;
+  return sinceMs !== undefined && isMerged(context, sinceMs) && hasSharedRaft(runbookCase)
+    ? {
+        backTo: undefined,
+        reason: msg`Raft has servers of both sides. Start a runbook for merged pools and Raft (\`--kind=raft\`) before you do anything else.`,
+      }
+    : undefined;
+}
+
+export const raftPeers: Step = {
+  id: "raftPeers",
+  title: msg`Check the Raft peers`,
+  why: msg`If one side's Raft still has a server of the other side, lifting the rules forms one Raft cluster again over the RPC port, although gossip stays separate.`,
+  who: msg`Run \`consul operator raft list-peers -stale\`, or \`nomad operator raft list-peers -stale\`, on every server of both sides.`,
+  doneWhen: msg`no server's configuration names a server of the other side.`,
+  otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft (\`--kind=raft\`). Don't block anything more.`,
+  goBack: msg`Nothing was changed.`,
+  check: (context) => {
+    if (!hasRaft(context.journal.case.poolKind) || serversOf(context).length === 0)
+      return { isDone: true, progress: msg`there is no Raft here`, missing: [] };
+    const unread = unreadRaft(context, context.journal.stepSinceMs);
+    const merged = isMerged(context, context.journal.stepSinceMs);
+    return {
+      isDone: unread.length === 0 && !merged,
+      progress: merged ? msg`Raft is merged` : unread.length === 0 ? msg`own peers only` : msg`not read yet`,
+      missing: [...unread, ...(merged ? [msg`Raft has servers of both sides.`] : [])],
+    };
+  },
+};
+
+/** Also offers to forget names that all agents show as left. This is optional. */
+const liftTidily: Step = {
+  ...lift,
+  actions: (context) => [...(lift.actions?.(context) ?? []), ...pruneActions(context)],
+};
+
+function hasRaft(kind: PoolKind): boolean {
+  return kind === "consul" || kind === "nomad";
+}
+
+export const plain: Runbook = {
+  kind: "P",
+  steps: [freeze, plainEvidence, lanes, isolate, waitFailed, forceLeave, raftPeers, cause, liftTidily, watch],
+  relapse: (context: Context) =>
+    cutRelapse(context) ??
+    mergedRelapse(context) ??
+    leavingRelapse(context) ??
+    stragglerRelapse(context, "forceLeave"),
+};

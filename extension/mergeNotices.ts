@@ -1,0 +1,69 @@
+/** Which findings may interrupt the user, and how the status bar names them. No VS Code here. */
+import {
+  isAlarm,
+  isOver,
+  memberRow,
+  type FindingRow,
+  type MemberId,
+  type PoolStatus,
+  type PoolView,
+} from "../engine/index.ts";
+import { t } from "../webview/l10n.ts";
+
+/** The mixes that interrupt: pools that are merged now, or likely so. Whoever observes them first has to learn it. */
+export function urgentMerges(view: PoolView): readonly FindingRow[] {
+  return view.findings.filter(
+    (finding) => isAlarm(finding) && finding.certainty !== "possible" && !isOver(view, finding),
+  );
+}
+
+/** What the status bar says in place of the numbers, and the pools that it is about, the worst first. */
+export interface BarAlarm {
+  readonly text: string;
+  readonly pools: readonly PoolStatus[];
+  /** Whether it is a merge, which also colours the item. */
+  readonly isMerge: boolean;
+}
+
+/** `merged: dc1+dc2`, or else `no answer: dc1 LAN`; undefined if neither is so. `statuses`: the worst first. */
+export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolean): BarAlarm | undefined {
+  const merged = statuses.filter(({ mix }) => areMergesShown && mix !== undefined && !mix.isOver);
+  const certainty = merged[0]?.mix?.certainty;
+  if (certainty !== undefined) {
+    const pools = merged.filter(({ mix }) => mix?.certainty === certainty);
+    const sides = named(pools.map(({ name, mix }) => [...(mix?.sides ?? [])].sort().join("+") || name));
+    const text =
+      certainty === "certain"
+        ? t`merged: ${sides}`
+        : certainty === "likely"
+          ? t`likely merged: ${sides}`
+          : t`possibly merged: ${sides}`;
+    return { text, pools, isMerge: certainty !== "possible" };
+  }
+  const silent = statuses.filter(({ isSilent }) => isSilent);
+  if (silent.length === 0) return undefined;
+  return { text: t`no answer: ${named(silent.map(({ name }) => name))}`, pools: silent, isMerge: false };
+}
+
+/** The most names that the status bar has room for. */
+const NAMED_MAX = 2;
+
+/** Two pools that show one mix from its two sides name the same sides: those are named once. */
+function named(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  const more = names.length - NAMED_MAX;
+  const shown = names.slice(0, NAMED_MAX).join(", ");
+  return more > 0 ? t`${shown} and ${more} more` : shown;
+}
+
+/** Whether another pool's view has all members of the mix: then both show the same mix, from two sides. */
+export function isSameMerge(view: PoolView, { members }: FindingRow, other: PoolView): boolean {
+  const there = new Set<string>();
+  for (let id = 0; id < other.count; id += 1) there.add(identity(other, id));
+  return members.length > 0 && members.every((id) => there.has(identity(view, id)));
+}
+
+function identity(view: PoolView, id: MemberId): string {
+  const { name, address } = memberRow(view, id);
+  return `${name} ${address}`;
+}
