@@ -15,7 +15,7 @@ export { diagnose } from "./diagnose/verdict/diagnosis.ts";
 export { diagnosisMarkdown } from "./diagnose/verdict/diagnosisText.ts";
 export { parseLane } from "./diagnose/verdict/lane.ts";
 export { RING_WAY } from "./diagnose/verdict/steps.ts";
-export { newerBaseline, readBaseline } from "./lint/config/baseline.ts";
+export { whyKeepBaseline, readBaseline } from "./lint/config/baseline.ts";
 export { HOUSEKEEPING } from "./lint/config/ruleNames.ts";
 export { newerConfig } from "./lint/config/config.ts";
 export { RULES } from "./lint/rules/index.ts";

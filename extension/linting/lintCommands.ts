@@ -143,9 +143,9 @@ async function maySetBaseline(name: string): Promise<boolean> {
 async function keptBaseline(uri: vscode.Uri, isAddedTo: boolean): Promise<string | undefined> {
   if (!(await exists(uri))) return undefined;
   const text = new TextDecoder().decode(await vscode.workspace.fs.readFile(uri));
-  const { newerBaseline, readBaseline } = await loadTools();
+  const { whyKeepBaseline, readBaseline } = await loadTools();
   const known = readBaseline(text);
-  return isAddedTo && !known.ok ? known.error : newerBaseline(text);
+  return isAddedTo && !known.ok ? known.error : whyKeepBaseline(text);
 }
 
 /** Plays the workspace in the linter's thread; the page opens beside the editor. */

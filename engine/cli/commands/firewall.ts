@@ -1,11 +1,11 @@
 /** `lanekeeper firewall`: writes a rule set for two sides of a pool. Exit codes: 0 written, 1 refused, 2 wrong use. */
-import { mkdir, stat, writeFile } from "node:fs/promises";
-import path from "node:path";
+import { stat } from "node:fs/promises";
 import { fail, type Result } from "../../base/result.ts";
 import { utcText } from "../../base/time.ts";
 import { t } from "../../base/message.ts";
 import type { Widening } from "../../remediate/firewall/cidrs.ts";
-import type { RuleFile } from "../../remediate/firewall/format.ts";
+import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
+import { writeFiles } from "../../io/files/writeFiles.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../remediate/firewall/formats/index.ts";
 import { buildPolicy, CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
 import { setReadme } from "../../remediate/runbook/ruleSet.ts";
@@ -104,7 +104,10 @@ export async function firewall(options: FirewallOptions): Promise<number> {
     return 0;
   }
   const readme = { name: "README.md", text: setReadme(policy.value, dialect) };
-  return write(options.output, [...files, readme]);
+  const outputs = generatedFilesIn(options.output, [...files, readme]);
+  const written = writeFiles(outputs, { createFolders: true });
+  if (!written.ok) return exitWith(2, written.error.message);
+  return exitWith(0, `wrote ${outputs.map(({ path }) => path).join(", ")}`);
 }
 
 async function readPolicy(options: FirewallOptions): Promise<Result<Policy, CommandProblem>> {
@@ -147,14 +150,6 @@ async function isFolder(place: string): Promise<boolean> {
     (found) => found.isDirectory(),
     () => false,
   );
-}
-
-async function write(folder: string, files: readonly Pick<RuleFile, "name" | "text">[]): Promise<number> {
-  await mkdir(folder, { recursive: true });
-  for (const { name, text } of files) {
-    await writeFile(path.join(folder, name), text, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
-  }
-  return exitWith(0, `wrote ${files.map(({ name }) => path.join(folder, name)).join(", ")}`);
 }
 
 function readWidening(text: string): Widening | undefined {

@@ -1,6 +1,4 @@
 /** `lanekeeper force-leave`: writes a script for each side. Exit codes: 0 written, 1 nobody may be, 2 wrong use. */
-import { mkdir, writeFile } from "node:fs/promises";
-import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
 import { placed, type Roster } from "../../remediate/firewall/roster.ts";
@@ -16,6 +14,8 @@ import { agentLists, reportedLists } from "../../remediate/runbook/observation.t
 import { LEAVE_DEFAULTS, planForceLeave } from "../../remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../remediate/runbook/forceLeaveScript.ts";
 import { defaultStyle, LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
+import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
+import { writeFiles } from "../../io/files/writeFiles.ts";
 import { parseFilter } from "../../view/filter.ts";
 import type { PoolView } from "../../view/view.ts";
 import {
@@ -107,7 +107,15 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     name: `force-leave-${set.on}.sh`,
     text: forceLeaveScript(plan, set, style ?? defaultStyle(roster.kind)),
   }));
-  await write(texts, options.output);
+  if (options.output === undefined) {
+    for (const { name, text } of texts)
+      process.stdout.write(`${texts.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
+  } else {
+    const outputs = generatedFilesIn(options.output, texts);
+    const written = writeFiles(outputs, { createFolders: true });
+    if (!written.ok) return exitWith(2, written.error.message);
+    warn(`wrote ${outputs.map(({ path }) => path).join(", ")}`);
+  }
   return sets.some(({ targets }) => targets.length > 0) ? 0 : 1;
 }
 
@@ -159,18 +167,4 @@ function sidesRule(
       roster.members.map(({ id }) => id).filter((id) => filter.matches(view, id)),
     ),
   );
-}
-
-async function write(
-  texts: readonly { name: string; text: string }[],
-  output: string | undefined,
-): Promise<void> {
-  if (output === undefined) {
-    for (const { name, text } of texts)
-      process.stdout.write(`${texts.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
-    return;
-  }
-  await mkdir(output, { recursive: true });
-  for (const { name, text } of texts) await writeFile(path.join(output, name), text, { mode: 0o755 });
-  warn(`wrote ${texts.map(({ name }) => path.join(output, name)).join(", ")}`);
 }

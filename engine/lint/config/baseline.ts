@@ -34,9 +34,15 @@ export function writeBaseline(
   return `${jsonText({ version: VERSION, findings: [...before, ...added] }, 2)}\n`;
 }
 
-/** Why a file must not be replaced by a new baseline: a newer release wrote it. */
-export function newerBaseline(text: string): string | undefined {
-  return newerFormat(parsed(text)?.version, VERSION);
+/** How a baseline begins. One that is truncated or has merge conflicts further down is still recognized. */
+const BASELINE_START = /^\s*\{\s*"version":\s*\d+,\s*"findings":\s*\[\s*(?:\]|\{\s*"path"|<{7}|$)/;
+
+/** Why a file must not be replaced by a new baseline: it is something else, or a newer release wrote it. */
+export function whyKeepBaseline(text: string): string | undefined {
+  const newer = newerFormat(parsed(text)?.version, VERSION);
+  if (newer !== undefined) return newer;
+  if (text.trim() === "" || BASELINE_START.test(text) || readBaseline(text).ok) return undefined;
+  return t`it exists and isn't a baseline. Give the baseline a file of its own, such as lanekeeper-baseline.json`;
 }
 
 export function readBaseline(text: string): Result<readonly BaselineEntry[], string> {

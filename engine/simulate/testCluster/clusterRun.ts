@@ -1,11 +1,12 @@
 /** A running cluster, on sockets or in virtual time. It obeys the command line or the editor. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { unreachable } from "../../base/assert.ts";
 import { base64FromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { msg, t, textOf } from "../../base/message.ts";
+import { writeFiles } from "../../io/files/writeFiles.ts";
 import type { Cluster } from "./cluster.ts";
 import { startLocalCluster } from "./socketRuntime.ts";
 import { Pacer } from "./pacer.ts";
@@ -294,7 +295,8 @@ export class ClusterRun {
   private keyFile(name: string, text: string): string {
     this.keyFolder ??= mkdtempSync(path.join(tmpdir(), "lanekeeper-cluster-"));
     const file = path.join(this.keyFolder, name);
-    writeFileSync(file, text, { mode: 0o600 });
+    const written = writeFiles([{ path: file, content: text, mode: 0o600 }]);
+    if (!written.ok) throw new Error(written.error.message);
     return file;
   }
 }

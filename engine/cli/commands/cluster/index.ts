@@ -1,6 +1,5 @@
 /** The options of `lanekeeper cluster`. */
 import { Argument, Option, type Command } from "commander";
-import { writeFile } from "node:fs/promises";
 import { unreachable } from "../../../base/assert.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -10,7 +9,8 @@ import { SCENARIOS } from "../../../simulate/testCluster/scenarios/index.ts";
 import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts";
 import { durationMs } from "../../../protocol/products/reconnectTimeout.ts";
 import { exitWith, warn, untilStopped } from "../../terminal.ts";
-import { reasonOf } from "../../../io/files/fileReason.ts";
+import { generatedFile } from "../../../io/files/generatedFiles.ts";
+import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { ClusterCommand, FaultKind, FaultRequest } from "../../../view/cluster.ts";
 import { tellCluster } from "./control.ts";
 import { parseSeed, specOf, startCluster, type StartOptions } from "./start.ts";
@@ -173,7 +173,7 @@ function addExport(cluster: Command): void {
         .makeOptionMandatory(),
     )
     .option("-o, --output <file>", "output file (default: print it)")
-    .action(async (options: StartOptions & { format: "compose" | "kubernetes"; output?: string }) => {
+    .action((options: StartOptions & { format: "compose" | "kubernetes"; output?: string }) => {
       const spec = specOf({
         ...options,
         name: "lanekeeper",
@@ -184,11 +184,9 @@ function addExport(cluster: Command): void {
       if (!spec.ok) return void (process.exitCode = exitWith(2, spec.error));
       const exported = exportCluster(spec.value, options.format);
       if (!exported.ok) return void (process.exitCode = exitWith(2, exported.error));
-      if (options.output === undefined) process.stdout.write(exported.value);
-      else
-        await writeFile(options.output, exported.value).catch((cause: unknown) => {
-          process.exitCode = exitWith(2, `cannot write ${options.output ?? ""}: ${reasonOf(cause)}`);
-        });
+      if (options.output === undefined) return void process.stdout.write(exported.value);
+      const written = writeFiles([generatedFile(options.output, exported.value)]);
+      if (!written.ok) process.exitCode = exitWith(2, written.error.message);
     });
 }
 

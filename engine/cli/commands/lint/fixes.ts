@@ -1,9 +1,8 @@
 /** Fixes on the command line: which ones hold, and `lint --fix` in memory and on disk. */
-import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { reasonOf } from "../../../io/files/fileReason.ts";
-import { replaceFile } from "../../../io/files/files.ts";
+import { writeFiles } from "../../../io/files/writeFiles.ts";
 import { applyFixes } from "../../../lint/edits.ts";
 import { judge, refined } from "../../../lint/config/judge.ts";
 import type { LintFinding, PlacedFix } from "../../../lint/finding.ts";
@@ -133,7 +132,7 @@ export async function writeFixes(
     const file = path.join(root, name);
     try {
       const was = await readFile(file);
-      const problem = await replaced(file, was, text, read.get(name));
+      const problem = writeFixedText(file, was, text, read.get(name));
       if (problem === undefined) written.set(name, text);
       else lines.push(`not fixed ${name}: ${problem}`);
     } catch (cause) {
@@ -147,18 +146,21 @@ export async function writeFixes(
   return { texts: written, lines: [...titles, ...lines, count], hasFailed };
 }
 
-/** Why the file is left as it is; undefined once it has the text. */
-async function replaced(
+/** Returns why the file was left as it is, or undefined. Throws if it can't be written. */
+function writeFixedText(
   file: string,
   was: Buffer,
   text: string,
   read: string | undefined,
-): Promise<string | undefined> {
-  const now = bytesOf(text, was);
-  if (now === undefined) return "it is neither UTF-8 nor UTF-16";
-  // Another name of the same file was fixed before.
-  if (now.equals(was)) return undefined;
-  if (decodedText(was) !== read) return "another program changed it at the same time";
-  await replaceFile(file, was, now, randomBytes(4).toString("hex"));
+): string | undefined {
+  const content = bytesOf(text, was);
+  if (content === undefined) return "it is neither UTF-8 nor UTF-16";
+  // The same file was already fixed under another name, through a link.
+  if (content.equals(was)) return undefined;
+  const changed = "another program changed it at the same time";
+  if (decodedText(was) !== read) return changed;
+  const whyKeep = (existing: Buffer): string | undefined => (existing.equals(was) ? undefined : changed);
+  const written = writeFiles([{ path: file, content, whyKeep, inPlace: true }]);
+  if (!written.ok) throw new Error(written.error.reason);
   return undefined;
 }

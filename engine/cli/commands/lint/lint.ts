@@ -3,19 +3,19 @@
  * codes: 0 nothing at or above `--fail-on`, 1 findings, 2 wrong use or something that could not be read.
  */
 import { reasonOf } from "../../../io/files/fileReason.ts";
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { Readable, Writable } from "node:stream";
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { newerBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
+import { whyKeepBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
 import { judge, oncePerCause, type Judgement } from "../../../lint/config/judge.ts";
 import type { LintFinding, Severity } from "../../../lint/finding.ts";
 import { computedJoins } from "../../../lint/model/fleet.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { sessionOf, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, type LintArguments, type LintRun } from "./prepareRun.ts";
-import { statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
 import { render, shownFrom } from "./render.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
@@ -59,7 +59,7 @@ async function liveOf(
   return findAgainst({ place: against, plane, keyFile, label }, workspace.texts, options);
 }
 
-function misuse({ stderr }: LintStreams, message: string): 2 {
+function misuse({ stderr }: Pick<LintStreams, "stderr">, message: string): 2 {
   stderr.write(`${message}\n`);
   return 2;
 }
@@ -116,16 +116,14 @@ async function report(
   for (const line of workspace.unreadable) stderr.write(`cannot read ${line}\n`);
   if (args.writeBaseline !== undefined) {
     const kept = all.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]);
-    // A pipe, such as /dev/stdout, would be waited for.
-    const isFile = statOf(args.writeBaseline)?.isFile() === true;
-    const before = isFile ? await readFile(args.writeBaseline, "utf8").catch(() => "") : "";
-    const problem =
-      newerBaseline(before) ??
-      (await writeFile(args.writeBaseline, writeBaseline(kept, prints)).then(() => undefined, reasonOf));
-    if (problem !== undefined) {
-      stderr.write(`lanekeeper lint: cannot write ${args.writeBaseline}: ${problem}\n`);
-      return 2;
-    }
+    const written = writeFiles([
+      {
+        path: args.writeBaseline,
+        content: writeBaseline(kept, prints),
+        whyKeep: (existing) => whyKeepBaseline(existing.toString()),
+      },
+    ]);
+    if (!written.ok) return misuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
     stderr.write(`${kept.length} findings written to ${args.writeBaseline}\n`);
     return workspace.unreadable.length > 0 || workspace.lacksAgents ? 2 : 0;
   }
