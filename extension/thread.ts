@@ -1,11 +1,9 @@
 /** A worker thread with typed messages, and numbered questions to it. No VS Code here. */
-import { createRequire } from "node:module";
-import path from "node:path";
-import type * as threads from "node:worker_threads";
+import { Worker, type WorkerOptions } from "node:worker_threads";
 import { t, getBundle } from "../webview/l10n.ts";
 
 export class Thread<Command, Reply> {
-  private readonly worker: threads.Worker;
+  private readonly worker: Worker;
   private readonly gone: Promise<void>;
   private isEnding = false;
 
@@ -14,10 +12,8 @@ export class Thread<Command, Reply> {
     script: string,
     onReply: (reply: Reply) => void,
     onEnd: (reason: string | undefined) => void,
-    options: threads.WorkerOptions = {},
+    options: WorkerOptions = {},
   ) {
-    // Not imported: loading it would be a tenth of the activation.
-    const { Worker } = createRequire(path.resolve(script))("node:worker_threads") as typeof threads;
     this.worker = new Worker(script, { ...options, workerData: getBundle() });
     let failure: string | undefined;
     this.worker.on("message", onReply);

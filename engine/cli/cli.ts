@@ -62,6 +62,7 @@ const ABOUT_ALL = ["completion", "manual"];
 
 /** A mistyped command needs all commands too, so that a similar one can be suggested. */
 function neededCommands(name: string): (typeof COMMANDS)[string][] {
+  if (name === "--version" || name === "-V") return [];
   const called = Object.entries(COMMANDS).find(([command]) => command === name)?.[1];
   return called === undefined || ABOUT_ALL.includes(name) ? Object.values(COMMANDS) : [called];
 }

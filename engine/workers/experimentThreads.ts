@@ -1,9 +1,9 @@
 /** Runs Lifeguard's experiment on several threads. */
 import { availableParallelism } from "node:os";
-import { parentPort, Worker } from "node:worker_threads";
-import { runCell, type GridCell, type CellSample } from "../simulate/world/experiment.ts";
+import { Worker } from "node:worker_threads";
+import type { CellSample, GridCell } from "../simulate/world/experiment.ts";
 
-interface Job {
+export interface Job {
   readonly cell: GridCell;
   readonly seed: number;
 }
@@ -19,7 +19,7 @@ export class ExperimentThreads {
   private readonly workers: readonly Worker[];
   private readonly idle: Worker[];
 
-  /** `program` is the URL of a module that calls `playForParent`. */
+  /** `program` is the URL of the built `experimentWorker.ts`. */
   constructor(
     program: string,
     readonly count = availableParallelism(),
@@ -53,9 +53,4 @@ export class ExperimentThreads {
     });
     worker.postMessage(next.job);
   }
-}
-
-/** What each thread does: it plays one run after the other. */
-export function playForParent(): void {
-  parentPort?.on("message", ({ cell, seed }: Job) => parentPort?.postMessage(runCell(cell, seed)));
 }

@@ -1,8 +1,8 @@
-/** How a worker thread of the extension begins. */
+/** How a worker thread begins. */
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { ENGLISH, setBundle, type Bundle } from "../base/message.ts";
 
-/** The port to the extension. From now on, this thread speaks the editor's language. */
+/** Returns the port to the parent thread, and switches this thread to the language that the parent passed. */
 export function openParentPort(): MessagePort {
   if (parentPort === null) throw new Error("this program runs as a worker thread");
   setBundle((workerData as Bundle | undefined) ?? ENGLISH);

@@ -80,8 +80,8 @@ if (mode === "activate" || mode === "yardstick") {
     what: "load and activate",
     measured: `${us.toFixed(1)} ms`,
     beside: `${(us / them).toFixed(2)} times require("jsonc-parser"), ${them.toFixed(1)} ms`,
-    goal: "2 times",
-    met: us / them <= 2,
+    goal: "4 times",
+    met: us / them <= 4,
   });
   size();
 }

@@ -19,7 +19,7 @@ import { appendFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { isMainThread } from "node:worker_threads";
-import { ExperimentThreads, playForParent } from "../../engine/workers/experimentThreads.ts";
+import { ExperimentThreads } from "../../engine/workers/experimentThreads.ts";
 import type { CellSample } from "../../engine/simulate/world/experiment.ts";
 import { compare, describe, problemsOf, type Comparison } from "./fidelity/comparison.ts";
 import { BadSamples, readCells, type RecordedCell } from "./fidelity/recorded.ts";
@@ -46,7 +46,7 @@ if (isMainThread) {
     console.error(`fidelity: ${error.message}`);
     return 2;
   });
-} else playForParent();
+} else await import("../../engine/workers/experimentWorker.ts");
 
 async function main(argv: string[]): Promise<0 | 1> {
   const { folder, words, samples, threads: count, out, forgivesChance } = optionsOf(argv);

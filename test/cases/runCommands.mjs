@@ -2,11 +2,10 @@
  * Runs commands of the built command line one after the other in this process, which saves starting Node for each.
  * Its parent sends `{ folder, words }` and gets `{ exit, out }`, where `out` is what was printed on both outputs.
  */
-import { createRequire } from "node:module";
-import path from "node:path";
 import process from "node:process";
+import { pathToFileURL } from "node:url";
 
-const engine = createRequire(import.meta.url)(path.resolve("dist/engine.cjs"));
+const { lanekeeper } = await import(pathToFileURL("dist/cli.mjs").href);
 process.stdout.setMaxListeners(0);
 // A command that crashes has an exit code that no case expects.
 process.on("uncaughtException", (error) => process.send({ exit: -1, out: String(error) }));
@@ -23,7 +22,7 @@ process.on("message", async ({ folder, words }) => {
   process.chdir(folder);
   process.argv = [process.execPath, "lanekeeper", ...words];
   process.exitCode = 0;
-  await engine.lanekeeper();
+  await lanekeeper();
   process.send({ exit: Number(process.exitCode ?? 0), out });
   process.exitCode = 0;
 });

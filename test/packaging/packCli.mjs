@@ -8,7 +8,6 @@ import { spawnSync } from "node:child_process";
 import {
   copyFileSync,
   cpSync,
-  existsSync,
   mkdirSync,
   readFileSync,
   readdirSync,
@@ -20,7 +19,7 @@ import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const STAGE = path.join(ROOT, "out/npm");
-const PROGRAM = /^(?:lanekeeper\.(?:1|[cm]js)|(?:engine(?:\.\w+)?|loadBundle)\.cjs|experimentWorker\.mjs)$/;
+const PROGRAM = /^(?:lanekeeper\.|cli\.|chunk-|experimentWorker\.)/;
 const RULES = "engine/lint/rules";
 
 /** Packs into the folder and returns the tarball's path. */
@@ -32,14 +31,10 @@ export function packCli(folder) {
   mkdirSync(path.join(STAGE, RULES), { recursive: true });
   for (const file of readdirSync(path.join(ROOT, "dist")).filter((name) => PROGRAM.test(name)))
     copyFileSync(path.join(ROOT, "dist", file), path.join(STAGE, "dist", file));
-  // What V8 compiled in the build, for those who run the same Node and can't write there.
-  const filter = (file) => /compiled(?:[\\/]engine(?:-help|\.(\w+)-\1)-.*)?$/.test(file);
-  if (existsSync(path.join(ROOT, "dist/compiled")))
-    cpSync(path.join(ROOT, "dist/compiled"), path.join(STAGE, "dist/compiled"), { recursive: true, filter });
   cpSync(path.join(ROOT, "dist/webview"), path.join(STAGE, "dist/webview"), { recursive: true });
   for (const page of readdirSync(path.join(ROOT, RULES)).filter((file) => file.endsWith(".md")))
     copyFileSync(path.join(ROOT, RULES, page), path.join(STAGE, RULES, page));
-  for (const file of whole.files.filter((name) => /^(engine|[A-Z])[^*]*$/.test(name)))
+  for (const file of whole.files.filter((name) => /^(engine|extension.docs|[A-Z])[^*]*$/.test(name)))
     cpSync(path.join(ROOT, file), path.join(STAGE, file));
   const manifest = {
     name,

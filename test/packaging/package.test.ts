@@ -6,7 +6,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -59,17 +58,15 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "extension/docs/rings.md",
         "dist/lanekeeper.cjs",
         "dist/lanekeeper.mjs",
-        expect.stringMatching(/^dist.compiled.engine\.lint-/) as string,
-        expect.stringMatching(/^dist.compiled.engine-help-/) as string,
         "dist/lanekeeper.1",
         ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(
           (name) => `dist/webview/${name}`,
         ),
       ]),
     );
-    expect(files.filter((file) => /extension|\.ts$|(?:pool|lint|cluster)Worker/.test(file))).toEqual([]);
+    expect(files.filter((file) => /extension\.cjs|\.ts$|(?:pool|lint|cluster)Worker/.test(file))).toEqual([]);
     const bytes = files.reduce((sum, file) => sum + statSync(path.join(home, file)).size, 0);
-    expect(bytes).toBeLessThan(7_500_000);
+    expect(bytes).toBeLessThan(4_500_000);
   });
 
   it("helps, explains, lints and rehearses outside of this repository", () => {
@@ -92,43 +89,10 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     });
   });
 
-  describe("keeps compiled code", () => {
-    const compiled = path.join(home, "dist/compiled");
-    const keptFor = (use: string): string[] =>
-      readdirSync(compiled)
-        .filter((name) => name.includes(`-${use}-`))
-        .map((name) => path.join(compiled, name));
-
-    it("at a command's first run, and uses it from then on", () => {
-      const first = lanekeeper("schema");
-      const [file = ""] = keptFor("schema");
-      const { ino } = statSync(file);
-      expect(lanekeeper("schema")).toEqual(first);
-      expect(keptFor("schema").map((each) => statSync(each).ino)).toEqual([ino]);
-    });
-
-    it("anew if it is damaged, and without anything that the command read", () => {
-      const secret = "correct-horse-battery";
-      for (const file of keptFor("explain")) writeFileSync(file, "damaged");
-      expect(lanekeeper("explain", `serf: EventMemberJoin: ${secret} 10.1.0.4`)).toMatchObject({
-        status: 0,
-        err: "",
-      });
-      const [bytes] = keptFor("explain").map((file) => readFileSync(file));
-      expect(bytes?.length).toBeGreaterThan(1_000);
-      expect(bytes?.includes(secret)).toBe(false);
-    });
-
-    it("not for a mistyped command", () => {
-      expect(lanekeeper("lnit").status).toBe(2);
-      expect(keptFor("lnit")).toEqual([]);
-    });
-
-    it("only if it can", () => {
-      rmSync(compiled, { recursive: true });
-      writeFileSync(compiled, "no folder");
-      expect(lanekeeper("rules")).toMatchObject({ status: 0, err: "" });
-    });
+  it("writes nothing into its installation", () => {
+    const before = readdirSync(home, { recursive: true });
+    expect(lanekeeper("schema")).toMatchObject({ status: 0, err: "" });
+    expect(readdirSync(home, { recursive: true })).toEqual(before);
   });
 
   it.each(CI_SNIPPETS)("is all that the snippet for $label needs", ({ text }) => {

@@ -14,14 +14,12 @@ it.skipIf(process.env["LK_FULL"] !== "1")(
     for (const file of [
       "extension/package.json",
       "extension/dist/extension.cjs",
-      "extension/dist/extension-main.cjs",
-      "extension/dist/loadBundle.cjs",
-      "extension/dist/engine.cjs",
+      "extension/dist/tools.mjs",
       "extension/dist/poolWorker.mjs",
       "extension/dist/lintWorker.mjs",
       "extension/dist/recordingWorker.mjs",
     ])
       expect(listed).toContain(file);
-    expect(listed).not.toMatch(/node_modules|dist.compiled/);
+    expect(listed).not.toMatch(/node_modules/);
   },
 );
