@@ -5,7 +5,9 @@ import module from "node:module";
 const OLDEST_NODE = 20;
 
 if (Number.parseInt(process.versions.node) < OLDEST_NODE) {
-  process.stderr.write(`lanekeeper needs Node ${OLDEST_NODE} or newer; this is Node ${process.versions.node}.\n`);
+  process.stderr.write(
+    `lanekeeper needs Node ${OLDEST_NODE} or newer; this is Node ${process.versions.node}.\n`,
+  );
   process.exitCode = 2;
 } else {
   // Since Node 22.8. The cache is in the temporary folder; NODE_DISABLE_COMPILE_CACHE=1 turns it off.

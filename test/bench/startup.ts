@@ -22,12 +22,7 @@ if (consul !== undefined)
   compare("lint one file", ["lint", CONFIG], "consul validate", [consul, "validate", CONFIG]);
 
 /** The two take turns, so that other load on the machine slows both. */
-function compare(
-  what: string,
-  words: readonly string[],
-  peerName: string,
-  peer: readonly string[],
-): void {
+function compare(what: string, words: readonly string[], peerName: string, peer: readonly string[]): void {
   const runs = Array.from({ length: RUNS }, () => ({
     ownMs: timeOf([process.execPath, "dist/lanekeeper.cjs", ...words]),
     peerMs: timeOf(peer),
