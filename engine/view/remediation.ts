@@ -59,7 +59,9 @@ export interface StepView {
   /** ms since 1970; 0 unless done. */
   readonly verifiedAtMs: number;
   readonly why: string;
-  readonly who: string;
+  readonly instruction: string;
+  /** Who loses service by this step; "" if there is no outage. */
+  readonly outage: string;
   readonly doneWhen: string;
   readonly otherwise: string;
   readonly goBack: string;
@@ -114,6 +116,8 @@ export interface CommandsView {
   readonly where: string;
   readonly files: readonly string[];
   readonly lines: readonly string[];
+  /** Lines to run only after a check. Never copied together with `lines`. */
+  readonly afterwards?: { readonly check: string; readonly lines: readonly string[] } | undefined;
   readonly notes: readonly string[];
 }
 

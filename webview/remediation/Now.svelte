@@ -42,7 +42,7 @@
   {#if isIdle}
     <p>{t`Nothing now. Lanekeeper shows a notification when you can continue.`}</p>
   {:else if !isAlarm}
-    <p class="quiet"><Sentence text={step.who} /></p>
+    <p class="quiet"><Sentence text={step.instruction} /></p>
   {/if}
   <!-- In later steps too: such a line merges the pools again once the rules are lifted. -->
   {#if joinLines?.runbook === runbook.id && (now.step === "freeze" || joinLines.count > 0)}

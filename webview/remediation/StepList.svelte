@@ -34,7 +34,7 @@
           <dt>{t`Why`}</dt>
           <dd><Sentence text={step.why} /></dd>
           <dt>{t`Do`}</dt>
-          <dd>{step.who}</dd>
+          <dd>{step.instruction}</dd>
           <dt>{t`Done when`}</dt>
           <dd><Sentence text={step.doneWhen} /></dd>
           <dt>{t`If it fails`}</dt>

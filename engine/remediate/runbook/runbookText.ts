@@ -9,7 +9,7 @@ import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
-import type { ActionCommands, Step } from "./step.ts";
+import { currentInstruction, type ActionCommands, type Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
 /** What each kind of mix is called. */
@@ -71,12 +71,14 @@ export function stepText(
   const { current, check, alarm, steps } = board;
   if (current === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
   const at = steps.findIndex(({ step }) => step === current) + 1;
+  const outage = current.outage?.(journal);
   const row = (name: string, text: Message): string =>
     wrapped(`  ${name.padEnd(11)}`, escapeControlChars(textOf(text)), terminal);
   return `${[
     headline(t`Step ${at} of ${steps.length}: ${current.title}`, terminal),
     ...(alarm === "" ? [] : [headline(t`ALARM: ${lineText(alarm, 1_000)}`, terminal)]),
-    row(t`do`, current.who),
+    ...(outage === undefined ? [] : [row(t`OUTAGE`, outage)]),
+    row(t`do`, currentInstruction(current, board.actions)),
     row(t`done when`, current.doneWhen),
     row(t`now`, progressText(board, nowMs)),
     ...check.missing.map((each) => row(t`missing`, lineText(each, 1_000))),
@@ -88,13 +90,16 @@ export function stepText(
   ].join("\n")}\n`;
 }
 
-function plainCommands({ title, where, files, lines, notes }: ActionCommands): string[] {
+function plainCommands({ title, where, files, lines, afterwards, notes }: ActionCommands): string[] {
   return [
     "",
     t`To run: ${title}`,
     `  ${where}`,
     ...files.map(({ name }) => `  ${t`file ${name}`}`),
     ...lines.map((line) => `    ${line}`),
+    ...(afterwards === undefined
+      ? []
+      : [`  ${afterwards.check}`, ...afterwards.lines.map((line) => `    ${line}`)]),
     ...notes.map((note) => `  ${t`note: ${note}`}`),
   ];
 }
@@ -149,7 +154,7 @@ function nothingShown({ actions }: RunbookStatus): string {
     : t`There are commands for this step. They are shown when you ask for the next step.`;
 }
 
-function commandLines({ title, where, files, lines, notes }: ActionCommands): string[] {
+function commandLines({ title, where, files, lines, afterwards, notes }: ActionCommands): string[] {
   return [
     `### ${markdownSentence(title)}`,
     "",
@@ -158,6 +163,7 @@ function commandLines({ title, where, files, lines, notes }: ActionCommands): st
     ...(files.length === 0 ? [] : [t`Files: ${files.map(({ name }) => `\`${name}\``).join(", ")}.`, ""]),
     // No line of shell begins with a tilde, so none can close this fence.
     ...(lines.length === 0 ? [] : ["~~~sh", ...lines, "~~~", ""]),
+    ...(afterwards === undefined ? [] : [afterwards.check, "", "~~~sh", ...afterwards.lines, "~~~", ""]),
     ...notes.map((note) => `- ${markdownSentence(note)}`),
     ...(notes.length === 0 ? [] : [""]),
   ];
@@ -173,9 +179,11 @@ function stepLines(
   const title = `**${at}. ${textOf(step.title)}**`;
   const now = state === "current" ? t`${title}, now` : title;
   const takes = windowText(journal, step);
+  const outage = step.outage?.(journal);
   const rows = [
+    ...(outage === undefined ? [] : [t`**Outage:** ${markdownSentence(outage)}`]),
     t`Why: ${step.why}`,
-    t`Do: ${step.who}`,
+    t`Do: ${step.instruction}`,
     t`Done when: ${step.doneWhen}`,
     ...(takes === "" ? [] : [t`Takes: ${takes}`]),
     ...(state === "current" ? [t`Seen: ${markdownSentence(board.check.progress)}`] : []),

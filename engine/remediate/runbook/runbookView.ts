@@ -70,7 +70,8 @@ function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress)
     verifiedAtMs: verifiedAtMs ?? 0,
     title: textOf(step.title),
     why: textOf(step.why),
-    who: textOf(step.who),
+    instruction: textOf(step.instruction),
+    outage: textOf(step.outage?.(journal) ?? ""),
     doneWhen: textOf(step.doneWhen),
     otherwise: textOf(step.otherwise),
     goBack: textOf(step.goBack),
@@ -110,13 +111,14 @@ function actionViews({ journal, board, seen, commands }: RunbookFacts, nowMs: nu
   });
 }
 
-function commandsView({ id, title, where, files, lines, notes }: ShownCommands): CommandsView {
+function commandsView({ id, title, where, files, lines, afterwards, notes }: ShownCommands): CommandsView {
   return {
     id,
     title,
     where,
     files: files.map(({ name }) => name),
     lines,
+    afterwards,
     notes: notes.map((note) => textOf(note)),
   };
 }

@@ -43,6 +43,8 @@ export interface ActionCommands {
   readonly files: readonly RuleFile[];
   /** Lines of shell to type there. A line that begins with `#` says on whose machine the next ones are run. */
   readonly lines: readonly string[];
+  /** Lines to run only after a person has checked something. Never shown or copied in one block with `lines`. */
+  readonly afterwards?: { readonly check: string; readonly lines: readonly string[] };
   /** What to know before, and what is not known from here; one sentence each. */
   readonly notes: readonly Message[];
 }
@@ -86,9 +88,14 @@ export interface Relapse {
 export interface Step {
   readonly id: StepId;
   readonly title: Message;
+  /** The one thing to do. For the open step, show `currentInstruction` instead. */
+  readonly instruction: Message;
+  /** Who loses service once the instruction is followed. It is shown before the commands, and never folded. */
+  readonly outage?: (journal: Journal) => Message | undefined;
+  /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
+  readonly meanwhile?: Message;
+  /** The reasons. Like the three texts below, they may be folded. */
   readonly why: Message;
-  /** Who runs it, and where. */
-  readonly who: Message;
   readonly doneWhen: Message;
   readonly otherwise: Message;
   readonly goBack: Message;
@@ -124,6 +131,14 @@ export function actionKey(action: Action): string {
     default:
       return action.kind;
   }
+}
+
+/** The instruction of the open step, given the actions that are allowed now: no order comes without its commands. */
+export function currentInstruction(step: Step, actions: readonly Action[]): Message {
+  if (step.actions === undefined || actions.length > 0) return step.instruction;
+  return (
+    step.meanwhile ?? msg`Don't run anything yet. The commands of this step need a new reading of all agents.`
+  );
 }
 
 /** A check that only a person can answer. */

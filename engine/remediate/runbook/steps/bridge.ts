@@ -13,7 +13,7 @@ export const bridge: Runbook = {
     written("stopBridge", {
       title: msg`Stop the bridging agent`,
       why: msg`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
-      who: msg`On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.`,
+      instruction: msg`On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.`,
       doneWhen: msg`it is stopped and does not start by itself.`,
       otherwise: msg`If you can't stop it, block its address on every member, as in the runbook for merged pools (\`--kind=pools\`).`,
       goBack: msg`Start it again.`,

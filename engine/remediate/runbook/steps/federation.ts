@@ -17,7 +17,7 @@ function canForceLeave({ journal }: Pick<Context, "journal">): boolean {
 const restart = written("rollingRestart", {
   title: msg`Restart servers older than Consul 1.11`,
   why: msg`Only Consul 1.11 and later has \`consul force-leave -wan\`. Older servers answer \`No node found\`. They forget the others only if you delete serf/remote.snapshot while they are stopped.`,
-  who: msg`If any server is older than 1.11, do this on every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers.`,
+  instruction: msg`If any server is older than 1.11, do this on every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers.`,
   doneWhen: msg`\`consul members -wan\` on every server shows the other datacenter's servers only as left, or not at all.`,
   otherwise: msg`A server that was missed keeps the names. Repeat this step there. Never restart two servers at a time.`,
   goBack: msg`Join the WAN pools again.`,

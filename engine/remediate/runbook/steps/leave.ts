@@ -34,7 +34,7 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
     id,
     title,
     why: msg`Agents keep trying to reconnect to a failed member for one to three days. Force-leave stops that.`,
-    who: msg`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
+    instruction: msg`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
     doneWhen: msg`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
     otherwise: msg`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
     goBack: msg`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,

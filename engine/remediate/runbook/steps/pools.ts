@@ -63,7 +63,7 @@ export const raftPeers: Step = {
   id: "raftPeers",
   title: msg`Check the Raft peers`,
   why: msg`If one side's Raft still has a server of the other side, lifting the rules forms one Raft cluster again over the RPC port, although gossip stays separate.`,
-  who: msg`Run \`consul operator raft list-peers -stale\`, or \`nomad operator raft list-peers -stale\`, on every server of both sides.`,
+  instruction: msg`Run \`consul operator raft list-peers -stale\`, or \`nomad operator raft list-peers -stale\`, on every server of both sides.`,
   doneWhen: msg`no server's configuration names a server of the other side.`,
   otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft (\`--kind=raft\`). Don't block anything more.`,
   goBack: msg`Nothing was changed.`,

@@ -10,7 +10,7 @@ export const waitFailed: Step = {
   id: "waitFailed",
   title: msg`Wait until failed`,
   why: msg`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
-  who: msg`Wait, and keep reading all agents. There is nothing to run.`,
+  instruction: msg`Wait, and keep reading all agents. There is nothing to run.`,
   doneWhen: msg`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
   otherwise: msg`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
   goBack: msg`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
