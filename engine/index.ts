@@ -48,7 +48,13 @@ export type { Action } from "./remediate/runbook/step.ts";
 export type { PoolNews } from "./view/poolMirror.ts";
 export type { Playback } from "./view/playback.ts";
 export { parseFilter } from "./view/filter.ts";
-export { edgeOfFinding, isCutNext, NO_REMEDIATION } from "./view/remediation.ts";
+export {
+  edgeOfFinding,
+  forceLeaveObstacle,
+  isCutNext,
+  mergeStart,
+  NO_REMEDIATION,
+} from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
 export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isFound, roleOf, TROUBLE_NONE, troubleOf } from "./view/role.ts";

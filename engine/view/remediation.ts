@@ -8,10 +8,12 @@ import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
+  memberName,
   memberRow,
   stateOf,
   type EdgeRow,
   type FindingRow,
+  type MemberId,
   type MemberRow,
   type MemberState,
   type PoolKind,
@@ -260,6 +262,50 @@ export function saidOf(
   const before = stateOf(columns.state[id]);
   return partial === undefined || before === "failed" || before === "left" ? undefined : "unknown";
 }
+
+/**
+ * When an edge's members and the rest of the pool were first seen together, ms since 1970, and the member whose arrival
+ * showed it. Undefined if the first list had both: then the time and the cause are unknown.
+ */
+export function mergeStart(
+  { columns: { firstSeenMs }, count }: PoolView,
+  { members }: Pick<EdgeRow, "members">,
+): { readonly atMs: number; readonly member: MemberId } | undefined {
+  const onEdge = new Set(members);
+  // Rows are in the order in which members were first seen.
+  for (let id = 1; id < count; id += 1) {
+    if (onEdge.has(id) === onEdge.has(0)) continue;
+    const atMs = firstSeenMs[id] ?? 0;
+    return atMs > (firstSeenMs[0] ?? 0) ? { atMs, member: id } : undefined;
+  }
+  return undefined;
+}
+
+/** Why these members can't be force-left now; "" if they can. */
+export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[]): string {
+  const chosen = new Set(members);
+  // Isolated members still report each other as alive, so only the lists of the others count.
+  const lists = view.vantages.filter(
+    ({ member = -1, answeredAtMs, problem }) =>
+      !chosen.has(member) && answeredAtMs > 0 && problem === undefined,
+  );
+  const statesOf = (id: MemberId): MemberState[] =>
+    lists.length === 0
+      ? [stateOf(view.columns.state[id])]
+      : lists.flatMap((list) => saidOf(view, list, id) ?? []);
+  const running = members.filter((id) => statesOf(id).some((state) => !GONE.includes(state)));
+  const [first] = running;
+  if (first !== undefined)
+    return running.length === 1
+      ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
+      : t`${running.length} members are still alive. Isolate them first.`;
+  const hasServers = members.some((id) => roleOf(view, id) === "server");
+  return hasServers && view.findings.some(({ kind }) => FORBIDDING.includes(kind))
+    ? t`Force-leaving a server now can cost the quorum. Follow the runbook.`
+    : "";
+}
+
+const GONE: readonly MemberState[] = ["failed", "left", "reaped"];
 
 /** The edge that a finding is about: an unexpected one that shares a member with the finding. */
 export function edgeOfFinding({ edges }: PoolView, { members }: FindingRow): EdgeRow | undefined {

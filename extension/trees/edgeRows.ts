@@ -1,7 +1,9 @@
 /** Rows of the *Pools* tree for findings and for edges between datacenters. No VS Code here. */
 import {
+  addressOf,
   isRingView,
   memberName,
+  mergeStart,
   momentText,
   type EdgeRow,
   type FindingRow,
@@ -71,18 +73,20 @@ export function edgeItems(poolId: string, view: PoolView): TreeRow[] {
 }
 
 function edgeItem(poolId: string, view: PoolView, edge: EdgeRow): TreeRow {
-  const { from, to, plane, members, address, firstSeenMs, expected } = edge;
+  const { from, to, plane, members, firstSeenMs, expected } = edge;
   const label = `${datacenterText(from)} ↔ ${datacenterText(to)}`;
   const count = countText(members.length, "member");
   const size = `${count} · ${plane.toUpperCase()}`;
-  // The pool's first member came with the first list.
-  const isOlder = members.some((id) => view.columns.firstSeenMs[id] === view.columns.firstSeenMs[0]);
-  const moment = momentText(firstSeenMs, view.atMs);
-  const description = expected
-    ? size
-    : `${isOlder ? t`since before ${moment}` : t`since ${moment}`} · ${size}`;
-  const [first] = members;
-  const via = first === undefined ? "" : t`first seen ${memberName(view, first)} at ${address}`;
+  const start = mergeStart(view, edge);
+  const since =
+    start === undefined
+      ? t`since before ${momentText(firstSeenMs, view.atMs)}`
+      : t`since ${momentText(start.atMs, view.atMs)}`;
+  const description = expected ? size : `${since} · ${size}`;
+  const via =
+    start === undefined
+      ? t`already there when observing began`
+      : t`first seen ${memberName(view, start.member)} at ${addressOf(view, start.member)}`;
   return {
     id: `${poolId}/edge/${encodeURIComponent(edge.id)}`,
     label,

@@ -78,6 +78,11 @@ export class Lab {
     for (const host of hosts) await this.addHost(router, host);
   }
 
+  /** The name of a host's namespace. The router is the host `rt`. */
+  namespace(host: string): string {
+    return `${this.prefix}-${host}`;
+  }
+
   ip(host: string): string {
     return `10.77.${subnetOf(host)}.${10 + Number(host.slice(1))}`;
   }

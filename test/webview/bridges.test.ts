@@ -8,11 +8,18 @@ import { samplePool } from "./samplePool.ts";
 const view = samplePool(500);
 const wan = { ...view.edges[0], id: "edge/wan", plane: "wan", expected: true } as PoolView["edges"][number];
 
-it("says in one sentence who crosses, where, since when and through whom", () => {
+it("dates a merge that it saw, and names the member that showed it", () => {
+  const firstSeenMs = view.columns.firstSeenMs.slice().fill(view.atMs - 1_000, view.count - 4);
+  expect(bridgesOf({ ...view, columns: { ...view.columns, firstSeenMs } }).map(bridgeSentence)).toEqual([
+    expect.stringMatching(/ pool of dc1\. Merged since \d\d:\d\d:\d\d\. First seen: edge-\d at 10\.2\./),
+  ]);
+});
+
+it("neither dates nor blames a merge from before observing began", () => {
   const [bridge] = bridgesOf(view);
   if (bridge === undefined) throw new Error("the sample has an edge");
-  expect(bridgeSentence(bridge)).toMatch(
-    /^4 members of dc2 have been in the LAN pool of dc1 since \d\d:\d\d:\d\d\. First seen: edge-\d at 10\.2\./,
+  expect(bridgeSentence(bridge)).toBe(
+    "4 members of dc2 are in the LAN pool of dc1. Already merged when observing began.",
   );
   expect(bridge.named.map(({ name }) => name)).toEqual(["edge-1", "edge-2", "edge-3"]);
   expect(bridge).toMatchObject({ more: 1, isCutNext: true, finding: { kind: "P" } });

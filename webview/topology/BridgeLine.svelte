@@ -18,7 +18,7 @@
   }
   let { bridge, isOpen, view }: Props = $props();
 
-  const edge = $derived(bridge.edge);
+  const { edge, start } = $derived(bridge);
   const thicknessPx = $derived(
     edge.expected || bridge.isOver ? 1 : Math.min(8, 2 + Math.ceil(Math.log2(edge.members.length + 1))),
   );
@@ -29,7 +29,7 @@
     <span class={edge.expected ? "quiet" : "foreign"}
       >{edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.plane.toUpperCase()}</span
     >
-    {#if !edge.expected}<span class="quiet">{t`since ${clockText(edge.firstSeenMs)}`}</span>{/if}
+    {#if !edge.expected}<span class="quiet">{start === undefined ? t`since before observing began` : t`since ${clockText(start.atMs)}`}</span>{/if}
   </p>
   <div
     class="bridge-line"
@@ -43,7 +43,7 @@
         look="link"
         onclick={() => dashboard.openMember(id)}
       />{/each}{bridge.more > 0 ? ` ${t`and ${bridge.more} more`}` : ""}
-    {#if edge.address !== ""}<span class="quiet">{t`first seen at ${edge.address}`}</span>{/if}
+    {#if start !== undefined && start.address !== ""}<span class="quiet">{t`first seen at ${start.address}`}</span>{/if}
   </p>
   {#if bridge.finding !== undefined}
     {@const { finding } = bridge}

@@ -15,7 +15,7 @@
   caption={t`Links between datacenters`}
   heads={[t`Link`, t`Verdict`, t`Pool`, t`Members`, t`First seen`, t`Address and port`, t`Action`]}
 >
-  {#each bridges as { edge, named: members, more, finding, isRing } (edge.id)}
+  {#each bridges as { edge, named: members, more, finding, isRing, start } (edge.id)}
     <tr>
       <th scope="row">{datacenterText(edge.from)} ↔ {datacenterText(edge.to)}</th>
       <td
@@ -31,8 +31,8 @@
             onclick={() => dashboard.openMember(id)}
           />{/each}{more > 0 ? ` ${t`and ${more} more`}` : ""}</td
       >
-      <td>{clockText(edge.firstSeenMs)}</td>
-      <td>{edge.address || "–"}</td>
+      <td>{start === undefined ? t`before observing began` : clockText(start.atMs)}</td>
+      <td>{start?.address || "–"}</td>
       <td>
         {#if isRing}
           <Button

@@ -1,13 +1,13 @@
 /** Edges between datacenters, with the members that cross, and the finding that says how certain it is. Pure. */
 import { sortedByName } from "../../engine/view/nameOrder.ts";
 import { isOver } from "../../engine/view/poolStatus.ts";
-import { isCutNext } from "../../engine/view/remediation.ts";
+import { isCutNext, mergeStart } from "../../engine/view/remediation.ts";
 import { isRingView } from "../../engine/view/ring.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import {
+  addressOf,
   MEMBER_STATES,
   memberName,
-  memberRow,
   stateOf,
   type EdgeRow,
   type FindingRow,
@@ -30,8 +30,8 @@ export interface Bridge {
   /** Crossing members to name, and how many more there are. */
   readonly named: readonly { readonly id: MemberId; readonly name: string }[];
   readonly more: number;
-  /** Name of the first member that crossed; "" if it is not known. */
-  readonly first: string;
+  /** When the pools merged, and the member that showed it; undefined if that was before observing began. */
+  readonly start: { readonly atMs: number; readonly name: string; readonly address: string } | undefined;
   readonly finding: FindingRow | undefined;
   /** Whether firewall rules that cut the sides apart are the next step. */
   readonly isCutNext: boolean;
@@ -51,12 +51,16 @@ export function bridgesOf(view: PoolView): Bridge[] {
     const named = sortedByName(view, edge.members)
       .slice(0, NAMED_MAX)
       .map((id) => ({ id, name: memberName(view, id) }));
-    const first = edge.members.find((id) => memberRow(view, id).address === edge.address);
+    const start = mergeStart(view, edge);
     return {
       edge,
       named,
       more: edge.members.length - named.length,
-      first: first === undefined ? "" : memberName(view, first),
+      start: start && {
+        atMs: start.atMs,
+        name: memberName(view, start.member),
+        address: addressOf(view, start.member),
+      },
       finding,
       isRing: isRingView(view),
       isOver: finding !== undefined && isOver(view, finding),
@@ -65,25 +69,28 @@ export function bridgesOf(view: PoolView): Bridge[] {
   });
 }
 
-/** `2 members of dc2 have been in the LAN pool of dc1 since 13:58:40. First seen: web-4 at 10.2.0.4:8301.` */
+/** `2 members of dc2 are in the LAN pool of dc1. Merged since 13:58:40. First seen: web-4 at 10.2.0.4:8301.` */
 export function bridgeSentence(bridge: Bridge): string {
-  const { edge, first, finding } = bridge;
+  const { edge, start, finding } = bridge;
   if (bridge.isOver && finding !== undefined) return textOf(finding.sentence);
-  const { members, from, to, plane, firstSeenMs, address, expected } = edge;
+  const { members, from, to, plane, expected } = edge;
   const [count, other, own] = [members.length, datacenterText(to), datacenterText(from)];
-  const [pool, since] = [plane.toUpperCase(), clockText(firstSeenMs)];
+  const pool = plane.toUpperCase();
   if (expected)
     return count === 1
       ? t`1 member of ${other} is in the ${pool} pool of ${own}, as expected of servers.`
       : t`${count} members of ${other} are in the ${pool} pool of ${own}, as expected of servers.`;
   const what =
-    edge.from === edge.to
-      ? t`${countText(count, "member")} of another pool, also named ${own}, in this ${pool} pool since ${since}.`
+    from === to
+      ? t`${countText(count, "member")} of another pool, also named ${own}, in this ${pool} pool.`
       : count === 1
-        ? t`1 member of ${other} has been in the ${pool} pool of ${own} since ${since}.`
-        : t`${count} members of ${other} have been in the ${pool} pool of ${own} since ${since}.`;
-  if (address === "") return what;
-  return `${what} ${first === "" ? t`First seen at ${address}.` : t`First seen: ${first} at ${address}.`}`;
+        ? t`1 member of ${other} is in the ${pool} pool of ${own}.`
+        : t`${count} members of ${other} are in the ${pool} pool of ${own}.`;
+  if (start === undefined) return t`${what} Already merged when observing began.`;
+  const { atMs, name, address } = start;
+  return address === ""
+    ? t`${what} Merged since ${clockText(atMs)}. First seen: ${name}.`
+    : t`${what} Merged since ${clockText(atMs)}. First seen: ${name} at ${address}.`;
 }
 
 /** A datacenter without those who came with another pool of its name; or only these, with the edge on which they came. */

@@ -8,6 +8,7 @@ export interface BootOptions {
   readonly trusted?: boolean;
   readonly builtIns?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  readonly wrapper?: readonly string[];
 }
 export interface BootedServer {
   readonly port: number;

@@ -176,7 +176,7 @@ export function cleanEnvironment(extra = {}) {
 /**
  * Boots the server and waits until it listens. `options`: folder (workspace), settings (user settings), port,
  * host, vsix (a file) or extension (a folder that was built), trusted (default true), builtIns (the names of VS Code's
- * own extensions, default all), env. Resolves to { port, dataFolder, url(payload), stop() }.
+ * own extensions, default all), env, wrapper (a command that runs it). Resolves to { port, dataFolder, url(payload), stop() }.
  */
 export async function bootServer(server, options) {
   const home = await mkdtemp(path.join(tmpdir(), "lk-"));
@@ -209,7 +209,12 @@ export async function bootServer(server, options) {
     "--disable-getting-started-override",
     ...(options.trusted === false ? [] : ["--disable-workspace-trust"]),
   ];
-  const child = spawn(process.execPath, words, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  const [program, ...before] = [...(options.wrapper ?? []), process.execPath];
+  const child = spawn(program, [...before, ...words], {
+    env,
+    detached: true,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   const stop = async () => {
     await stopGroup(child);
     await rm(home, { recursive: true, force: true, maxRetries: 3 });

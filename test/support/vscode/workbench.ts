@@ -69,6 +69,15 @@ export interface WorkbenchOptions {
   readonly trusted?: boolean;
   /** The display language, as a language pack would set it; VS Code's own texts stay English. */
   readonly language?: string;
+  /** A network namespace in which server and browser both run. */
+  readonly namespace?: string;
+}
+
+/** Playwright takes only the path of a program, so the wrapper goes into a script. */
+function wrapChromium(wrapper: readonly string[], folder: string): string {
+  const script = path.join(folder, "chromium.sh");
+  writeFileSync(script, `#!/bin/sh\nexec ${wrapper.join(" ")} ${CHROMIUM} "$@"\n`, { mode: 0o755 });
+  return script;
 }
 
 export class Workbench {
@@ -91,8 +100,11 @@ export class Workbench {
     settings = {},
     trusted = true,
     language,
+    namespace,
   }: WorkbenchOptions): Promise<Workbench> {
+    const wrapper = namespace === undefined ? [] : ["ip", "netns", "exec", namespace];
     const server = await bootServer(await installServer(() => undefined), {
+      wrapper,
       ...(extension.endsWith(".vsix") ? { vsix: extension } : { extension }),
       folder,
       trusted,
@@ -100,7 +112,8 @@ export class Workbench {
       settings: { ...STILL, ...LEAN, ...(trusted ? {} : RESTRICTED), ...settings },
     });
     try {
-      const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
+      const executablePath = wrapper.length === 0 ? CHROMIUM : wrapChromium(wrapper, server.dataFolder);
+      const browser = await chromium.launch({ executablePath, args: CHROMIUM_FLAGS });
       const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
       page.setDefaultTimeout(PATIENCE_MS);
       await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
