@@ -1,6 +1,6 @@
 /** What a watched pool shows while others join it; `origins.full.test.ts` plays the same with hundreds of seeds. */
 import { expect, it } from "vitest";
-import { originSideArguments } from "../../engine/cli/input/accessArguments.ts";
+import { likelySideArguments } from "../../engine/cli/input/accessArguments.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfView } from "../../engine/remediate/firewall/roster.ts";
 import { splitMembers, type Split } from "../../engine/remediate/firewall/sides.ts";
@@ -45,7 +45,7 @@ it("commands and VS Code take both sides from the clock, and ask only for who jo
   watched.watch(10_000);
   expect(watched.sides?.either).toEqual(["late-1"]);
   const { view } = watched;
-  expect(originSideArguments(view)).toBe("--a 10.0.0.0/30,10.0.0.4 --b 10.0.0.5,10.0.0.6/31,10.0.0.8");
+  expect(likelySideArguments(view)).toBe("--a 'own-*' --b 'other-*'");
   const roster = rosterOfView(view);
   const rule = sidesOfClick(view, { kind: "finding", poolId: "p", name: view.findings[0]?.id ?? "" });
   if (rule === undefined) throw new Error("no sides");

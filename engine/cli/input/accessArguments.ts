@@ -1,11 +1,8 @@
 /** The words by which a command reaches a pool: file names and places that the user gave, never what is in the files. */
-import { formatCidr } from "../../base/address.ts";
 import { splitLogin } from "../../protocol/products/apiUrl.ts";
-import { coverAddresses } from "../../remediate/firewall/cidrs.ts";
-import { rosterOfView } from "../../remediate/firewall/roster.ts";
-import { originSides, splitMembers } from "../../remediate/firewall/sides.ts";
+import { sideArguments } from "../../diagnose/census/sides.ts";
+import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { ReadBy } from "../../remediate/runbook/journal.ts";
-import { edgeOfFinding } from "../../view/remediation.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ApiFlags } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
@@ -98,31 +95,8 @@ export function withoutLogin(url: string): string {
   return bare.ok ? bare.value.text : "";
 }
 
-// Options that name the two sides of a mix, with which other commands take them apart.
-
-/**
- * `--a 10.1.0.4,10.1.0.6 --b 10.1.0.5`, if two pools met while this one was watched; else undefined. Whoever may belong to
- * either is on neither side, so that the command asks for it.
- */
-export function originSideArguments(view: PoolView): string | undefined {
-  const { members } = rosterOfView(view);
-  const rule = originSides(members);
-  if (rule === undefined) return undefined;
-  const split = splitMembers(members, rule);
-  const [a, b] = [split.a, split.b].map((side) =>
-    coverAddresses(side.flatMap(({ ip }) => (ip === "" ? [] : [ip])))
-      .map((range) => formatCidr(range).replace(/\/(?:32|128)$/, ""))
-      .join(","),
-  );
-  return a === "" || b === "" ? undefined : `--a ${a ?? ""} --b ${b ?? ""}`;
-}
-
-/** `--a dc1 --b dc2`, if the members of exactly two datacenters share a LAN pool; else undefined. */
-export function datacenterWords(view: PoolView): string | undefined {
-  const [edge, ...others] = view.edges;
-  if (edge?.plane !== "lan" || edge.from === edge.to || others.length > 0) return undefined;
-  const isMerge = view.findings.some(
-    (finding) => ["P", "R"].includes(finding.kind) && edgeOfFinding(view, finding) === edge,
-  );
-  return isMerge ? `--a ${quoteIfNeeded(edge.from)} --b ${quoteIfNeeded(edge.to)}` : undefined;
+/** `--a 10.1.0.0/24 --b 10.2.0.0/24` for the pool's likely sides; undefined if its members show none. */
+export function likelySideArguments(view: PoolView): string | undefined {
+  const choice = likelySides(view);
+  return choice && sideArguments(choice);
 }

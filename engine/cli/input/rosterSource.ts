@@ -21,10 +21,12 @@ import {
   type RosterMember,
   type ReportedList,
 } from "../../remediate/firewall/roster.ts";
-import { assign, splitMembers, type SideRule, type SidesRule } from "../../remediate/firewall/sides.ts";
+import { parseSides, sideChoices } from "../../remediate/firewall/sideChoices.ts";
+import { sideArguments } from "../../diagnose/census/sides.ts";
+import { assign, splitMembers, type SidesRule } from "../../remediate/firewall/sides.ts";
 import { mayBeRing } from "../../diagnose/detectors/ringSystems.ts";
 import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
-import { isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { parseLane } from "../../diagnose/verdict/lane.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital, wouldMatch } from "../../diagnose/verdict/words.ts";
@@ -176,11 +178,9 @@ const HEARS_LATER =
 /** Reads each side (`dc1`, `10.1.0.0/16`, or several with commas), then the members that were assigned by name. */
 export function readSides(roster: Roster, options: SideOptions): Result<SidesRule, CommandProblem> {
   const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
-  const a = parseLane(options.a);
-  if (!a.ok) return wrong(a.error);
-  const b = parseLane(options.b);
-  if (!b.ok) return wrong(b.error);
-  let rule: SidesRule = { a: sideOf(roster, a.value), b: sideOf(roster, b.value), apart: [] };
+  const parsed = parseSides(roster, options.a, options.b);
+  if (!parsed.ok) return wrong(textOf(parsed.error));
+  let rule = parsed.value;
   for (const word of options.assign) {
     const at = word.lastIndexOf("=");
     const [name, to] = [word.slice(0, at), word.slice(at + 1)];
@@ -207,7 +207,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
   const rest = split.unassigned.length > 0 ? split.unassigned : roster.members;
   return fail({
     code: 1,
-    text: `side ${names} has no members. ${forgottenText(rest)}${rule.a.ranges.length + rule.b.ranges.length > 0 ? `${HEARS_LATER} ` : ""}${textOf(wouldMatch(rest))}`.trimEnd(),
+    text: `side ${names} has no members. ${forgottenText(rest)}${rule.a.ranges.length + rule.b.ranges.length > 0 ? `${HEARS_LATER} ` : ""}${textOf(wouldMatch(rest))} ${suggestionText(roster)}`.trimEnd(),
   });
 }
 
@@ -219,10 +219,10 @@ export function forgottenText(members: readonly RosterMember[]): string {
     : t`Gossip forgets the addresses of the dead within a minute, here of ${namesText(forgotten)}: ask a member of each side (\`force-leave --from HERE --from THERE\`), or the agent itself, which keeps them (\`force-leave --http\` or \`--rpc\`, or a file with what \`consul members\` or \`serf members\` prints). `;
 }
 
-/** Patterns of names stand for the members that they fit now. */
-function sideOf({ members }: Roster, { name, datacenters, ranges, names }: Lane): SideRule {
-  const named = members.filter((member) => isNamed(names, member.name)).map(({ id }) => id);
-  return { name, datacenters, ranges, members: named };
+/** The first pairs of sides that the census suggests, as options to copy. */
+function suggestionText(roster: Roster): string {
+  const pairs = sideChoices(roster).slice(0, 3).map(sideArguments);
+  return pairs.length === 0 ? "" : t`These sides have members: ${pairs.join("; or ")}`;
 }
 
 export async function readWhole(from: string): Promise<string> {

@@ -4,17 +4,18 @@
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
-import { joinEvidence, type SeenMember, type TextLine } from "../evidence/evidence.ts";
+import { joinEvidence, type TextLine } from "../evidence/evidence.ts";
+import { censusMember } from "../census/member.ts";
+import { sidePairs, sidesOfMerge } from "../census/sides.ts";
 import { readPaste, type Paste } from "../input/paste.ts";
 import { observers, refusals, type Note } from "../detectors/refusals.ts";
 import { mayBeRing } from "../detectors/ringSystems.ts";
 import { isMerge, type Finding } from "./finding.ts";
 import { askMembers, gapsIn, isTelling, type Gap } from "./gaps.ts";
-import { isInLane, parseLane, type Lane } from "./lane.ts";
+import { isInLane, type Lane } from "./lane.ts";
 import { findMerges } from "./findMerges.ts";
 import { byDatacenter, hasRaft, mayHide, poolsOf, type Pools } from "./pools.ts";
 import { inWords, type Confirmation } from "./steps.ts";
-import { lanesHere } from "./words.ts";
 
 /** A pasted text with its name for people, such as the file's name. */
 export interface PastedText {
@@ -84,25 +85,21 @@ export function diagnoseRead(pastes: readonly ReadText[], lanes: readonly Lane[]
   };
 }
 
-/** The sides of the first mix, if the members make up two lanes and its own members are one of these, or both. */
-function sidesOf({ pools, lanes }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
-  const [mix] = findings.filter(isMerge);
-  const all = pools.flatMap(({ present }) => present);
-  if (all.some(({ ip }) => ip === "")) return undefined;
-  const [a = "", b = "", ...others] =
-    lanes.length > 0 && lanes.every(({ allBut }) => allBut === undefined)
-      ? lanes.map(({ name }) => name)
-      : lanesHere(all);
-  const sides = [a, b].flatMap((name) => {
-    const lane = parseLane(name);
-    return lane.ok ? [all.filter((member) => isInLane(lane.value, member))] : [];
-  });
-  const [inA = [], inB = []] = sides;
-  const foreign = new Set(mix?.members.map(({ name }) => name));
-  const isForeign = (side: readonly SeenMember[]): boolean => side.every(({ name }) => foreign.has(name));
-  const isDivided = inA.length + inB.length === all.length && (isForeign(inA) || isForeign(inB));
-  if (others.length > 0 || inA.length === 0 || inB.length === 0 || !isDivided) return undefined;
-  return isForeign(inA) && !isForeign(inB) ? [b, a] : [a, b];
+/** The sides of the first merge: the two declared lanes, or else the groups of the census that fit its finding. */
+function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
+  const merge = findings.find(isMerge);
+  const members = pools.flatMap(({ present }) => present);
+  if (merge === undefined || members.some(({ ip }) => ip === "")) return undefined;
+  const named = new Set(merge.members.map(({ name }) => name));
+  const [a, b, ...others] = lanes;
+  if (a !== undefined && b !== undefined && b.allBut === undefined && others.length === 0) {
+    const [inA = [], inB = []] = [a, b].map((lane) => members.filter((member) => isInLane(lane, member)));
+    if (inA.length === 0 || inB.length === 0 || inA.length + inB.length !== members.length) return undefined;
+    return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
+  }
+  const distinct = new Map(members.map((member) => [`${member.name} ${member.ip}`, censusMember(member)]));
+  const pair = sidesOfMerge(sidePairs([...distinct.values()], evidence.raft), ({ name }) => named.has(name));
+  return pair && [pair.a.selector, pair.b.selector];
 }
 
 export type Verdict = "mix" | "problem" | "apart" | "unknown";

@@ -7,6 +7,7 @@ import {
   type SeenMember,
   type TextLine,
 } from "../../diagnose/evidence/evidence.ts";
+import { censusMember } from "../../diagnose/census/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isPartialView } from "../../view/remediation.ts";
@@ -31,6 +32,8 @@ export interface RosterMember {
   readonly rpcPort: number;
   /** Release of the agent, "" if not known. */
   readonly build: string;
+  /** How many servers a server waits for; absent if its tags don't say. */
+  readonly expect?: number;
   /** Consul Enterprise's admin partition; absent for the default one. */
   readonly partition?: string;
   /** Consul's or Nomad's node id, if the member names one. */
@@ -181,12 +184,12 @@ function reportedList(
 
 function memberOf(seen: SeenMember, id: number): RosterMember {
   const { name, ip, port, state, agent, row, origin, system, roles } = seen;
-  const { product, role, region, datacenter, wanJoinPort: wanPort, rpcPort, build } = agent;
-  const isServer = role === "server";
-  const pool = product === "nomad" ? region : (system ?? datacenter);
-  const known = { id, name, ip, port, state, datacenter: pool, isServer, wanPort, rpcPort, build };
+  const { datacenter, isServer, build, expect = 0 } = censusMember(seen);
+  const { wanJoinPort: wanPort, rpcPort } = agent;
+  const known = { id, name, ip, port, state, datacenter, isServer, wanPort, rpcPort, build };
   return {
     ...known,
+    ...(expect === 0 ? {} : { expect }),
     ...(agent.partition === "" ? {} : { partition: agent.partition }),
     ...(agent.nodeId === "" ? {} : { nodeId: agent.nodeId }),
     ...(system === undefined ? {} : { system }),

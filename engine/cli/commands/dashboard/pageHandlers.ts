@@ -3,7 +3,9 @@ import type { PoolSource } from "../../../observe/client/source.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
-import { originSideArguments, type PoolWords } from "../../input/accessArguments.ts";
+import { selectorFor } from "../../../diagnose/census/selector.ts";
+import { rosterOfView } from "../../../remediate/firewall/roster.ts";
+import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, SidesRequest } from "../../../../webview/protocol.ts";
 
@@ -16,7 +18,7 @@ export interface PageHandlersOptions {
 export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions): Handlers {
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
-    inTerminal(`unmix plan ${originSideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+    inTerminal(`unmix plan ${likelySideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
@@ -57,7 +59,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {
       const view = pool.snapshot();
-      return inTerminal(`unmix verify ${originSideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
+      return inTerminal(`unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
     },
     ...OF_ANY_POOL,
   };
@@ -88,20 +90,22 @@ const OF_ANY_POOL = {
 } satisfies Partial<Handlers>;
 
 function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
+  if (sides !== undefined && sides.a.length + sides.b.length > 0) return selectedSides(view, sides);
   const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);
-  const met = sides === undefined && edge?.from === edge?.to ? originSideArguments(view) : undefined;
-  if (met !== undefined) return met;
-  const [a, b] =
-    sides === undefined || sides.a.length + sides.b.length === 0
-      ? [edge?.from, edge?.to]
-      : [datacenterOf(view, sides.a), datacenterOf(view, sides.b)];
-  return `--a ${quoteIfNeeded(a ?? "DC")} --b ${quoteIfNeeded(b ?? "DC")}`;
+  return edge === undefined || edge.from === edge.to
+    ? (likelySideArguments(view) ?? "--a DC --b DC")
+    : `--a ${quoteIfNeeded(edge.from)} --b ${quoteIfNeeded(edge.to)}`;
 }
 
-/** The datacenter of all these members; undefined if they are in several, and then the side must be written as ranges. */
-function datacenterOf(view: PoolView, members: readonly MemberId[]): string | undefined {
-  const names = new Set(members.filter((id) => id < view.count).map((id) => memberRow(view, id).datacenter));
-  return names.size === 1 ? [...names][0] : undefined;
+/** A side in which nobody is selected stands for all the other members. */
+function selectedSides(view: PoolView, { a, b }: SidesRequest): string {
+  const { members } = rosterOfView(view);
+  const selector = (own: readonly MemberId[], other: readonly MemberId[]): string => {
+    const [chosen, excluded] = [new Set(own), new Set(other)];
+    const group = members.filter(({ id }) => (own.length > 0 ? chosen.has(id) : !excluded.has(id)));
+    return group.length === 0 ? "DC" : quoteIfNeeded(selectorFor(group, members, []));
+  };
+  return `--a ${selector(a, b)} --b ${selector(b, a)}`;
 }
 
 /** Exactly these members, whose namesakes have to stay. Undefined if a filter can't say it: it has no way to write a `"`. */

@@ -13,18 +13,15 @@ import { MergeAlarm, NamedPools, parseWebhook } from "./mergeAlarm.ts";
 import { PoolMetrics, parseMetricsPlace } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { isMerge, KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
+import { sideArguments } from "../../../diagnose/census/sides.ts";
+import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/source.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
-import {
-  datacenterWords,
-  originSideArguments,
-  PoolWords,
-  withoutLogin,
-} from "../../input/accessArguments.ts";
+import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import { eventText, findingLines, namedFinding, poolJson, poolText, verdictLines } from "../../poolOutput.ts";
 import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 
@@ -220,14 +217,14 @@ async function follow(
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
 function wayOutOf(view: PoolView, { words }: Watch): string {
-  const met = view.findings
-    .filter(isMerge)
-    .find((finding) => namedFinding(view, finding).sides !== undefined);
-  const sides = met === undefined ? datacenterWords(view) : originSideArguments(view);
-  if (sides === undefined) return "";
-  const kind = met === undefined ? "" : ` --kind ${KIND_NAMES[met.kind]}`;
+  const choice = likelySides(view);
+  if (choice === undefined) return "";
+  const merge = view.findings.find(isMerge);
+  const kind = merge !== undefined && choice.by.includes("origin") ? ` --kind ${KIND_NAMES[merge.kind]}` : "";
+  const source = words?.reading(view) ?? "--from HOST:PORT";
+  const plan = `lanekeeper unmix plan ${source} ${sideArguments(choice)}${kind} -o unmix`;
   return escapeControlChars(
-    `  Then      lanekeeper unmix plan ${words?.reading(view) ?? "--from HOST:PORT"} ${sides}${kind} -o unmix`,
+    merge === undefined ? `  If these are two pools: ${plan}` : `  Then      ${plan}`,
   );
 }
 

@@ -1,0 +1,136 @@
+/**
+ * The census of a pool: the ways in which its members fall into groups. It shows what is there and judges nothing,
+ * because only the user knows whether `blue-*` and `green-*` are meant to be one cluster. Its groups are also the
+ * sides that firewall rules and runbooks offer.
+ */
+import { addTo } from "../../base/collections.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import type { CensusMember } from "./member.ts";
+import { selectorFor } from "./selector.ts";
+import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
+
+export interface Group<Member> {
+  /** Selects these members and no others as `--a` or `--b`: `dc1`, `prod-*`, `10.1.0.0/24`, or a list of such. */
+  readonly selector: string;
+  readonly members: readonly Member[];
+  /** Whether the group could be a cluster by itself. */
+  readonly isWhole: boolean;
+}
+
+export interface Grouping<Member> {
+  /** Every trait that tells these groups apart, the strongest first. */
+  readonly by: readonly Trait[];
+  /** At least two, none of them empty; the largest first. */
+  readonly groups: readonly Group<Member>[];
+  /** Members that the trait says nothing about, such as clients in a grouping by Raft. */
+  readonly unplaced: readonly Member[];
+}
+
+/** More groups than this are a list of hosts or racks, not sides. */
+const GROUPS_MAX = 12;
+
+/** Traits that the agents report about their cluster. The others are only habits of naming and addressing. */
+const REPORTED: readonly Trait[] = ["origin", "datacenter", "raft"];
+
+interface Partition<Member> {
+  readonly by: Trait[];
+  readonly parts: ReadonlyMap<string, readonly Member[]>;
+}
+
+/** Every way to divide the members, the most telling first. Empty if nothing tells them apart. */
+export function takeCensus<Member extends CensusMember>(
+  members: readonly Member[],
+  raft: readonly { readonly peers: readonly RaftPeer[] }[] = [],
+): Grouping<Member>[] {
+  const partitions = groupKeys(members, raft)
+    .map((key) => partition(members, key))
+    .filter(({ parts }) => parts.size > 1 && parts.size <= GROUPS_MAX && !isListOfHosts(parts));
+  return mergeAgreeing(partitions)
+    .map((each) => describe(each, members))
+    .sort((a, b) => rank(b) - rank(a) || a.groups.length - b.groups.length);
+
+  function isListOfHosts(parts: Partition<Member>["parts"]): boolean {
+    return parts.size > 2 && parts.size === members.length && members.every(({ isServer }) => !isServer);
+  }
+}
+
+function partition<Member extends CensusMember>(
+  members: readonly Member[],
+  { trait, keyOf }: GroupKey,
+): Partition<Member> {
+  const parts = new Map<string, Member[]>();
+  for (const member of members) {
+    const key = keyOf(member);
+    if (key !== "") addTo(parts, key, member);
+  }
+  return { by: [trait], parts };
+}
+
+/**
+ * Partitions that agree become one, with the traits of both. Raft places only servers, so names that divide the servers
+ * in the same way also place the clients. Origin is not extended like this: a member that joined after the merge may
+ * belong to either side, whatever its name or address.
+ */
+function mergeAgreeing<Member>(partitions: readonly Partition<Member>[]): Partition<Member>[] {
+  const merged: Partition<Member>[] = [];
+  for (const next of partitions) {
+    const index = merged.findIndex(
+      (known) => includesGroups(known, next) || (!known.by.includes("origin") && includesGroups(next, known)),
+    );
+    const known = merged[index];
+    if (known === undefined) merged.push(next);
+    else {
+      const by = [...new Set([...known.by, ...next.by])];
+      merged[index] = { by, parts: includesGroups(known, next) ? known.parts : next.parts };
+    }
+  }
+  return merged;
+}
+
+/** Whether `larger` has the groups of `smaller`, perhaps with more members in them. */
+function includesGroups<Member>(larger: Partition<Member>, smaller: Partition<Member>): boolean {
+  if (larger.parts.size !== smaller.parts.size) return false;
+  const keys = new Map([...larger.parts].flatMap(([key, part]) => part.map((member) => [member, key])));
+  const matched = [...smaller.parts.values()].map((part) => {
+    const [key, ...others] = new Set(part.map((member) => keys.get(member)));
+    return others.length === 0 ? key : undefined;
+  });
+  return !matched.includes(undefined) && new Set(matched).size === matched.length;
+}
+
+function describe<Member extends CensusMember>(
+  { by, parts }: Partition<Member>,
+  all: readonly Member[],
+): Grouping<Member> {
+  const groups = [...parts.values()].map((members) => ({
+    selector: selectorFor(members, all, by),
+    members,
+    isWhole: by.includes("raft") || isWhole(members, all),
+  }));
+  const placed = new Set(groups.flatMap(({ members }) => members));
+  return {
+    by,
+    groups: groups.sort((a, b) => b.members.length - a.members.length || (a.selector < b.selector ? -1 : 1)),
+    unplaced: all.filter((member) => !placed.has(member)),
+  };
+}
+
+/** Servers that a cluster needs, where their tags don't say how many they expect. */
+const USUAL_SERVERS = 3;
+
+/** A whole group has a full set of servers, or in a ring its own ingesters. In plain Serf, any two members are a pool. */
+function isWhole(group: readonly CensusMember[], all: readonly CensusMember[]): boolean {
+  if (all.some(({ isServer }) => isServer)) {
+    const servers = group.filter(({ isServer }) => isServer);
+    return servers.some(({ expect = 0 }) => servers.length >= (expect > 0 ? expect : USUAL_SERVERS));
+  }
+  const hasIngester = ({ roles = "" }: CensusMember): boolean => roles.split(",").includes("ingester");
+  return all.some(hasIngester) ? group.some(hasIngester) : group.length > 1;
+}
+
+function rank({ by, groups }: Grouping<CensusMember>): number {
+  const reported = REPORTED.findIndex((trait) => by.includes(trait));
+  if (reported >= 0) return 100 - reported;
+  const isAllWhole = groups.every((group) => group.isWhole);
+  return (isAllWhole ? 10 : 0) + by.filter((trait) => trait !== "version").length;
+}

@@ -1,0 +1,32 @@
+/** What the census needs to know of a member, whether it comes from a live pool or from pasted text. */
+import type { SeenMember } from "../evidence/evidence.ts";
+
+/** Strings are "" where they are not known. */
+export interface CensusMember {
+  readonly name: string;
+  readonly ip: string;
+  /** For Nomad, the region. For a ring, the product. */
+  readonly datacenter: string;
+  readonly isServer: boolean;
+  /** The agent's version. */
+  readonly build: string;
+  /** How many servers a server waits for (`bootstrap_expect`). */
+  readonly expect?: number;
+  readonly nodeId?: string;
+  /** Its ring roles, such as `ingester,distributor`. */
+  readonly roles?: string;
+  readonly origin?: NonNullable<SeenMember["origin"]>;
+}
+
+/** The member with the census's fields added. */
+export function censusMember(member: SeenMember): SeenMember & CensusMember {
+  const { product, role, region, datacenter, build, nodeId } = member.agent;
+  return {
+    ...member,
+    datacenter: product === "nomad" ? region : (member.system ?? datacenter),
+    isServer: role === "server",
+    build,
+    expect: member.agent.isBootstrap ? 1 : member.agent.expect,
+    nodeId,
+  };
+}

@@ -1,0 +1,105 @@
+/** The traits that tell a pool's members apart. Each gives a member the key of its group. */
+import { networkBase } from "../../base/address.ts";
+import { UnionFind } from "../../base/collections.ts";
+import { hostOf } from "../../view/ring.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import { sidesByOrigin } from "../evidence/evidence.ts";
+import type { CensusMember } from "./member.ts";
+
+/** `origin` is the pool that a member joined first, which Serf's clock shows when two pools have merged. */
+export type Trait = "origin" | "datacenter" | "raft" | "name" | "network" | "version";
+
+export interface GroupKey {
+  readonly trait: Trait;
+  /** "" if the trait says nothing about the member. */
+  readonly keyOf: (member: CensusMember) => string;
+}
+
+/** Prefix lengths at which networks are compared, for IPv4 and IPv6, the narrowest first. */
+export const PREFIXES = [
+  [24, 64],
+  [16, 48],
+  [8, 32],
+] as const;
+
+/** The strongest first. A trait may have several keys: a name has a first and a last word. */
+export function groupKeys(
+  members: readonly CensusMember[],
+  raft: readonly { readonly peers: readonly RaftPeer[] }[],
+): GroupKey[] {
+  return [
+    byOrigin(members),
+    { trait: "datacenter", keyOf: ({ datacenter }) => datacenter },
+    byRaft(raft.map(({ peers }) => peers)),
+    ...byName(members),
+    ...PREFIXES.map((bits): GroupKey => ({ trait: "network", keyOf: ({ ip }) => networkOf(ip, bits) })),
+    { trait: "version", keyOf: ({ build }) => build.split(":", 1)[0] ?? "" },
+  ];
+}
+
+export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): string {
+  const bits = ip.includes(":") ? ipv6 : ipv4;
+  return ip === "" ? "" : `${networkBase(ip, bits)}/${bits}`;
+}
+
+function byOrigin(members: readonly CensusMember[]): GroupKey {
+  const sides = sidesByOrigin(members);
+  const [own, joined] = [new Set(sides?.own), new Set(sides?.came)];
+  return {
+    trait: "origin",
+    keyOf: (member) => (own.has(member) ? "own" : joined.has(member) ? "joined" : ""),
+  };
+}
+
+/** Raft configurations that share a server are one server set. */
+function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
+  const peers = configurations.flat();
+  const indexes = new Map(peers.map(({ address }, index) => [address, index]));
+  const sets = new UnionFind(peers.length);
+  for (const [first, ...others] of configurations)
+    for (const { address } of others)
+      sets.join(indexes.get(first?.address ?? "") ?? 0, indexes.get(address) ?? 0);
+  return {
+    trait: "raft",
+    keyOf: ({ name, nodeId, isServer }) => {
+      if (!isServer) return "";
+      const peer = peers.find(({ id }) => id === nodeId) ?? peers.find(({ node }) => node === name);
+      return peer === undefined ? "" : String(sets.find(indexes.get(peer.address) ?? 0));
+    },
+  };
+}
+
+/** Words that name a role or a product, which both sides have. */
+const ROLE_WORDS = new Set(
+  [
+    "consul nomad serf agent node host server srv svr master leader client cli worker s c n",
+    "ingester distributor compactor querier query frontend scheduler ruler store gateway index read write backend",
+  ].flatMap((words) => words.split(" ")),
+);
+
+/**
+ * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the last word
+ * (`blue1`), but clusters in an earlier one (`env1-web-2`).
+ */
+export function stemWords(name: string): string[] {
+  const words = hostOf(name)
+    .toLowerCase()
+    .split(/[^a-z\d]+/);
+  return words
+    .map((word, index) => (index === words.length - 1 ? word.replace(/\d+$/, "") : word))
+    .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !ROLE_WORDS.has(word));
+}
+
+/** Names are compared by their first and by their last word, of those words that not all members have. */
+function byName(members: readonly CensusMember[]): GroupKey[] {
+  const stems = new Map(members.map((member) => [member, stemWords(member.name)]));
+  const [first = [], ...others] = stems.values();
+  const common = first.filter((word) => others.every((stem) => stem.includes(word)));
+  // Members without a word of their own are a group too: `consul-1` beside `staging-consul-1`.
+  const wordAt = (index: number) => (member: CensusMember) =>
+    stems
+      .get(member)
+      ?.filter((word) => !common.includes(word))
+      .at(index) ?? "-";
+  return [0, -1].map((index) => ({ trait: "name", keyOf: wordAt(index) }));
+}
