@@ -69,13 +69,10 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
   };
 }
 
-/** Words that name a role or a product, which both sides have. */
-const ROLE_WORDS = new Set(
-  [
-    "consul nomad serf agent node host server srv svr master leader client cli worker s c n",
-    "ingester distributor compactor querier query frontend scheduler ruler store gateway index read write backend",
-  ].flatMap((words) => words.split(" ")),
-);
+/** Words that name a product or a role, which both sides have. */
+const AGENT_ROLE = /^(?:consul|nomad|serf|agent|node|host|server|srv|svr|master|client|cli|worker|s|c|n)$/;
+const RING_ROLE =
+  /^(?:ingester|distributor|compactor|querier|query|frontend|scheduler|ruler|store|gateway|index|read|write|backend)$/;
 
 /**
  * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the last word
@@ -87,7 +84,7 @@ export function stemWords(name: string): string[] {
     .split(/[^a-z\d]+/);
   return words
     .map((word, index) => (index === words.length - 1 ? word.replace(/\d+$/, "") : word))
-    .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !ROLE_WORDS.has(word));
+    .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !AGENT_ROLE.test(word) && !RING_ROLE.test(word));
 }
 
 /** Names are compared by their first and by their last word, of those words that not all members have. */
