@@ -68,6 +68,8 @@ export { faultText } from "./view/cluster.ts";
 export { isRingView } from "./view/ring.ts";
 
 export * from "./view/view.ts";
+export type { StoredJournal } from "./remediate/runbook/journal.ts";
+export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/publicNames.ts";
 export { clockText, durationText, momentText, sizeText } from "./view/words.ts";
 export { keysIn } from "./protocol/wire/encryption.ts";
 export type { WireAnswer, WireWish } from "./view/wireMessages.ts";

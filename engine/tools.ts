@@ -33,7 +33,12 @@ export { forceLeaveScript } from "./remediate/runbook/forceLeaveScript.ts";
 export { planIsolation } from "./remediate/runbook/isolation.ts";
 export { isolationMarkdown } from "./remediate/runbook/isolationReport.ts";
 export { hasRollbackTimer, rowsOf, rowsSoFar } from "./remediate/runbook/isolationReport.ts";
-export { JOURNAL_VERSION, openJournal } from "./remediate/runbook/journal.ts";
+export {
+  fromStoredJournal,
+  JOURNAL_VERSION,
+  openJournal,
+  toStoredJournal,
+} from "./remediate/runbook/journal.ts";
 export { listsSay } from "./remediate/runbook/isolationReport.ts";
 export { NOTHING_SEEN } from "./remediate/runbook/observation.ts";
 export { isCutStep, needsPerson, wordsThatCount } from "./remediate/runbook/runbook.ts";

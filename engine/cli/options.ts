@@ -10,6 +10,21 @@ export function formatOption(formats: readonly string[] = ["text", "json"]): Opt
   return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
 }
 
+/** An option whose value is stored as `field`, not under the name of its flag. */
+export class RenamedOption extends Option {
+  constructor(
+    private readonly field: string,
+    flags: string,
+    description: string,
+  ) {
+    super(flags, description);
+  }
+
+  override attributeName(): string {
+    return this.field;
+  }
+}
+
 export const LINT_FORMATS = ["stylish", "json", "sarif", "github", "junit"] as const;
 
 export function keyFileOption(): Option {
@@ -21,7 +36,7 @@ export function labelOption(): Option {
 }
 
 export function poolTypeOption(description = "which gossip pool uses that address"): Option {
-  return new Option("--plane <plane>", description).choices(["lan", "wan"]).default("lan");
+  return new RenamedOption("poolType", "--plane <plane>", description).choices(["lan", "wan"]).default("lan");
 }
 
 /** Options to reach a live pool, by gossip or through an API. */
@@ -108,7 +123,8 @@ function readingOptions(command: Command): Command {
       "the pool belongs to Serf agents, although its hosts have names like those of Loki, Tempo or Mimir",
     )
     .addOption(
-      new Option(
+      new RenamedOption(
+        "poolType",
         "--plane <plane>",
         "which gossip pool uses HOST:PORT, or which lists of a file to read",
       ).choices(["lan", "wan"]),

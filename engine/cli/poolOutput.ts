@@ -22,6 +22,7 @@ import {
   type PoolView,
 } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
+import { toPublicFields } from "../view/publicNames.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
@@ -51,7 +52,7 @@ export function poolJson(view: PoolView): unknown {
     pool: {
       seed: report.answeredBy,
       kind: report.kind,
-      plane: report.plane,
+      plane: report.poolType,
       encrypted: report.encrypted,
       members: report.members,
       datacenters: report.datacenters,
@@ -62,7 +63,7 @@ export function poolJson(view: PoolView): unknown {
     problems: view.problems,
     raft: view.raft ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
-    edges: view.edges.map((edge) => ({ ...edge, members: namesOf(view, edge.members) })),
+    edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),
     members: shownMembers(view).map((member) => {
       const { name, ip, port, state, tags, datacenter, versions } = member;
       const incarnation = toldIncarnation(member);

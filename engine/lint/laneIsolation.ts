@@ -53,7 +53,7 @@ export function rosterOfLanes(
     roster: {
       name: t`as configured`,
       kind: product,
-      plane: "lan",
+      poolType: "lan",
       members: placed.map(({ member }, id) => ({ ...member, id })),
       unread: [],
       bystanders: [...new Set(others)].filter((ip) => !ours.has(ip)),
@@ -99,8 +99,8 @@ function membersOf(agent: Agent, lane?: ConfigLane): Placed[] {
 
 function literalIps({ addresses }: Agent): string[] {
   const literal = addresses.filter(
-    ({ host, isName, plane }) =>
-      !isName && plane !== "wan" && !isLoopbackHost(host) && !isUnspecified(host) && !isLinkLocal(host),
+    ({ host, isName, poolType }) =>
+      !isName && poolType !== "wan" && !isLoopbackHost(host) && !isUnspecified(host) && !isLinkLocal(host),
   );
   return [...new Set(literal.map(({ host }) => host))];
 }

@@ -52,7 +52,7 @@ export interface AttachRequest {
   /** Shown name, such as "dc1 LAN". */
   readonly poolName: string;
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly environment: PoolInfo["environment"];
   /** The one address that the user named; the host may be a host name. */
   readonly seed: { readonly host: string; readonly port: number };
@@ -95,7 +95,7 @@ export interface PreflightReport {
   readonly datacenters: readonly { readonly name: string; readonly members: number }[];
   /** Guessed from the answer; the user's choice wins. */
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly encrypted: boolean;
   /** Ranges that cover the members of the answer; the user must confirm them. */
   readonly cidrs: readonly string[];

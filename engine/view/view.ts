@@ -39,7 +39,7 @@ export interface PoolInfo {
   /** Shown name, such as "dc1 LAN". */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly attach: Attach;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
@@ -125,7 +125,7 @@ export interface Accusation {
 /** A contact between two datacenters: members of one in the LAN pool of the other, or a WAN link between servers. */
 export interface EdgeRow {
   readonly id: string;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** Datacenter names of both ends: one and the same where two pools of one name have met. */
   readonly from: string;
   readonly to: string;

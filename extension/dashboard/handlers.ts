@@ -198,10 +198,10 @@ function partition(from: readonly string[], to: readonly string[]): Fault {
 /** Undefined for what its members can't do, such as recovering Raft. */
 function practiceOf(
   action: Action,
-  { id, members, plane }: RunbookCase,
+  { id, members, poolType }: RunbookCase,
   cluster: TestCluster,
 ): (() => Promise<unknown>) | undefined {
-  if (plane !== "lan") return undefined;
+  if (poolType !== "lan") return undefined;
   const namesOn = (key: SideKey): string[] =>
     members.filter(({ side }) => side === key).map(({ name }) => name);
   if (action.kind === "cut") return () => cluster.setRules(id, partition(namesOn("a"), namesOn("b")));

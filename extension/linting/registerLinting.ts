@@ -138,7 +138,7 @@ function askAddress(pool: KnownPool): Thenable<string | undefined> {
 function wordsOf(pool: KnownPool, to: string, hasKey: boolean): string[] {
   return [
     "check-join",
-    ...["--plane", pool.plane],
+    ...["--plane", pool.poolType],
     ...(pool.kind === "ring" ? ["--ring"] : []),
     ...(pool.label === "" ? [] : ["--label", pool.label]),
     ...(hasKey ? ["--key-file", "-"] : []),

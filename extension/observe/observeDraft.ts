@@ -53,7 +53,9 @@ export type ObserveStep = (
 
 /** An empty draft, or one with the values of a remembered pool. */
 export function startDraft(known: KnownPool | undefined): ObserveDraft {
-  const choice = POOL_CHOICES.find(({ kind, plane }) => kind === known?.kind && plane === known.plane);
+  const choice = POOL_CHOICES.find(
+    ({ kind, poolType }) => kind === known?.kind && poolType === known.poolType,
+  );
   const sourceKind = known?.api?.kind ?? "gossip";
   const url = known?.api?.kind === "consulHttp" ? { url: known.api.url } : {};
   return {
@@ -97,7 +99,7 @@ export function poolOf(draft: ObserveDraft): KnownPool {
   const { choice, label } = draft;
   const { host, port } = draft.source ?? { host: "", port: 0 };
   const api = apiOf(draft);
-  const place = { plane: choice.plane, host, port, label, ...(api === undefined ? {} : { api }) };
+  const place = { poolType: choice.poolType, host, port, label, ...(api === undefined ? {} : { api }) };
   const id = poolId(place);
   const known = draft.known?.id === id ? draft.known : undefined;
   return {

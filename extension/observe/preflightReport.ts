@@ -23,7 +23,7 @@ export function preflightMarkdown(pool: KnownPool, answer: PreflightAnswer): str
     [t`Answered by`, code(report.answeredBy)],
     [t`Members`, String(report.members)],
     [t`Datacenters`, datacenters === "" ? t`none reported` : datacenters],
-    [t`Looks like`, `${report.kind}, ${report.plane.toUpperCase()}`],
+    [t`Looks like`, `${report.kind}, ${report.poolType.toUpperCase()}`],
     [t`Encrypted`, report.encrypted ? t`yes` : t`no`],
     [t`IP ranges of the members`, report.cidrs.map(code).join(", ")],
     [
@@ -33,15 +33,15 @@ export function preflightMarkdown(pool: KnownPool, answer: PreflightAnswer): str
   ];
   const table = ["| | |", "| - | - |", ...rows.map(([name, value]) => `| ${name} | ${value} |`)].join("\n");
   const warnings = report.warnings.map(({ message, advice }) => `- ${plain(message)} ${plain(advice)}`);
-  const wrong = kindProblem(pool, answer.report.kind, answer.report.plane);
+  const wrong = kindProblem(pool, answer.report.kind, answer.report.poolType);
   return [title, asked, table, "", ...wrong, ...warnings, ""].join("\n");
 }
 
 /** A warning if the pool's answer does not fit the kind that we remember. */
-function kindProblem(pool: KnownPool, kind: string, plane: string): string[] {
-  if (pool.kind === kind && pool.plane === plane) return [];
+function kindProblem(pool: KnownPool, kind: string, poolType: string): string[] {
+  if (pool.kind === kind && pool.poolType === poolType) return [];
   return [
-    `- ${t`This pool is saved as ${pool.kind} ${pool.plane}, but its answer looks like ${kind} ${plane}.`}`,
+    `- ${t`This pool is saved as ${pool.kind} ${pool.poolType}, but its answer looks like ${kind} ${poolType}.`}`,
   ];
 }
 

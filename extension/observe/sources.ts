@@ -16,7 +16,7 @@ import { seedText } from "../pools/pool.ts";
 
 export interface PoolChoice {
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly label: string;
   readonly detail: string;
   /** Upstream's default gossip port. */
@@ -26,43 +26,49 @@ export interface PoolChoice {
 export const POOL_CHOICES = [
   {
     kind: "consul",
-    plane: "lan",
+    poolType: "lan",
     label: t`Consul LAN`,
     detail: t`servers and clients of one datacenter`,
     defaultPort: 8301,
   },
   {
     kind: "consul",
-    plane: "wan",
+    poolType: "wan",
     label: t`Consul WAN`,
     detail: t`servers of all datacenters`,
     defaultPort: 8302,
   },
   {
     kind: "nomad",
-    plane: "wan",
+    poolType: "wan",
     label: t`Nomad servers`,
     detail: t`servers of all regions`,
     defaultPort: 4648,
   },
-  { kind: "serf", plane: "lan", label: "Serf", detail: t`plain Serf agents, LAN timing`, defaultPort: 7946 },
   {
     kind: "serf",
-    plane: "wan",
+    poolType: "lan",
+    label: "Serf",
+    detail: t`plain Serf agents, LAN timing`,
+    defaultPort: 7946,
+  },
+  {
+    kind: "serf",
+    poolType: "wan",
     label: t`Serf, WAN profile`,
     detail: t`plain Serf agents started with -profile=wan`,
     defaultPort: 7946,
   },
   {
     kind: "memberlist",
-    plane: "lan",
+    poolType: "lan",
     label: "memberlist",
     detail: t`anything else that speaks memberlist, such as Alertmanager`,
     defaultPort: 7946,
   },
   {
     kind: "ring",
-    plane: "lan",
+    poolType: "lan",
     label: t`Loki, Tempo, or Mimir`,
     detail: t`the memberlist pool that keeps their rings, over TCP only`,
     defaultPort: 7946,
@@ -81,7 +87,7 @@ export function poolName(
   seed: { readonly host: string; readonly port: number },
 ): string {
   const own = report?.datacenters[0]?.name ?? "";
-  return `${own === "" ? seedText(seed) : own} ${choice.plane.toUpperCase()}`;
+  return `${own === "" ? seedText(seed) : own} ${choice.poolType.toUpperCase()}`;
 }
 
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";

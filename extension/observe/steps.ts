@@ -154,7 +154,7 @@ export const chooseApiPool: ObserveStep = async (frame, draft) => {
   const items = POOL_CHOICES.filter(({ kind }) => kind === "consul" || kind === "nomad").map((choice) => ({
     label: choice.label,
     detail:
-      choice.kind === "consul" && choice.plane === "wan"
+      choice.kind === "consul" && choice.poolType === "wan"
         ? t`${choice.detail}; known only to server agents`
         : choice.detail,
     choice,

@@ -55,14 +55,14 @@ export function declaredPools(setting: unknown): DeclaredPools {
 }
 
 function poolOf(entry: v.InferOutput<ReturnType<typeof declaredPool>>): KnownPool | string {
-  const { name, kind, plane, seed, apiAddress, label, cidrs, environment } = entry;
+  const { name, kind, plane: poolType, seed, apiAddress, label, cidrs, environment } = entry;
   if ((seed === undefined) === (apiAddress === undefined)) return t`set either "seed" or "apiAddress"`;
   const way = apiAddress === undefined ? "gossip" : kind === "serf" ? "serfRpc" : "consulHttp";
   const source = readSource(way, apiAddress ?? seed ?? "");
   if (!source.ok) return source.error;
   const { host, port } = source.value;
   const api = apiOf(source.value);
-  const place = { plane, host, port, label, ...(api === undefined ? {} : { api }) };
+  const place = { poolType, host, port, label, ...(api === undefined ? {} : { api }) };
   const more = environment === undefined ? {} : { environment };
   return { ...place, ...more, id: poolId(place), name, kind, confirmedCidrs: cidrs };
 }

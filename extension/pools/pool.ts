@@ -25,7 +25,7 @@ export interface KnownPool {
   readonly id: string;
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly host: string;
   readonly port: number;
   readonly label: string;
@@ -39,9 +39,9 @@ export interface KnownPool {
 type Place = Pick<KnownPool, "host" | "port" | "api">;
 
 /** Two pools with the same address, plane, label and API are the same pool. */
-export function poolId(pool: Place & Pick<KnownPool, "plane" | "label">): string {
+export function poolId(pool: Place & Pick<KnownPool, "poolType" | "label">): string {
   const way = pool.api === undefined ? "" : pool.api.kind === "serfRpc" ? "rpc/" : "api/";
-  return `${way}${pool.plane}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
+  return `${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
 }
 
 /** `host:port` or the URL, as shown. */
@@ -70,7 +70,7 @@ export function requestOfPool(
     poolId: pool.id,
     poolName: pool.name,
     kind: pool.kind,
-    plane: pool.plane,
+    poolType: pool.poolType,
     environment: pool.environment ?? "unknown",
     seed: { host: pool.host, port: pool.port },
     ...apiOf(pool, secrets),
@@ -86,9 +86,9 @@ export function requestOfPool(
 }
 
 /** What is known of a pool before its first answer. */
-export function poolInfo({ id, name, kind, plane, api, environment = "unknown" }: KnownPool): PoolInfo {
+export function poolInfo({ id, name, kind, poolType, api, environment = "unknown" }: KnownPool): PoolInfo {
   const attach = api === undefined ? "shadow" : "api";
-  return { id, name, kind, plane, environment, attach, encrypted: undefined };
+  return { id, name, kind, poolType, environment, attach, encrypted: undefined };
 }
 
 function apiOf({ api }: KnownPool, { token, tls }: AttachSecrets): Pick<AttachRequest, "api"> {

@@ -1,6 +1,9 @@
 /** All pools of this window: the attached ones, each with a worker thread, and the remembered ones. */
 import * as vscode from "vscode";
 import {
+  fromPublicFields,
+  toPublicFields,
+  type WithPublicFields,
   edgeOfFinding,
   mayBeOnePool,
   escapeControlChars,
@@ -193,7 +196,10 @@ export class Sessions implements vscode.Disposable {
 
   async remember(pool: KnownPool): Promise<void> {
     const others = this.rememberedPools().filter((known) => known.id !== pool.id);
-    await this.memento.update(KNOWN_POOLS, [pool, ...others].slice(0, POOLS_REMEMBERED_MAX));
+    await this.memento.update(
+      KNOWN_POOLS,
+      [pool, ...others].slice(0, POOLS_REMEMBERED_MAX).map(toPublicFields),
+    );
     this.listEmitter.fire();
   }
 
@@ -201,7 +207,9 @@ export class Sessions implements vscode.Disposable {
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
       KNOWN_POOLS,
-      this.rememberedPools().filter((pool) => pool.id !== id),
+      this.rememberedPools()
+        .filter((pool) => pool.id !== id)
+        .map(toPublicFields),
     );
     this.listEmitter.fire();
   }
@@ -294,7 +302,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   private rememberedPools(): readonly KnownPool[] {
-    return this.memento.get<readonly KnownPool[]>(KNOWN_POOLS, []);
+    return this.memento.get<readonly WithPublicFields<KnownPool>[]>(KNOWN_POOLS, []).map(fromPublicFields);
   }
 }
 

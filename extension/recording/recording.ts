@@ -120,7 +120,7 @@ export class RecordingInEditor {
       id,
       name: path,
       kind: "memberlist",
-      plane: "lan",
+      poolType: "lan",
       host: "",
       port: 0,
       label: "",

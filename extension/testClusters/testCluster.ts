@@ -165,7 +165,7 @@ export class TestCluster {
       id: `${spec.name}/${key}`,
       name: `${spec.name}: ${name}`,
       kind: spec.product,
-      plane: key === "wan" ? "wan" : "lan",
+      poolType: key === "wan" ? "wan" : "lan",
       host,
       port: Number(port),
       label: spec.label,

@@ -97,7 +97,7 @@ function edgeItem(poolId: string, view: PoolView, edge: EdgeRow): TreeRow {
     poolId,
     page: "topology",
     tooltip: [
-      t`${count} of ${datacenterText(to)} in the ${plane.toUpperCase()} pool of ${datacenterText(from)}`,
+      t`${count} of ${datacenterText(to)} in the ${poolType.toUpperCase()} pool of ${datacenterText(from)}`,
       via,
       expected
         ? t`Expected: servers share the WAN pool.`

@@ -81,7 +81,7 @@ async function removeRunbook(runbooks: Runbooks, { journal, board }: OpenRunbook
 async function rehearseRunbook({ reports, linting }: Services, journal: Journal): Promise<void> {
   const played = await vscode.window.withProgress(
     { location: { viewId: VIEWS.remediation }, title: t`Simulating the runbook` },
-    () => linting.rehearseUnmix(JSON.stringify(journal)),
+    async () => linting.rehearseUnmix(JSON.stringify((await loadTools()).toStoredJournal(journal))),
   );
   if (played === undefined) throw new Error(t`The runbook wasn't simulated. The log has the reason.`);
   await reports.open(t`Unmix Rehearsal`, played.markdown);

@@ -8,6 +8,7 @@ import type {
   RunbookStatus,
   IsolationRow,
   Journal,
+  StoredJournal,
   Observation,
   PoolsRead,
   RunbookCase,
@@ -28,6 +29,8 @@ interface Kept {
   readonly testCluster?: string;
   readonly journal: Journal;
 }
+
+type Stored = Omit<Kept, "journal"> & { readonly journal: StoredJournal };
 
 /** One runbook, as it was at the last check. */
 export interface OpenRunbook extends Kept {
@@ -52,7 +55,7 @@ export class Runbooks implements vscode.Disposable {
   private kept: readonly Kept[] = [];
   private opened: readonly OpenRunbook[] = [];
   /** Stored journals that this version cannot read. They stay stored: they are the record of an incident. */
-  private unread: readonly Kept[] = [];
+  private unread: readonly Stored[] = [];
   private readonly shown = new Map<string, { readonly step: string; readonly commands: ShownCommands[] }>();
   private readonly running = new Map<string, readonly IsolationRow[]>();
   private readonly changes = new vscode.EventEmitter<void>();
@@ -68,7 +71,7 @@ export class Runbooks implements vscode.Disposable {
     private readonly memento: vscode.Memento,
     private readonly sessions: Sessions,
   ) {
-    const before = memento.get<readonly Kept[]>(STATE_KEY, []);
+    const before = memento.get<readonly Stored[]>(STATE_KEY, []);
     this.resumed = before.length === 0 ? Promise.resolve() : this.resume(before).catch(() => undefined);
   }
 
@@ -139,15 +142,15 @@ export class Runbooks implements vscode.Disposable {
     this.changes.dispose();
   }
 
-  private async resume(before: readonly Kept[]): Promise<void> {
+  private async resume(before: readonly Stored[]): Promise<void> {
     // Until they are read, so that nothing is lost if that fails.
     this.unread = before;
     const machine = await loadTools();
     const now = Date.now();
-    const unread: Kept[] = [];
+    const unread: Stored[] = [];
     this.kept = before.flatMap((stored) => {
       try {
-        const { journal } = stored;
+        const journal = machine.fromStoredJournal(stored.journal);
         if (journal.version === machine.JOURNAL_VERSION) {
           const resumed = { ...stored, journal: machine.resume(machine.inTime(journal, now), now) };
           // Throws for a damaged journal, which would stop all others at every check.
@@ -223,7 +226,9 @@ export class Runbooks implements vscode.Disposable {
   private async store(kept: readonly Kept[]): Promise<void> {
     this.kept = kept;
     this.keepLooking();
-    await this.memento.update(STATE_KEY, [...kept, ...this.unread]);
+    const { toStoredJournal } = await loadTools();
+    const stored = kept.map((each) => ({ ...each, journal: toStoredJournal(each.journal) }));
+    await this.memento.update(STATE_KEY, [...stored, ...this.unread]);
   }
 
   /** Runs the timer only while there are runbooks. */

@@ -45,7 +45,7 @@ export async function verifyIsolation(
   const { isolationMarkdown, listsSay, readLists } = await loadTools();
   const { view } = session;
   const lists =
-    view && question.split && listsSay(readLists(view), question.split, view.info.plane, startedMs);
+    view && question.split && listsSay(readLists(view), question.split, view.info.poolType, startedMs);
   const isWhole = results.length === plan.rounds.length;
   await show(isolationMarkdown(results, lists), isWhole);
   return isWhole ? { results, isConfirmed } : undefined;

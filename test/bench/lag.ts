@@ -32,7 +32,7 @@ const attached = await attachGuest({
   poolId: "bench",
   poolName: "bench",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   environment: "development",
   seed: { host: `${NET}.1`, port: 7946 },
   label: "",

@@ -6,7 +6,7 @@ export const KNOWN_POOL: KnownPool = {
   id: "lan/10.1.0.1:8301",
   name: "dc1 LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   host: "10.1.0.1",
   port: 8301,
   label: "",

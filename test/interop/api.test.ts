@@ -63,11 +63,11 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
   });
 
   it("shows the WAN pool of a server, and says that a client is in none", async () => {
-    const pool = await attached(`http://${LOOPBACK}.2.1:8500`, { plane: "wan" });
+    const pool = await attached(`http://${LOOPBACK}.2.1:8500`, { poolType: "wan" });
     expect(shown(pool).map(({ name, datacenter }) => ({ name, datacenter }))).toEqual([
       { name: "srv.dc1", datacenter: "dc1" },
     ]);
-    expect(worded(await refusal(`http://${LOOPBACK}.2.2:8500`, { plane: "wan" }))).toMatchObject({
+    expect(worded(await refusal(`http://${LOOPBACK}.2.2:8500`, { poolType: "wan" }))).toMatchObject({
       kind: "notAgent",
       message: expect.stringContaining("is a client"),
     });
@@ -172,7 +172,12 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     const [out, err] = (["stdout", "stderr"] as const).map((stream) =>
       vi.spyOn(process[stream], "write").mockImplementation(write),
     );
-    const options = { http: url, tokenFile: path.join(folder, "token"), plane: "lan", once: true } as const;
+    const options = {
+      http: url,
+      tokenFile: path.join(folder, "token"),
+      poolType: "lan",
+      once: true,
+    } as const;
     const code = await observeOnePool(
       undefined,
       { ...options, cidr: [], output: "json" },
@@ -391,15 +396,19 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
 });
 
 interface HttpOptions {
-  readonly plane?: PoolType;
+  readonly poolType?: PoolType;
   readonly token?: string;
   readonly tls?: TlsIdentity;
 }
 
-function httpRequest(url: string, { plane = "lan", token, tls = {} }: HttpOptions): AttachRequest {
+function httpRequest(url: string, { poolType = "lan", token, tls = {} }: HttpOptions): AttachRequest {
   const secret = token === undefined ? {} : { token: new TextEncoder().encode(token) };
   const { hostname, port } = new URL(url);
-  return request(plane, { host: hostname, port: Number(port) }, { kind: "consulHttp", url, tls, ...secret });
+  return request(
+    poolType,
+    { host: hostname, port: Number(port) },
+    { kind: "consulHttp", url, tls, ...secret },
+  );
 }
 
 function rpcRequest(host: string, port: number, authKey: Uint8Array | undefined): AttachRequest {
@@ -407,12 +416,12 @@ function rpcRequest(host: string, port: number, authKey: Uint8Array | undefined)
   return request("lan", { host, port }, { kind: "serfRpc", ...secret });
 }
 
-function request(plane: PoolType, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
+function request(poolType: PoolType, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
   return {
     poolId: "api",
     poolName: "api",
     kind: api.kind === "consulHttp" ? "consul" : "serf",
-    plane,
+    poolType,
     environment: "development",
     seed,
     api,

@@ -44,7 +44,7 @@ describe.each([
   });
 
   it.skipIf(isSkipped)(`shows the LAN pool as the agent lists it, and ${KILLS} failures in it`, async () => {
-    const pool = await attach({ host: `${net}.1`, port: 8301, plane: "lan", key, cidrs: [`${net}.0/24`] });
+    const pool = await attach({ host: `${net}.1`, port: 8301, poolType: "lan", key, cidrs: [`${net}.0/24`] });
     pools.push(pool);
     expect(shownAsListed(pool)).toEqual(byName((await agents[0]?.members()) ?? []));
     const victims = agents.slice(-KILLS).map((agent) => ({ agent, name: agent.name }));
@@ -93,7 +93,13 @@ describe("a WAN pool with one server per datacenter", () => {
   it.skipIf(isSkipped)(
     `shows each server with its datacenter, and suspicion before failure ${kills} times`,
     async () => {
-      const pool = await attach({ host: `${net}.1`, port: 8302, plane: "wan", key, cidrs: [`${net}.0/24`] });
+      const pool = await attach({
+        host: `${net}.1`,
+        port: 8302,
+        poolType: "wan",
+        key,
+        cidrs: [`${net}.0/24`],
+      });
       pools.push(pool);
       expect(shownAsListed(pool)).toEqual(byName((await servers[0]?.members(true)) ?? []));
       expect(shown(pool).map(({ name, datacenter }) => `${name} in ${datacenter}`)).toEqual(

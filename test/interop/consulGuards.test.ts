@@ -138,7 +138,7 @@ function own(node: string): Parameters<typeof lanGuard>[0] {
 function lane(given: Partial<PoolLane>): PoolLane {
   return {
     product: "consul",
-    plane: "lan",
+    poolType: "lan",
     datacenter: "dc1",
     ranges: [],
     guests: [],

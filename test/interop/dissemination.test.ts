@@ -51,7 +51,7 @@ it.skipIf(isSkipped)(
         watcher = await attach({
           host: `${net}.1`,
           port: 7946,
-          plane: "lan",
+          poolType: "lan",
           key: undefined,
           cidrs: [`${net}.0/24`],
         });

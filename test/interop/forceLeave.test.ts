@@ -59,7 +59,7 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
     };
     const plan: LeavePlan = {
       kind: "consul",
-      plane: "lan",
+      poolType: "lan",
       partition: "",
       sets: [set, set],
       settleSeconds: 30,

@@ -16,7 +16,7 @@ async function firstReading(): Promise<Readonly<Record<string, { state: string; 
     poolId: "p",
     poolName: "p",
     kind: "serf",
-    plane: "lan",
+    poolType: "lan",
     environment: "unknown",
     label: "",
     keys: [],

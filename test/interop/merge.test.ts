@@ -46,7 +46,7 @@ describe("two plain Serf pools that one join made one", () => {
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     await watch.sees("b1");
     await watch.sees("b2");
-    expect(watch.view.edges).toMatchObject([{ plane: "lan", from: "dc1", to: "dc2", expected: false }]);
+    expect(watch.view.edges).toMatchObject([{ poolType: "lan", from: "dc1", to: "dc2", expected: false }]);
     expect(watch.events.filter(({ kind }) => kind === "mixFound")).toHaveLength(1);
     const text = await outputsOf("P-serf", [
       [a2, "members"],
@@ -57,7 +57,7 @@ describe("two plain Serf pools that one join made one", () => {
     await lists(b1, "a1");
     const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
     const places = [a1, b1].map(({ ip }) => `${ip}:7946`);
-    const once = { plane: "lan", cidr: [], once: true, output: "text" } as const;
+    const once = { poolType: "lan", cidr: [], once: true, output: "text" } as const;
     const code = await runObserve(places, once, new Promise(() => undefined));
     const shown = printed.mock.calls.join("");
     printed.mockRestore();
@@ -108,7 +108,7 @@ describe("Consul datacenters", () => {
     const watch = await lab.watch(`${LOOPBACK}.11.1`, 8302, "wan");
     await s1.command("join", "-wan", `${LOOPBACK}.12.1`);
     const edge = await eventually("the edge", () => Promise.resolve(watch.view.edges[0]));
-    expect(edge).toMatchObject({ plane: "wan", from: "dc1", to: "dc2", expected: true });
+    expect(edge).toMatchObject({ poolType: "wan", from: "dc1", to: "dc2", expected: true });
     expect(watch.view.findings.filter(({ certainty }) => certainty !== "possible")).toEqual([]);
     const text = await outputsOf("W", [
       [s1, "members", "-wan", "-detailed"],

@@ -24,8 +24,8 @@ export class Lab {
     return agent;
   }
 
-  async watch(ip: string, port: number, plane: PoolType, options: WatchOptions = {}): Promise<Watch> {
-    const watch = await Watch.attach(ip, port, plane, options);
+  async watch(ip: string, port: number, poolType: PoolType, options: WatchOptions = {}): Promise<Watch> {
+    const watch = await Watch.attach(ip, port, poolType, options);
     this.watches.push(watch);
     return watch;
   }
@@ -60,12 +60,12 @@ export class Watch {
     pool.onChange(() => this.take());
   }
 
-  static async attach(ip: string, port: number, plane: PoolType, options: WatchOptions): Promise<Watch> {
+  static async attach(ip: string, port: number, poolType: PoolType, options: WatchOptions): Promise<Watch> {
     const attached = await attachPool({
       poolId: `${ip}:${port}`,
-      poolName: `${plane} of ${ip}`,
+      poolName: `${poolType} of ${ip}`,
       kind: options.kind ?? "serf",
-      plane,
+      poolType,
       environment: "development",
       seed: { host: ip, port },
       ...(options.url === undefined ? {} : { api: { kind: "consulHttp", url: options.url, tls: {} } }),

@@ -11,18 +11,18 @@ import { eventually, type ListedMember, type RunningAgent } from "../support/age
 export interface Place {
   readonly host: string;
   readonly port: number;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly key: Uint8Array | undefined;
   /** Ranges whose members may be asked. */
   readonly cidrs: readonly string[];
 }
 
-export function attachRequest({ host, port, plane, key, cidrs }: Place): AttachRequest {
+export function attachRequest({ host, port, poolType, key, cidrs }: Place): AttachRequest {
   return {
     poolId: "test",
     poolName: "test",
     kind: "serf",
-    plane,
+    poolType,
     environment: "development",
     seed: { host, port },
     label: "",

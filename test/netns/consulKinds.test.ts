@@ -100,7 +100,7 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
     const roster = await fleetSeenBy(consul, "a1", "-wan");
     const split = splitMembers(roster.members, datacenterSides("dc1", "dc2"));
     const plan = planForceLeave(roster, split, { a: "dc1", b: "dc2" }, LEAVE_DEFAULTS);
-    expect(plan.plane).toBe("wan");
+    expect(plan.poolType).toBe("wan");
     expect(plan.sets.map(({ targets, refused }) => [targets.length, refused[0]?.reason])).toEqual([
       [0, "a1.dc1 (1.8.7) does not know force-leave -wan"],
       [0, "a1.dc1 (1.8.7) does not know force-leave -wan"],

@@ -24,7 +24,7 @@ export class ConsulLab {
   /** For `Drive`: what each agent prints, and an environment in which commands can stop and start it. */
   async driven(
     hosts: readonly string[],
-    plane: PoolType = "lan",
+    poolType: PoolType = "lan",
     more: Readonly<Record<string, string>> = {},
   ): Promise<Driven> {
     const units = new Units(this.lab, {
@@ -33,7 +33,7 @@ export class ConsulLab {
     this.units = units;
     await units.listen(hosts);
     const print = async (host: string): Promise<string[]> => {
-      const members = await this.consul(host, "members", ...(plane === "wan" ? ["-wan"] : []));
+      const members = await this.consul(host, "members", ...(poolType === "wan" ? ["-wan"] : []));
       if (members.code !== 0) return [];
       const raft =
         this.roles.get(host)?.bootstrapExpect === undefined
@@ -47,7 +47,7 @@ export class ConsulLab {
       ...more,
     });
     const member = (host: string): string =>
-      plane === "wan" ? `${host}.${this.roles.get(host)?.datacenter ?? ""}` : host;
+      poolType === "wan" ? `${host}.${this.roles.get(host)?.datacenter ?? ""}` : host;
     return { lab: this.lab, hosts, print, member, env };
   }
 

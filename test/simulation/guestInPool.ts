@@ -15,7 +15,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -14,7 +14,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

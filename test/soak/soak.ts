@@ -45,7 +45,7 @@ async function soak(
   const pool = await attach({
     host: `${NET}.1`,
     port: 7946,
-    plane: "lan",
+    poolType: "lan",
     key: undefined,
     cidrs: [`${NET}.0/24`],
   });

@@ -15,7 +15,7 @@ const INFO: PoolInfo = {
   id: "soak",
   name: "soak",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

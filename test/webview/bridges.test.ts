@@ -6,7 +6,12 @@ import { bridgeSentence, bridgesOf, hullGroups, statesOf } from "../../webview/t
 import { samplePool } from "./samplePool.ts";
 
 const view = samplePool(500);
-const wan = { ...view.edges[0], id: "edge/wan", plane: "wan", expected: true } as PoolView["edges"][number];
+const wan = {
+  ...view.edges[0],
+  id: "edge/wan",
+  poolType: "wan",
+  expected: true,
+} as PoolView["edges"][number];
 
 it("dates a merge that it saw, and names the member that showed it", () => {
   const firstSeenMs = view.columns.firstSeenMs.slice().fill(view.atMs - 1_000, view.count - 4);

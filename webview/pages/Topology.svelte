@@ -28,7 +28,7 @@
   const unexpected = $derived(bridges.filter(({ edge }) => !edge.expected));
   const blocks = $derived(gridBlocks(view));
   const areTripsKnown = $derived(view.coordinates.size > 1);
-  const isMesh = $derived(view.info.plane === "wan");
+  const isMesh = $derived(view.info.poolType === "wan");
   /** The pool's own datacenter: every edge of a LAN pool begins there. */
   const own = $derived(view.edges[0]?.from ?? blocks[0]?.datacenter ?? "");
   const summary = $derived(

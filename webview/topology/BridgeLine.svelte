@@ -27,7 +27,7 @@
 <div class="bridge" class:expected={edge.expected}>
   <p class="bridge-label">
     <span class={edge.expected ? "quiet" : "foreign"}
-      >{edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.plane.toUpperCase()}</span
+      >{edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.poolType.toUpperCase()}</span
     >
     {#if !edge.expected}<span class="quiet">{start === undefined ? t`since before observing began` : t`since ${clockText(start.atMs)}`}</span>{/if}
   </p>

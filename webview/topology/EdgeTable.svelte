@@ -23,7 +23,7 @@
             >{t`⚠ unexpected`}</span
           >{finding === undefined ? "" : `, ${CERTAINTY_LABELS[finding.certainty]}`}{/if}</td
       >
-      <td>{edge.plane.toUpperCase()}</td>
+      <td>{edge.poolType.toUpperCase()}</td>
       <td
         >{#each members as { id, name }, index (id)}{index === 0 ? "" : ", "}<Button
             label={name}

@@ -26,7 +26,7 @@
     />
     {#if !edge.expected || drawing.hulls.length <= 3}
       <text class="edge-label" x={labelX} y={labelY} text-anchor="middle">
-        {edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.plane.toUpperCase()}
+        {edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.poolType.toUpperCase()}
       </text>
     {/if}
   {/each}

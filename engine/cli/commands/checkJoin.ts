@@ -22,7 +22,7 @@ interface CheckJoinOptions {
   readonly tokenFile?: string;
   readonly toTokenFile?: string;
   readonly caFile?: string;
-  readonly plane: "lan" | "wan";
+  readonly poolType: "lan" | "wan";
   readonly ring?: boolean;
   readonly format: "text" | "json";
 }
@@ -105,13 +105,13 @@ const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
 ]);
 
 function accessOf(
-  { caFile, plane, ring }: CheckJoinOptions,
+  { caFile, poolType, ring }: CheckJoinOptions,
   own: Readonly<Record<"keyFile" | "label" | "tokenFile", string | undefined>>,
 ): JoinAccess {
   const given = Object.fromEntries(
     Object.entries({ ...own, caFile, ring }).filter(([, value]) => value !== undefined),
   );
-  return { ...given, plane, cidr: [] };
+  return { ...given, poolType, cidr: [] };
 }
 
 export function answerText({ sentence, advice }: JoinAnswer): string {

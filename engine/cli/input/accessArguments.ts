@@ -44,18 +44,24 @@ export class PoolWords {
 
   /** For commands that read the pool. */
   reading(view: PoolView): string {
-    return this.place === undefined ? joined(wordsOf(API, this.access), this.plane) : this.gossip(view);
+    return this.place === undefined ? joined(wordsOf(API, this.access), this.poolType) : this.gossip(view);
   }
 
   /** For commands that need a gossip address. */
   gossip(view: PoolView): string {
     const { place, access } = this;
     const from = place === undefined ? "HOST:PORT" : quoteIfNeeded(knowingPlace(view, place));
-    return joined("--from", from, wordsOf(GOSSIP, access), this.plane, access.ring === true ? "--ring" : "");
+    return joined(
+      "--from",
+      from,
+      wordsOf(GOSSIP, access),
+      this.poolType,
+      access.ring === true ? "--ring" : "",
+    );
   }
 
-  private get plane(): string {
-    return this.access.plane === "wan" ? "--plane wan" : "";
+  private get poolType(): string {
+    return this.access.poolType === "wan" ? "--plane wan" : "";
   }
 }
 

@@ -42,7 +42,7 @@ export interface RosterOptions extends ApiFlags {
   /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
   readonly ring?: boolean;
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
-  readonly plane?: PoolType;
+  readonly poolType?: PoolType;
 }
 
 export interface SideOptions {
@@ -85,11 +85,11 @@ export async function readRoster(options: RosterOptions): Promise<Result<RosterS
   if (!read.ok) return read;
   const evidence = read.value;
   const name = textOf(listed(sources.map(sourceName)));
-  const found = rosterOfEvidence(evidence, name, options.plane);
+  const found = rosterOfEvidence(evidence, name, options.poolType);
   if (found === undefined) {
-    const plane = options.plane === undefined ? "" : ` of the ${options.plane.toUpperCase()} pool`;
+    const poolType = options.poolType === undefined ? "" : ` of the ${options.poolType.toUpperCase()} pool`;
     return fail(
-      `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
+      `${name} has no list of members${poolType}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
     );
   }
   const kind = kindOf(found.roster, evidence, options.ring);
@@ -143,7 +143,7 @@ async function readLive(
 ): Promise<Result<RosterSource, string>> {
   const request = await attachRequest(from, {
     ...options,
-    plane: options.plane ?? "lan",
+    poolType: options.poolType ?? "lan",
     cidr: [],
   });
   if (!request.ok)

@@ -36,7 +36,7 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
     members.some(({ agent }) => agent.role === "server"),
   );
   const couldMerge = hasServers && shareRaftName(pool, own, other);
-  const isFederation = pool.plane === "wan" && !(pool.product === "nomad" && couldMerge);
+  const isFederation = pool.poolType === "wan" && !(pool.product === "nomad" && couldMerge);
   const kind = isFederation ? "W" : raft === "merged" || (couldMerge && raft !== "apart") ? "R" : "P";
   const isUnread = kind === "R" && raft !== "merged";
   const sides = pools.lanes.map((lane) => pool.members.filter((member) => isInLane(lane, member)));
@@ -48,8 +48,8 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
     ...sureness(pool, isUnread ? "likely" : "certain", [readRaft]),
     sentence:
       kind === "R" && !isUnread
-        ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.plane]} pool, and one Raft cluster has servers of both.`
-        : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.plane]} pool.`,
+        ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool, and one Raft cluster has servers of both.`
+        : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool.`,
     evidence: [
       msg`${pool.from}: ${namedAll(other.members)}`,
       ...(isUnread ? [RAFT_UNREAD_ON_A_SIDE] : []),
@@ -70,8 +70,8 @@ function mayBeConsul({ product, members }: Pool): boolean {
 }
 
 /** Whether the servers of both sides could share a Raft: those of one Consul datacenter or one Nomad region do. */
-function shareRaftName({ product, plane }: Pool, own: Side, other: Side): boolean {
-  if (product === "serf" || (product === "consul" && plane === "wan")) return false;
+function shareRaftName({ product, poolType }: Pool, own: Side, other: Side): boolean {
+  if (product === "serf" || (product === "consul" && poolType === "wan")) return false;
   const nameOf = ({ agent }: SeenMember): string => (product === "nomad" ? agent.region : agent.datacenter);
   const names = new Set(own.members.map(nameOf));
   return other.members.some((member) => names.has(nameOf(member)));
@@ -116,13 +116,13 @@ export function* lanesInLogs({ evidence, lanes }: Pools): Generator<Finding> {
   if (lanes.length < 2) return;
   for (const log of evidence.logs) {
     yield* inRaft(log, lanes);
-    for (const plane of ["lan", "wan"] as const) yield* inPool(log, lanes, plane);
+    for (const poolType of ["lan", "wan"] as const) yield* inPool(log, lanes, poolType);
   }
 }
 
-function* inPool(log: AgentLog, lanes: readonly Lane[], plane: "lan" | "wan"): Generator<Finding> {
+function* inPool(log: AgentLog, lanes: readonly Lane[], poolType: "lan" | "wan"): Generator<Finding> {
   const all = log.facts.filter(
-    (fact): fact is Sighting => "name" in fact && "ip" in fact && (fact.plane ?? "lan") === plane,
+    (fact): fact is Sighting => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
   );
   const sides = lanes
     .map((lane): LoggedSide => ({ lane, seen: all.filter((fact) => isInLane(lane, fact)) }))
@@ -132,7 +132,7 @@ function* inPool(log: AgentLog, lanes: readonly Lane[], plane: "lan" | "wan"): G
     sides.find(({ lane }) => isInLane(lane, selfOf(log))) ??
     [...sides].sort((a, b) => (a.seen[0]?.line ?? 0) - (b.seen[0]?.line ?? 0))[0];
   for (const other of sides) {
-    if (own !== undefined && other !== own) yield findingOfLog(log, own, other, plane);
+    if (own !== undefined && other !== own) yield findingOfLog(log, own, other, poolType);
   }
 }
 
@@ -140,20 +140,20 @@ function selfOf({ teller, ip }: AgentLog): Placed {
   return { name: teller, ip };
 }
 
-function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, plane: "lan" | "wan"): Finding {
+function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, poolType: "lan" | "wan"): Finding {
   const [first] = other.seen;
   const names = [...new Set(other.seen.map(({ name }) => name))];
   const last = new Map(other.seen.map(({ name, kind }) => [name, kind]));
   const isThere = [...last.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
-  const isFederation = plane === "wan";
+  const isFederation = poolType === "wan";
   const certainty = isThere ? "certain" : "likely";
   return {
     id: `mix/${isFederation ? "W" : "P"}/${[own.lane.name, other.lane.name].sort().join("/")}`,
     kind: isFederation ? "W" : "P",
     certainty,
     sentence: isThere
-      ? msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${POOL_TYPES[plane]} pool of lane ${own.lane.name}.`
-      : msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) had joined the ${POOL_TYPES[plane]} pool of lane ${own.lane.name}.`,
+      ? msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
+      : msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) had joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`,
     evidence: [
       msg`${log.from}, line ${first?.line ?? 0}: ${first?.name ?? ""} at ${first?.ip ?? ""}`,
       ...(log.product === "serf" || log.product === "ring" || isFederation ? [] : [RAFT_UNREAD]),

@@ -16,7 +16,7 @@ import { serversAtOnce } from "./serversInLogs.ts";
 
 export function* environments({ pools, lanes, evidence }: Pools): Generator<Finding> {
   if (lanes.length > 0) return;
-  const own = pools.filter(({ product, plane }) => product !== "nomad" && plane === "lan");
+  const own = pools.filter(({ product, poolType }) => product !== "nomad" && poolType === "lan");
   for (const pool of own) {
     const sides = groupsOf(pool)
       .map(([name, members]) => ({ name, members }))
@@ -36,7 +36,7 @@ export function* environments({ pools, lanes, evidence }: Pools): Generator<Find
 function* inLog(log: AgentLog): Generator<Finding> {
   if (log.product === "nomad" || namedSets(serversAtOnce(log))?.areEnvironments === true) return;
   const named = sightings(log).filter(
-    ({ name, plane }) => plane === "lan" || log.product !== "consul" || !name.includes("."),
+    ({ name, poolType }) => poolType === "lan" || log.product !== "consul" || !name.includes("."),
   );
   const firsts = [...grouped(named, ({ name }) => name).values()].flatMap((all) => all.slice(0, 1));
   const sides = [...grouped(firsts, ({ name }) => environmentOf({ name, agent: NO_FACTS }))];

@@ -14,7 +14,7 @@ function cameLater({ origin }: SeenMember): boolean {
 /** Reports a federation only if it began while the pool was watched. */
 export function* federation({ pools }: Pools): Generator<Finding> {
   for (const pool of pools) {
-    if (pool.plane !== "wan" || pool.product === "serf") continue;
+    if (pool.poolType !== "wan" || pool.product === "serf") continue;
     const isNomad = pool.product === "nomad";
     const groups = isNomad ? byRegion(pool.present) : byDatacenter(pool.present.filter(isWanSelf));
     const beginningMs = beganAtMs(pool.members) + BEGINNING_MS;

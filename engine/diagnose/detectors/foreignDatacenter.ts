@@ -10,7 +10,7 @@ import { isCutSafe, stateBetween } from "./raftState.ts";
 /** One finding for each foreign datacenter of each LAN list. */
 export function* foreignDatacenter(pools: Pools): Generator<Finding> {
   for (const pool of pools.pools) {
-    if (pool.plane !== "lan" || pool.product === "nomad") continue;
+    if (pool.poolType !== "lan" || pool.product === "nomad") continue;
     const groups = byDatacenter(pool.members.filter((member) => counts(pool, member)));
     if (groups.size < 2) continue;
     // A plain Serf agent that is in both pools lists the members of both. `plainMember` reports it as a bridge.

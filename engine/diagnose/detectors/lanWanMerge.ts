@@ -74,20 +74,20 @@ function pairFinding(pool: Pool, datacenter: string, pairs: readonly Pair[]): Fi
 
 /** WAN names in a LAN pool, or LAN names in a WAN pool, if the server's other name is not in the same list. */
 function* strayNames(pool: Pool, told: ReadonlySet<string>): Generator<Finding> {
-  const isStray = pool.plane === "wan" ? isLanSelf : isWanSelf;
+  const isStray = pool.poolType === "wan" ? isLanSelf : isWanSelf;
   const strays = pool.present.filter(isStray);
   if (strays.length === 0) return;
   const own = ownDatacenter(pool, byDatacenter(pool.present.filter((member) => !isStray(member))));
   for (const [datacenter, members] of byDatacenter(strays)) {
     if (told.has(datacenter) || own === "") continue;
-    if (pool.plane === "wan" && datacenter !== own) yield lanNamesInWan(pool, own, datacenter, members);
+    if (pool.poolType === "wan" && datacenter !== own) yield lanNamesInWan(pool, own, datacenter, members);
     else if (datacenter === own) yield strayFinding(pool, datacenter, members);
     else if (!pool.isLoose) yield wanNamesInLan(pool, own, datacenter, members);
   }
 }
 
 function strayFinding(pool: Pool, datacenter: string, members: readonly SeenMember[]): Finding {
-  const [found, place] = [POOL_TYPES[pool.plane === "wan" ? "lan" : "wan"], POOL_TYPES[pool.plane]];
+  const [found, place] = [POOL_TYPES[pool.poolType === "wan" ? "lan" : "wan"], POOL_TYPES[pool.poolType]];
   return lanWanFinding(datacenter, "likely", {
     sentence: msg`The LAN and WAN pools of ${datacenter} have merged: ${found} names of its servers are in the ${place} pool.`,
     evidence: [msg`${pool.from}: ${namedAll(members)}`],
@@ -208,13 +208,13 @@ function wanNameInLan(log: AgentLog): Finding | undefined {
     (fact) =>
       fact.kind === "refusedHere" &&
       fact.refusal === "conflictingId" &&
-      fact.plane === "lan" &&
+      fact.poolType === "lan" &&
       nodeOfWanName(fact.member, first.datacenter) !== undefined,
   );
   const joinedWanPort = log.facts.find(
     (fact) =>
       fact.kind === "joinStarted" &&
-      fact.plane === "lan" &&
+      fact.poolType === "lan" &&
       fact.addresses.some((address) => address.endsWith(":8302")),
   );
   return {
@@ -235,8 +235,8 @@ function wanNameInLan(log: AgentLog): Finding | undefined {
   };
 }
 
-function sightings({ facts }: AgentLog, plane: "lan" | "wan"): Sighting[] {
-  return facts.flatMap((fact) => (fact.plane === plane && isSighting(fact) ? [fact] : []));
+function sightings({ facts }: AgentLog, poolType: "lan" | "wan"): Sighting[] {
+  return facts.flatMap((fact) => (fact.poolType === poolType && isSighting(fact) ? [fact] : []));
 }
 
 function isSighting(fact: LogFact): fact is Extract<LogFact, { readonly name: string; readonly ip: string }> {
@@ -251,7 +251,7 @@ function unique(found: readonly Sighting[]): string[] {
 
 export function* clientInWan({ pools }: Pools): Generator<Finding> {
   for (const pool of pools) {
-    if (pool.plane !== "wan" || pool.product !== "consul") continue;
+    if (pool.poolType !== "wan" || pool.product !== "consul") continue;
     const clients = pool.present.filter(({ agent }) => agent.role === "client");
     for (const [datacenter, members] of byDatacenter(clients)) {
       yield {

@@ -33,7 +33,10 @@ function areOnlyClients({ product }: Pool, own: readonly SeenMember[], came: rea
 /** A datacenter's own members come from another pool too, when its LAN and WAN pools merge: `mingle` reports that. */
 function withoutOtherPoolType(pool: Pool): Pool {
   if (pool.product !== "consul") return pool;
-  return { ...pool, present: pool.present.filter((member) => isWanSelf(member) === (pool.plane === "wan")) };
+  return {
+    ...pool,
+    present: pool.present.filter((member) => isWanSelf(member) === (pool.poolType === "wan")),
+  };
 }
 
 /** Members that never joined this pool came with one that did: it was in a pool with them, or has just met them. */

@@ -22,7 +22,7 @@ export function* oneSidedMerges(pools: Pools): Generator<Finding> {
 /** Compares members that were asked directly. Makes one finding per pool, however many pairs show it. */
 function* asked({ evidence, pools }: Pools): Generator<Finding> {
   const [pool] = pools;
-  const lagging = LAGGING_MS_MAX[pool?.plane ?? "wan"];
+  const lagging = LAGGING_MS_MAX[pool?.poolType ?? "wan"];
   const pairs = evidence.oneSided.filter(({ forMs }) => forMs >= lagging);
   const [first] = pairs;
   if (pool === undefined || first === undefined) return;
@@ -77,7 +77,7 @@ function sidesOf(
   lister: Pool,
   other: Pool,
 ): { readonly shared: SeenMember[]; readonly unlisted: SeenMember[] } | undefined {
-  if (lister.plane !== other.plane || !isWhole(lister) || !isWhole(other)) return undefined;
+  if (lister.poolType !== other.poolType || !isWhole(lister) || !isWhole(other)) return undefined;
   // One agent's lists are of two times.
   if (lister.teller !== "" && lister.teller === other.teller) return undefined;
   if (lister.product !== other.product || plainMembersOf(lister).length > 0) return undefined;

@@ -33,7 +33,7 @@ function findingOf(pool: Pool, strangers: readonly SeenMember[]): Finding {
   const datacenters = [
     ...byDatacenter(pool.present.filter(({ agent }) => agent.product === pool.product)).keys(),
   ];
-  const isBridge = pool.product === "consul" && pool.plane === "lan" && datacenters.length > 1;
+  const isBridge = pool.product === "consul" && pool.poolType === "lan" && datacenters.length > 1;
 
   return {
     id: `mix/B/${datacenters.sort().join("/")}`,

@@ -94,7 +94,7 @@ function waveIn(log: AgentLog): LogWave | undefined {
 export function sightings({ facts, product }: AgentLog): Joined[] {
   const seen = facts.filter(
     (fact): fact is Joined =>
-      ["memberJoined", "memberFailed", "memberLeft"].includes(fact.kind) && fact.plane !== "wan",
+      ["memberJoined", "memberFailed", "memberLeft"].includes(fact.kind) && fact.poolType !== "wan",
   );
   const isBare = ({ name }: Joined): boolean => !name.includes(".");
   if (product === "nomad") return seen.filter(({ name }) => regionOf(name) === regionOf(seen[0]?.name ?? ""));

@@ -116,8 +116,8 @@ function isLeaderLost(log: AgentLog): boolean {
   const lost = of(log, "leaderUntracked");
   const lastingMs = (lost.at(-1)?.atMs ?? 0) - (lost[0]?.atMs ?? 0);
   const hasLost = log.facts.some(
-    ({ kind, line, plane }) =>
-      (kind === "memberFailed" || kind === "memberLeft") && plane !== "wan" && line < (lost[0]?.line ?? 0),
+    ({ kind, line, poolType }) =>
+      (kind === "memberFailed" || kind === "memberLeft") && poolType !== "wan" && line < (lost[0]?.line ?? 0),
   );
   return lastingMs > LOOKING_MS_MAX && !hasLost;
 }
@@ -136,7 +136,7 @@ function hasGone({ facts }: AgentLog, ip: string): boolean {
   const until = facts.findIndex(({ kind }) => kind === "leaderUntracked");
   const last = facts
     .slice(0, until)
-    .filter((fact) => "ip" in fact && fact.ip === ip && fact.plane !== "wan")
+    .filter((fact) => "ip" in fact && fact.ip === ip && fact.poolType !== "wan")
     .at(-1);
   return last !== undefined && last.kind !== "memberJoined" && last.kind !== "serverSeen";
 }
@@ -177,7 +177,7 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Finding> {
 /** At least three members failed, and there is no leader: an outage, or a cut through merged Rafts. */
 function quorumLost(log: AgentLog): Finding | undefined {
   const [lost] = of(log, "quorumLost");
-  const failed = of(log, "memberFailed").filter(({ plane }) => plane !== "wan");
+  const failed = of(log, "memberFailed").filter(({ poolType }) => poolType !== "wan");
   if (lost === undefined || failed.length < 3) return undefined;
   return {
     ...raftFinding(log, "possible", lost),

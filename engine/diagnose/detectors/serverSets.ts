@@ -131,7 +131,7 @@ function arrivedTogether(pool: Pool, servers: readonly SeenMember[]): Signal | u
 
 /** An older list lacks a whole set of servers and their clients. Servers alone may just replace the old ones. */
 function cameSince(older: Pool, pool: Pool, servers: readonly SeenMember[]): Signal | undefined {
-  if (older === pool || older.plane !== pool.plane || older.isPartial || older.present.length === 0)
+  if (older === pool || older.poolType !== pool.poolType || older.isPartial || older.present.length === 0)
     return undefined;
   const placeOf = ({ name, ip }: SeenMember): string => `${name} ${ip}`;
   const [before, now] = [new Set(older.members.map(placeOf)), new Set(pool.present.map(placeOf))];

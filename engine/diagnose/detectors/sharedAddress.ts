@@ -80,7 +80,7 @@ function nowhere(names: Message, count: number, ip: string): Message {
 function* inLog({ from, facts }: AgentLog): Generator<Finding> {
   const names = new Map<string, Set<string>>();
   for (const fact of facts) {
-    if (!("name" in fact && "ip" in fact) || fact.plane === "wan") continue;
+    if (!("name" in fact && "ip" in fact) || fact.poolType === "wan") continue;
     if (!NO_ADDRESS.includes(fact.ip) && !DOCKER.test(fact.ip)) continue;
     // Servers of Consul join the WAN pool as `node.dc`, from the same address.
     names.set(fact.ip, (names.get(fact.ip) ?? new Set()).add(fact.name.split(".", 1)[0] ?? ""));

@@ -88,7 +88,7 @@ export function* arrivals({ pools, evidence }: Pools): Generator<Finding> {
   for (const pool of pools) {
     // Members of a ring show when they started, which says more than their network.
     if (pool.ring !== undefined && pool.present.some(({ origin }) => origin !== undefined)) continue;
-    if (pool.product === "serf" && pool.plane === "lan") yield* inPool(pool);
+    if (pool.product === "serf" && pool.poolType === "lan") yield* inPool(pool);
   }
   for (const log of evidence.logs) {
     const finding = log.product === "serf" ? poolCame(log) : undefined;

@@ -43,7 +43,7 @@ export interface MemberList {
   /** Name of the agent whose list it is, "" when not known. */
   readonly teller: string;
   /** As the command or the port says. The members' names can overrule it. */
-  readonly plane: PoolType | undefined;
+  readonly poolType: PoolType | undefined;
   /** Filtered or cut off: there may be members that it does not list. */
   readonly isPartial: boolean;
   /** Rows without a header or a command: the lists of several agents may follow each other in it. */
@@ -100,7 +100,7 @@ export interface Return {
 /** How many members an agent counts in a pool, whoever may read their names. */
 export interface MemberCount {
   readonly from: string;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly members: number;
   /** No agent's count: so many Alertmanagers run or are configured as peers. */
   readonly isDeployed?: true;

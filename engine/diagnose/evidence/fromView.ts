@@ -41,7 +41,7 @@ export class ViewReader {
     return {
       from: view.info.name,
       teller: "",
-      plane: view.info.plane,
+      poolType: view.info.poolType,
       isPartial: false,
       isLoose: false,
       ...(isRingView(view) ? { ring: "members" } : {}),

@@ -21,7 +21,7 @@ interface At {
   /** ms since 1970, or since the beginning of its year or day if the line has no more; undefined without a time. */
   readonly atMs: number | undefined;
   /** LAN or WAN pool, if the line says so. */
-  readonly plane: PoolType | undefined;
+  readonly poolType: PoolType | undefined;
 }
 
 export type LogFact = At &

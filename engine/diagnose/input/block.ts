@@ -7,7 +7,7 @@ import type { PoolType, RaftPeer } from "../../view/view.ts";
 export interface Command {
   /** Host of the shell prompt or of `-http-addr`, "" when not seen. */
   readonly host: string;
-  readonly plane: PoolType | undefined;
+  readonly poolType: PoolType | undefined;
   /** Its output is a list of members. */
   readonly isMembers: boolean;
   /** Its output was filtered. */
@@ -16,7 +16,7 @@ export interface Command {
   readonly columns?: readonly string[];
 }
 
-export const NO_COMMAND: Command = { host: "", plane: undefined, isMembers: false, isPartial: false };
+export const NO_COMMAND: Command = { host: "", poolType: undefined, isMembers: false, isPartial: false };
 
 /** Which table a row is of: members with types or with tags, Nomad's servers, or Raft's peers. */
 export type TableForm = "types" | "tags" | "nomad" | "raft";

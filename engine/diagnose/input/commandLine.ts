@@ -57,7 +57,7 @@ export function readCommand(
     command: {
       ...(isMembers && columns.length > 1 ? { columns } : {}),
       host: host?.[1] ?? host?.[2] ?? elsewhere ?? prompt?.host ?? "",
-      plane: isWan ? "wan" : isMembers && program !== "serf" ? "lan" : undefined,
+      poolType: isWan ? "wan" : isMembers && program !== "serf" ? "lan" : undefined,
       isMembers,
       isPartial:
         (isMembers && FILTER.test(words.replace(JQ, "jq"))) ||

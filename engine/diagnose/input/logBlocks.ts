@@ -77,7 +77,7 @@ function toldBy(parsed: LogLine, lines: readonly string[], at: number, next: num
   if (fact?.kind === "joinFailed")
     return {
       ...told,
-      facts: eachFailure(said, fact).map((one) => placed(one, at + 1, parsed.atMs, parsed.plane)),
+      facts: eachFailure(said, fact).map((one) => placed(one, at + 1, parsed.atMs, parsed.poolType)),
     };
   if (fact !== undefined) return told;
   const added = isEndless ? undefined : NOMAD_ADDS.exec(text)?.[1];
@@ -87,20 +87,20 @@ function toldBy(parsed: LogLine, lines: readonly string[], at: number, next: num
 }
 
 function toldOf(
-  { host, product, text, atMs, plane }: LogLine,
+  { host, product, text, atMs, poolType }: LogLine,
   fact: BareFact | undefined,
   lines: readonly string[],
   at: number,
 ): Told {
   const own = OWN_ADDRESS.exec(text);
   // Addresses to join and those of other datacenters are no members, and the last word of a cut line is no name.
-  const said = fact !== undefined || plane === "wan" || /[Jj]oin\b|discover|\bDC\b/.test(text) ? "" : text;
+  const said = fact !== undefined || poolType === "wan" || /[Jj]oin\b|discover|\bDC\b/.test(text) ? "" : text;
   const mentioned = (said.endsWith("…") ? said.slice(0, said.lastIndexOf(" ")) : said).matchAll(MENTION);
   return {
     host,
     product: fact?.kind === "serverSeen" && product === "serf" ? "consul" : product,
     program: product === "serf" || product === "ring" ? programIn(lines[at] ?? "") : "serf",
-    facts: fact === undefined ? [] : [placed(fact, at + 1, atMs, plane)],
+    facts: fact === undefined ? [] : [placed(fact, at + 1, atMs, poolType)],
     ip: own?.[1] ?? own?.[2] ?? "",
     self: OWN_NAME.exec(text)?.[1] ?? "",
     isUnread: false,
@@ -216,8 +216,13 @@ function failedJoins(
   });
 }
 
-function placed(fact: BareFact, line: number, atMs: number | undefined, plane: LogFact["plane"]): LogFact {
-  return { ...fact, line, atMs, plane: fact.plane ?? plane };
+function placed(
+  fact: BareFact,
+  line: number,
+  atMs: number | undefined,
+  poolType: LogFact["poolType"],
+): LogFact {
+  return { ...fact, line, atMs, poolType: fact.poolType ?? poolType };
 }
 
 /** Viewers may show the newest line first. */

@@ -5,7 +5,7 @@ import type { LogFact, Refusal } from "../evidence/logFact.ts";
 /** A fact without its place; distributes over the union. */
 export type BareFact = LogFact extends infer Fact
   ? Fact extends LogFact
-    ? Omit<Fact, "line" | "atMs" | "plane"> & { readonly plane?: PoolType }
+    ? Omit<Fact, "line" | "atMs" | "poolType"> & { readonly poolType?: PoolType }
     : never
   : never;
 
@@ -36,12 +36,12 @@ const READERS: readonly Reader[] = [
   ],
   [
     /\((LAN|WAN)\) joining: (?:\w+=)?\[(.*?)\]/,
-    ([pool = "", list = ""]) => ({ kind: "joinStarted", addresses: words(list), plane: poolTypeOf(pool) }),
+    ([pool = "", list = ""]) => ({ kind: "joinStarted", addresses: words(list), poolType: poolTypeOf(pool) }),
   ],
   [/\bjoining: \[(.*?)\] replay/, ([list = ""]) => ({ kind: "joinStarted", addresses: words(list) })],
   [
     /\((LAN|WAN)\) joined: number_of_nodes=[1-9]|cluster=(LAN|WAN) num_agents=[1-9]/,
-    ([pool = "", other = ""]) => ({ kind: "joinSucceeded", plane: poolTypeOf(pool || other) }),
+    ([pool = "", other = ""]) => ({ kind: "joinSucceeded", poolType: poolTypeOf(pool || other) }),
   ],
   [
     /^agent: joined: [1-9]\d* nodes|Successfully joined cluster by contacting [1-9]/,
@@ -53,7 +53,7 @@ const READERS: readonly Reader[] = [
   ],
   [
     /\(WAN\) couldn't join: .*(Must be a server to join WAN cluster)/,
-    ([text = ""]) => ({ kind: "joinFailed", address: "", refusal: "notWanMember", text, plane: "wan" }),
+    ([text = ""]) => ({ kind: "joinFailed", address: "", refusal: "notWanMember", text, poolType: "wan" }),
   ],
   [
     /Failed push\/pull merge: (.*) from=(\S+)$/,
@@ -148,12 +148,24 @@ const READERS: readonly Reader[] = [
   ],
   [
     /[aA]dding (?:LAN |(?=.*Addr: tcp\/))server:? (?:server=")?(\S+) \(Addr: (?:tcp\/)?(\S+):\d+\) \(DC: ([^\s)]+)\)/,
-    ([name = "", ip = "", datacenter = ""]) => ({ kind: "serverSeen", name, ip, datacenter, plane: "lan" }),
+    ([name = "", ip = "", datacenter = ""]) => ({
+      kind: "serverSeen",
+      name,
+      ip,
+      datacenter,
+      poolType: "lan",
+    }),
   ],
   [
     // Consul before 0.7 says the same of the WAN pool, where a server is called `node.dc`.
     /^consul: adding server (?!\S+\.(\S+) \(Addr: \S+ \(DC: \1\))(\S+) \(Addr: (?!tcp\/)(\S+):\d+\) \(DC: ([^\s)]+)\)/,
-    ([, name = "", ip = "", datacenter = ""]) => ({ kind: "serverSeen", name, ip, datacenter, plane: "lan" }),
+    ([, name = "", ip = "", datacenter = ""]) => ({
+      kind: "serverSeen",
+      name,
+      ip,
+      datacenter,
+      poolType: "lan",
+    }),
   ],
   [
     /Raft has a leader but other tracking of the node .*: leader=(\S+)/,

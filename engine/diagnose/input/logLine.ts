@@ -16,7 +16,7 @@ export interface LogLine {
   /** From the logger's name too. Nomad's loggers for clients, workers and HTTP do not tell it from Consul. */
   readonly product: AgentLog["product"];
   /** From the logger's name, such as `…serf.lan`. */
-  readonly plane: PoolType | undefined;
+  readonly poolType: PoolType | undefined;
   /** As written, `INFO` or `WARN`; "" where the line has none. */
   readonly level: string;
   /** The logger, such as `agent.server.memberlist.lan`; "" in the format without one. */
@@ -59,8 +59,8 @@ export function readLogLines(whole: string, hostColumn?: number): readonly LogLi
   const [one] = read;
   if (one === undefined || read.length > 1 || one.atMs !== undefined) return read;
   // The time and the logger may stand in fields of their own.
-  const { atMs, logger, product, plane } = readAnyForm(whole);
-  return [{ ...one, atMs, ...(one.logger === "" && logger !== "" ? { logger, product, plane } : {}) }];
+  const { atMs, logger, product, poolType } = readAnyForm(whole);
+  return [{ ...one, atMs, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
 }
 
 const LOGGER = /\b(?:agent|nomad)(?:\.[\w-]+)+/;
@@ -81,7 +81,7 @@ export function readAnyForm(whole: string): LogLine {
     host,
     atMs: timeIn(time) ?? timeIn(line),
     product,
-    plane: poolTypeOf(logger),
+    poolType: poolTypeOf(logger),
     logger,
     text: plain,
   };
@@ -97,7 +97,7 @@ function readNew(line: string): LogLine | undefined {
     ...NO_LINE,
     atMs: isoMs(time),
     product: logger === "" ? productSaid(text) : productOf(logger),
-    plane: poolTypeOf(logger),
+    poolType: poolTypeOf(logger),
     level,
     logger,
     text,
@@ -118,7 +118,7 @@ function readUndated(line: string): LogLine | undefined {
   if (match === null) return undefined;
   const [, level = "", logger = "", text = ""] = match;
   const product = logger === "" ? productSaid(text) : productOf(logger);
-  return { ...NO_LINE, product, plane: poolTypeOf(logger), level, logger, text };
+  return { ...NO_LINE, product, poolType: poolTypeOf(logger), level, logger, text };
 }
 
 /** A logger of Consul or Nomad, or a library inside of them, behind a level in any spelling or without one. */
@@ -154,7 +154,7 @@ function readLoose(line: string): LogLine | undefined {
     ...NO_LINE,
     atMs: timeIn(before),
     product: logger === "" ? productSaid(text) : productOf(logger),
-    plane: poolTypeOf(logger),
+    poolType: poolTypeOf(logger),
     level: (found["level"] ?? "").toUpperCase().replace(/ING$/, ""),
     logger,
     text,
@@ -177,7 +177,7 @@ function readJsonLine(line: string): LogLine | undefined {
     ...NO_LINE,
     atMs: isoMs(asText(field(record, "@timestamp")) ?? ""),
     product: productOf(logger),
-    plane: poolTypeOf(logger),
+    poolType: poolTypeOf(logger),
     level: (asText(field(record, "@level")) ?? "").toUpperCase(),
     logger,
     text: fields.length === 0 ? message : `${message}: ${fields.join(" ")}`,
@@ -226,7 +226,7 @@ function readLogfmt(line: string): LogLine | undefined {
     ...NO_LINE,
     atMs: timeIn(values.get("ts") ?? values.get("time") ?? "") ?? timeIn(line),
     product: logger === "" ? (isRing ? "ring" : "serf") : productOf(logger),
-    plane: poolTypeOf(logger),
+    poolType: poolTypeOf(logger),
     level: (values.get("level") ?? "").toUpperCase(),
     text: `${isOwnWord && caller.includes("memberlist_logger") ? "memberlist: " : ""}${text}${about}`,
     reason: values.get("err") ?? values.get("error") ?? "",
@@ -245,7 +245,7 @@ const NO_LINE: LogLine = {
   host: "",
   atMs: undefined,
   product: "serf",
-  plane: undefined,
+  poolType: undefined,
   level: "",
   logger: "",
   text: "",

@@ -161,7 +161,7 @@ export class PasteReader {
       this.keep({
         from,
         teller: this.agent,
-        plane: command.plane,
+        poolType: command.poolType,
         isPartial: command.isPartial,
         isLoose: false,
         ...(isCatalog ? { isCatalog } : {}),
@@ -244,7 +244,7 @@ export class PasteReader {
     const list: MemberList = {
       from: this.place(members.first, members.next),
       teller: this.agent,
-      plane: members.form === "nomad" ? "wan" : this.command.plane,
+      poolType: members.form === "nomad" ? "wan" : this.command.poolType,
       isPartial: this.command.isPartial || isPicked,
       isLoose,
       beganAs: "",

@@ -70,7 +70,7 @@ export function findRecords(value: unknown, command: Command): Found {
       const text = asText(one);
       const count = /^serf(?:_lan|_wan)?$/.test(key) ? Number(field(asRecord(one), "members")) : 0;
       if (key === "raft_peers" && text !== undefined) walk(text.split(","), inner, "", depth + 1);
-      if (count > 0) counts.push({ plane: key === "serf_wan" ? "wan" : "lan", members: count });
+      if (count > 0) counts.push({ poolType: key === "serf_wan" ? "wan" : "lan", members: count });
       const servers = key.toLowerCase() === "servers" ? asRecord(one) : undefined;
       if (servers !== undefined) walk(Object.values(servers), inner, "", depth + 1);
       else if (typeof one === "object") walk(one, inner, key, depth + 1);
@@ -133,9 +133,9 @@ function ringOf(key: string, first: Fields, members: readonly SeenMember[]): Pic
 /** Our own output names its pool, and says whether the list is complete. */
 function poolOf(record: JsonRecord, command: Command): Command {
   const pool = asRecord(field(record, "pool"));
-  const plane = asText(field(pool, "plane"));
+  const poolType = asText(field(pool, "plane"));
   const isPartial = command.isPartial || field(pool, "isWhole") === false;
-  return { ...command, isPartial, ...(plane === "lan" || plane === "wan" ? { plane } : {}) };
+  return { ...command, isPartial, ...(poolType === "lan" || poolType === "wan" ? { poolType } : {}) };
 }
 
 /** The fields by their names, however these are written: `NodeStatus`, `node_status`, `Node Status`. */

@@ -60,7 +60,7 @@ function readDeployed(lines: readonly string[], at: number): Block | undefined {
   for (; countIn(lines[next]) > 0; next += 1) count += countIn(lines[next]);
   if (count < 2) return undefined;
   // An Alertmanager need not name itself.
-  const counts = [{ plane: "lan", members: isPods ? count : count + 1, isDeployed: true }] as const;
+  const counts = [{ poolType: "lan", members: isPods ? count : count + 1, isDeployed: true }] as const;
   return { kind: "found", next, lists: [], raft: [], counts, stores: [], unreadAt: [] };
 }
 

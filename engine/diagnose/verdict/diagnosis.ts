@@ -184,7 +184,9 @@ const BOTH_SIDES: Readonly<Record<Product, Confirmation>> = {
 
 /** Each side accepts or refuses a join by itself, so the list of one side shows only half. */
 function* ends({ pools, evidence }: Pools, findings: readonly Finding[]): Generator<Unknown> {
-  const [first, ...others] = pools.filter(({ plane, product }) => plane === "lan" || product === "nomad");
+  const [first, ...others] = pools.filter(
+    ({ poolType, product }) => poolType === "lan" || product === "nomad",
+  );
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0) {
     yield {
       what: msg`Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.`,

@@ -176,8 +176,8 @@ function* unreadGap(rows: readonly TextLine[], ask: Ask): Generator<Gap> {
 
 /** Lists that are known to lack members. An agent counts its own, whatever a token may read. */
 function* hidden({ pools, evidence: { counts } }: Pools, askList: Ask): Generator<Gap> {
-  for (const { from, plane, members: all } of counts.filter(({ isDeployed }) => isDeployed !== true)) {
-    const lists = pools.filter((pool) => pool.plane === plane && !pool.isPartial);
+  for (const { from, poolType, members: all } of counts.filter(({ isDeployed }) => isDeployed !== true)) {
+    const lists = pools.filter((pool) => pool.poolType === poolType && !pool.isPartial);
     const most = Math.max(...lists.map(({ members }) => members.length));
     if (lists.length > 0 && most < all)
       yield {
@@ -222,12 +222,12 @@ function singleRings({ pools }: Pools): Gap[] {
     }));
 }
 
-function lacksServers({ product, plane, isPartial, isLoose, members }: Pool): boolean {
+function lacksServers({ product, poolType, isPartial, isLoose, members }: Pool): boolean {
   const isWhole = !isPartial && !isLoose && members.length > 0;
   return (
     isWhole &&
     product === "consul" &&
-    plane === "lan" &&
+    poolType === "lan" &&
     members.every(({ agent }) => agent.role === "client")
   );
 }
@@ -256,7 +256,7 @@ function* grown({ pools, lanes }: Pools): Generator<Gap> {
   const whole = pools.filter(({ isPartial, teller }) => !isPartial && teller !== "" && lanes.length === 0);
   for (const own of grouped(
     whole,
-    ({ teller, plane, product }) => `${teller} ${plane} ${product}`,
+    ({ teller, poolType, product }) => `${teller} ${poolType} ${product}`,
   ).values()) {
     const [first, last] = [own[0], own.at(-1)];
     if (first === undefined || last === undefined) continue;

@@ -136,14 +136,14 @@ const KINDS = {
   wan: msg`Consul's WAN pool`,
 };
 
-function kindOf({ pool: { product, plane }, isRing }: Side): keyof typeof KINDS {
-  return isRing ? "ring" : product === "consul" ? plane : product;
+function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KINDS {
+  return isRing ? "ring" : product === "consul" ? poolType : product;
 }
 
 /** Datacenters of Consul, or regions of Nomad, that share a pool on purpose. Each name must belong to one side only. */
 function federation(a: Side, b: Side): JoinAnswer | undefined {
-  const { plane, product } = a.pool;
-  if (plane !== "wan" || product === "serf") return undefined;
+  const { poolType, product } = a.pool;
+  if (poolType !== "wan" || product === "serf") return undefined;
   const isNomad = product === "nomad";
   const group = isNomad ? byRegion : byDatacenter;
   const [own, others] = [[...group(a.pool.present).keys()], [...group(b.pool.present).keys()]];
@@ -253,7 +253,7 @@ function refusalOf(a: Side, b: Side): Refusal | undefined {
       sentence: msg`The join would fail, because only ${sealed.place} encrypts its gossip.`,
       advice: msg`Don't join them. If they are two clusters, never make their keys equal.`,
     };
-  if (a.pool.product !== "consul" || a.pool.plane !== "lan") return undefined;
+  if (a.pool.product !== "consul" || a.pool.poolType !== "lan") return undefined;
   const [x = "", y = ""] = [a, b].map(({ pool }) => [...byDatacenter(pool.present).keys()].sort().join(", "));
   if (x === y) return undefined;
   return {

@@ -8,8 +8,8 @@ import type { Finding } from "./finding.ts";
 import { withOthers, type Lane } from "./lane.ts";
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may suggest the wrong one. */
-export interface Pool extends Omit<MemberList, "plane"> {
-  readonly plane: PoolType;
+export interface Pool extends Omit<MemberList, "poolType"> {
+  readonly poolType: PoolType;
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
@@ -28,7 +28,7 @@ export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
 
 function poolOf(list: MemberList): Pool {
   const present = list.members.filter((member) => isPresent(member) && member.known !== "nothing");
-  return { ...list, plane: poolTypeOf(list, present), product: productOf(present), present };
+  return { ...list, poolType: poolTypeOf(list, present), product: productOf(present), present };
 }
 
 /** Whether ACLs may hide members of a list that does not say so. Serf and Nomad show all or none. */
@@ -49,13 +49,13 @@ export function isLanSelf(member: SeenMember): boolean {
 }
 
 /** A WAN pool has no clients, and a LAN pool never has WAN names only. Otherwise the command or the port decides. */
-function poolTypeOf({ plane }: MemberList, present: readonly SeenMember[]): PoolType {
+function poolTypeOf({ poolType }: MemberList, present: readonly SeenMember[]): PoolType {
   const wanSelves = present.filter(isWanSelf).length;
   const others = present.filter(({ agent }) => agent.product === "consul").length - wanSelves;
   if (present.some(({ agent }) => agent.product === "nomad") && others + wanSelves === 0) return "wan";
   if (wanSelves > 0 && others === 0) return "wan";
-  if (wanSelves === 0) return plane === "wan" && others === 0 ? "wan" : "lan";
-  if (plane !== undefined) return plane;
+  if (wanSelves === 0) return poolType === "wan" && others === 0 ? "wan" : "lan";
+  if (poolType !== undefined) return poolType;
   const hasClient = present.some(({ agent }) => agent.role === "client");
   return !hasClient && wanSelves >= others ? "wan" : "lan";
 }
@@ -73,11 +73,11 @@ export interface RaftGroup {
   readonly servers: readonly SeenMember[];
 }
 
-export function raftGroups({ product, plane }: Pool, members: readonly SeenMember[]): RaftGroup[] {
+export function raftGroups({ product, poolType }: Pool, members: readonly SeenMember[]): RaftGroup[] {
   const groups =
     product === "nomad"
       ? byRegion(members.filter(({ agent }) => agent.role === "server"))
-      : product === "consul" && plane === "lan"
+      : product === "consul" && poolType === "lan"
         ? byDatacenter(
             members.filter(isLanSelf),
             members.every(({ agent }) => agent.datacenter === ""),
@@ -129,7 +129,7 @@ export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly S
 
 /** Whether two lists are of one pool. Without an address, only a name that was made at random shows that. */
 export function sharesMember(one: Pool, other: Pool): boolean {
-  if (one.plane !== other.plane) return false;
+  if (one.poolType !== other.poolType) return false;
   const names = new Map(one.present.map(({ name, ip }) => [name, ip]));
   return other.present.some(({ name, ip }) => (ip !== "" || isNamedAtStart(name)) && names.get(name) === ip);
 }

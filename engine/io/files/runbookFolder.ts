@@ -6,7 +6,14 @@ import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
 import { reasonOf } from "./fileReason.ts";
-import { inTime, JOURNAL_VERSION, STEP_IDS, type Journal } from "../../remediate/runbook/journal.ts";
+import {
+  fromStoredJournal,
+  toStoredJournal,
+  inTime,
+  JOURNAL_VERSION,
+  STEP_IDS,
+  type Journal,
+} from "../../remediate/runbook/journal.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
 
 export const JOURNAL_FILE = "journal.json";
@@ -30,7 +37,7 @@ export async function writeFolder(
 ): Promise<void> {
   await mkdir(folder, { recursive: true });
   const file = path.join(folder, JOURNAL_FILE);
-  await writeFile(`${file}.new`, `${JSON.stringify(journal, null, 2)}\n`, { mode: 0o600 });
+  await writeFile(`${file}.new`, `${JSON.stringify(toStoredJournal(journal), null, 2)}\n`, { mode: 0o600 });
   await rename(`${file}.new`, file);
   for (const { name, text } of files)
     await writeFile(path.join(folder, name), text, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
@@ -130,7 +137,7 @@ export function parseJournal(text: string): Result<Journal, string> {
   const newer = newerFormat(version, JOURNAL_VERSION);
   if (newer !== undefined) return fail(newer);
   const found = v.safeParse(journal, json);
-  if (found.success) return ok(found.output);
+  if (found.success) return ok(fromStoredJournal(found.output));
   const [issue] = found.issues;
   return fail(`${v.getDotPath(issue) ?? "the whole"}: ${issue.message.replace(/ but received.*/s, "")}`);
 }

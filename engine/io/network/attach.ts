@@ -68,10 +68,10 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
           partition: api.partition,
         });
       const http = open();
-      const consul = await answered(asked(request, new ConsulAgent(http, request.plane)));
+      const consul = await answered(asked(request, new ConsulAgent(http, request.poolType)));
       if (!http.isNomad) return consul;
       // Nobody had to say whose API this is, and the view names the product's commands and times.
-      return answered(asked({ ...request, kind: "nomad", plane: "wan" }, new NomadAgent(open())));
+      return answered(asked({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())));
     }
     case "serfRpc":
       return firstThatAnswers(request, (ip) =>
@@ -156,8 +156,8 @@ function guestOf(request: AttachRequest, ip: string, trace?: (line: string) => v
 }
 
 function poolInfo(request: AttachRequest, encrypted: boolean | undefined): PoolInfo {
-  const { poolId: id, poolName: name, kind, plane, environment, api } = request;
-  return { id, name, kind, plane, environment, attach: api === undefined ? "shadow" : "api", encrypted };
+  const { poolId: id, poolName: name, kind, poolType, environment, api } = request;
+  return { id, name, kind, poolType, environment, attach: api === undefined ? "shadow" : "api", encrypted };
 }
 
 function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
@@ -215,7 +215,7 @@ export function preflightReport(view: PoolView): PreflightReport {
     members: members.length,
     datacenters: datacenters.map(([name, count]) => ({ name, members: count })),
     kind: view.info.kind === "ring" ? "ring" : kindOf(members),
-    plane: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
+    poolType: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
     encrypted: view.info.encrypted === true,
     // Through an API, only this one agent is asked.
     cidrs: view.info.attach === "api" ? [] : coveringRanges(members.map(({ ip }) => ip)),
@@ -305,8 +305,8 @@ async function seedOf({ seed }: AttachRequest): Promise<Result<Address, PoolProb
   return ok({ ip: parsed.ok ? parsed.value : ip, port: seed.port });
 }
 
-function infoOf({ poolId, poolName, kind, plane, environment }: AttachRequest): PoolInfo {
-  return { id: poolId, name: poolName, kind, plane, environment, attach: "member", encrypted: undefined };
+function infoOf({ poolId, poolName, kind, poolType, environment }: AttachRequest): PoolInfo {
+  return { id: poolId, name: poolName, kind, poolType, environment, attach: "member", encrypted: undefined };
 }
 
 function isConsul({ strings, tagSets }: PoolView): boolean {

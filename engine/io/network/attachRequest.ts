@@ -12,7 +12,7 @@ import { decodeText, readStream } from "../files/decodeText.ts";
 export interface PoolAccess extends ApiFlags {
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** The pool belongs to Loki, Tempo or Mimir. */
   readonly ring?: boolean;
   readonly cidr: readonly string[];
@@ -38,7 +38,7 @@ async function gossipRequest(
   options: PoolAccess,
 ): Promise<Result<AttachRequest, string>> {
   if (place === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
-  const seed = parseHostPort(place, options.ring === true ? 7946 : options.plane === "wan" ? 8302 : 8301);
+  const seed = parseHostPort(place, options.ring === true ? 7946 : options.poolType === "wan" ? 8302 : 8301);
   if (!seed.ok) return seed;
   const keys = options.keyFile === undefined ? ok([]) : await readKeys(options.keyFile);
   if (!keys.ok) return keys;
@@ -50,7 +50,7 @@ function sharedRequest(place: string, options: PoolAccess): Omit<AttachRequest, 
     poolId: place,
     poolName: place,
     kind: options.ring === true ? "ring" : "serf",
-    plane: options.plane,
+    poolType: options.poolType,
     environment: options.environment ?? "unknown",
     label: options.label ?? "",
     keys: [],

@@ -33,7 +33,7 @@ export class ConsulAgent implements ApiAgent {
 
   constructor(
     private readonly http: ConsulHttp,
-    private readonly plane: PoolType,
+    private readonly poolType: PoolType,
   ) {}
 
   get vantage(): string {
@@ -80,13 +80,13 @@ export class ConsulAgent implements ApiAgent {
   async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
     if (this.metricsHeld !== undefined && now < this.metricsDueAt) return ok(this.metricsHeld);
     this.metricsDueAt = now + METRICS_EVERY_MS;
-    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.plane));
+    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.poolType));
     this.metricsHeld = metrics.ok ? metrics.value : undefined;
     return metrics;
   }
 
   keyring(): Promise<KeyringAnswer> {
-    return this.http.keyring(this.plane);
+    return this.http.keyring(this.poolType);
   }
 
   async hasRaftData(): Promise<boolean | undefined> {
@@ -101,7 +101,7 @@ export class ConsulAgent implements ApiAgent {
   private async list(): Promise<
     Result<ConsulMemberList & { members: readonly ListedMember[] }, PoolProblem>
   > {
-    const list = await this.http.members(this.plane === "wan");
+    const list = await this.http.members(this.poolType === "wan");
     if (!list.ok) return list;
     const { members } = list.value;
     return members === null ? fail(notInWan(this.http.url)) : ok({ ...list.value, members });
@@ -130,22 +130,22 @@ export class ConsulAgent implements ApiAgent {
 
   /** The admin partition that the list is limited to, "" for none: the WAN pool has servers only. */
   private partition(self: Result<ConsulSelf, PoolProblem>): string {
-    if (this.plane === "wan") return "";
+    if (this.poolType === "wan") return "";
     const named = this.http.partition ?? (self.ok ? self.value.partition : "");
     return /^default$/i.test(named) ? "" : named;
   }
 
   private stats(self: ConsulSelf): ConsulSelf["lan"] {
-    return this.plane === "wan" ? self.wan : self.lan;
+    return this.poolType === "wan" ? self.wan : self.lan;
   }
 
   /** Servers are called `node.datacenter` in the WAN pool. Source: consul server_serf.go. */
   private memberName({ nodeName, datacenter }: ConsulSelf): string {
-    return this.plane === "wan" ? `${nodeName}.${datacenter}` : nodeName;
+    return this.poolType === "wan" ? `${nodeName}.${datacenter}` : nodeName;
   }
 
   private async coordinates(now: Instant): Promise<AgentReading["coordinates"]> {
-    if (this.plane === "wan" || now < this.coordinatesDueAt) return [];
+    if (this.poolType === "wan" || now < this.coordinatesDueAt) return [];
     this.coordinatesDueAt = now + COORDINATES_EVERY_MS;
     const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
     return coordinates.ok ? coordinates.value : [];

@@ -156,19 +156,19 @@ export class ConsulHttp {
   }
 
   /** The agent's gossip counters of its last full interval of ten seconds. */
-  async metrics(plane: PoolType): Promise<Result<AgentMetrics, PoolProblem>> {
-    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
+  async metrics(poolType: PoolType): Promise<Result<AgentMetrics, PoolProblem>> {
+    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, poolType);
     const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
     return read.ok ? ok({ agent: this.url, ...read.value }) : read;
   }
 
   /** Makes the servers query every member. The body has the keys, so it is not kept. */
-  async keyring(plane: PoolType): Promise<KeyringAnswer> {
+  async keyring(poolType: PoolType): Promise<KeyringAnswer> {
     const answer = await this.ask(
-      `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
+      `/v1/operator/keyring${poolType === "wan" ? "" : "?local-only=true"}`,
       KEYRING_TIMEOUT_MS,
     );
-    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), plane);
+    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), poolType);
     return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
   }
 

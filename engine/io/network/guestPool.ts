@@ -73,7 +73,7 @@ export class GuestPool extends FedPool implements PoolSource {
     );
     const guest = new Guest(
       this.door,
-      { seed, security, budget: this.budget, ...TIMEOUTS[info.plane] },
+      { seed, security, budget: this.budget, ...TIMEOUTS[info.poolType] },
       systemRandom,
     );
     const wire = new TracedMachine(guest);

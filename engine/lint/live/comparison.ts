@@ -54,10 +54,10 @@ function seedFact(
   nowMs: number,
 ): LiveFact | undefined {
   if (target.kind !== "host" || target.isName || list === "rpc") return undefined;
-  const plane = list === "wan" ? "wan" : "lan";
+  const poolType = list === "wan" ? "wan" : "lan";
   const { host, port } = target;
   const hits = index
-    .filter(({ pool }) => pool.plane === plane)
+    .filter(({ pool }) => pool.poolType === poolType)
     .flatMap(({ pool, byIp: members }) =>
       (members.get(host) ?? [])
         .filter((member) => port === undefined || member.port === port)
@@ -66,7 +66,7 @@ function seedFact(
   const here = hits.find(({ pool }) => pool === own) ?? hits[0];
   if (here !== undefined) return hitFact(here, { at, text, list }, agent, lane, own, nowMs);
   // A loopback address means the agent's own machine, which the pool lists under another address.
-  if (plane !== "lan" || own === undefined || !own.isWhole || isLoopbackHost(host)) return undefined;
+  if (poolType !== "lan" || own === undefined || !own.isWhole || isLoopbackHost(host)) return undefined;
   return {
     at,
     severity: "warning",
@@ -116,7 +116,7 @@ function keyFacts(
   if (key?.kind !== "literal" || key.problem !== undefined) return [];
   const { at } = key.setting;
   const foreign = pools.find(
-    (pool) => pool !== own && pool.plane === "lan" && pool.keyFingerprints.includes(key.fingerprint),
+    (pool) => pool !== own && pool.poolType === "lan" && pool.keyFingerprints.includes(key.fingerprint),
   );
   if (foreign !== undefined && own !== undefined) {
     const isBoth = own.keyFingerprints.includes(key.fingerprint);
@@ -185,7 +185,7 @@ function lanesPool(lane: ConfigLane, pools: readonly LivePool[]): LivePool | und
   let best: { readonly pool: LivePool; readonly weight: number } | undefined;
   const seeds = seedIps(lane);
   for (const pool of pools) {
-    if (pool.plane !== "lan") continue;
+    if (pool.poolType !== "lan") continue;
     const named = pool.members.filter((member) => isOf(lane, member)).length;
     const weight = named > 0 ? 1_000_000 + named : pool.members.filter(({ ip }) => seeds.has(ip)).length;
     if (weight > (best?.weight ?? 0)) best = { pool, weight };
@@ -277,7 +277,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
   );
   const seen = pools.map(
     (pool) =>
-      `- ${t`${text(pool.name)} (${pool.plane.toUpperCase()}): ${pool.members.length} members, reported by ${text(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`}${pool.isWhole ? "" : ` ${t`Members may be missing.`}`}`,
+      `- ${t`${text(pool.name)} (${pool.poolType.toUpperCase()}): ${pool.members.length} members, reported by ${text(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`}${pool.isWhole ? "" : ` ${t`Members may be missing.`}`}`,
   );
   return [
     `# ${t`Configuration and live pools`}`,
@@ -314,7 +314,7 @@ export interface LivePoolMember {
 export interface LivePool {
   readonly id: string;
   readonly name: string;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** When the view was taken, ms since 1970. */
   readonly atMs: number;
   /** Whether the member list is complete: every agent that answered sent all that it knows. */
@@ -328,12 +328,12 @@ export interface LivePool {
 
 export function livePool(view: PoolView, keyFingerprints: readonly string[]): LivePool {
   const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
-  const { id, name, plane } = view.info;
+  const { id, name, poolType } = view.info;
   const answering = view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0);
   return {
     id,
     name,
-    plane,
+    poolType,
     keyFingerprints,
     atMs: view.atMs,
     isWhole:

@@ -85,7 +85,7 @@ export interface AgentAddress {
   readonly host: string;
   readonly isName: boolean;
   /** The pool that it is for; some settings name an address for one pool only. */
-  readonly plane: "lan" | "wan" | "both";
+  readonly poolType: "lan" | "wan" | "both";
   /** Where it is valid: a Compose project, a Kubernetes cluster; `""` for everywhere. */
   readonly scope: string;
   /** Docker's networks on which containers of other Compose projects reach it too. */

@@ -103,7 +103,8 @@ class Admissions {
 /** All literal addresses from which its gossip may come, whichever of them it advertises. */
 function lanAddresses({ addresses }: Agent): readonly AgentAddress[] {
   return addresses.filter(
-    ({ host, isName, plane, scope }) => !isName && plane !== "wan" && scope === "" && !isLoopbackHost(host),
+    ({ host, isName, poolType, scope }) =>
+      !isName && poolType !== "wan" && scope === "" && !isLoopbackHost(host),
   );
 }
 

@@ -58,7 +58,7 @@ function* reportsOf(
   agent: Agent,
   address: Located<string | number | boolean> | undefined,
   isAdvertised: boolean,
-  planes: readonly JoinList[],
+  poolTypes: readonly JoinList[],
   texts: Texts,
 ): Iterable<Report> {
   const ip = ipOfSetting(asText(address));
@@ -72,7 +72,7 @@ function* reportsOf(
     );
   }
   if (!isLoopbackHost(ip)) return;
-  const elsewhere = agent.joins.find((join) => planes.includes(join.list) && leavesTheHost(join, agent));
+  const elsewhere = agent.joins.find((join) => poolTypes.includes(join.list) && leavesTheHost(join, agent));
   if (elsewhere === undefined) return;
   const joins = elsewhere.target.kind === "autoJoin" ? t`machines found by a provider` : elsewhere.text;
   yield report(

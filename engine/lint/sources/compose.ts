@@ -99,7 +99,7 @@ function namesOf(
     itemsOf(entryOf(value, "aliases")?.value).forEach(add);
   }
   const networks = networksOf(document, service);
-  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, networks, at }));
+  return found.map(({ text, at }) => ({ ...canonicalHost(text), poolType: "both", scope, networks, at }));
 }
 
 /** The service's networks that are meant for several projects: external ones, and those with a name of their own. */

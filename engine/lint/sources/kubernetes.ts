@@ -88,7 +88,7 @@ function namesOf(document: Document, scope: string): AgentAddress[] {
   const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
   const at = document.place(service.span);
   return [serviceName, ...pods].flatMap((host) =>
-    suffixes.map((suffix) => ({ host: host + suffix, isName: true, plane: "both" as const, scope, at })),
+    suffixes.map((suffix) => ({ host: host + suffix, isName: true, poolType: "both" as const, scope, at })),
   );
 }
 

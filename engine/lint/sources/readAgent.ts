@@ -124,7 +124,7 @@ function portsOf(settings: Assignments): AgentPorts {
   return { lan: port("ports.serf_lan", 8301), wan: port("ports.serf_wan", 8302), others };
 }
 
-const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["plane"]])[] = [
+const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["poolType"]])[] = [
   ["advertise_addr", "both"],
   ["advertise_addr_ipv4", "both"],
   ["advertise_addr_ipv6", "both"],
@@ -142,7 +142,7 @@ const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["plane"]])[] = [
 
 function addressesOf(settings: Assignments, draft: AgentDraft): AgentAddress[] {
   const given = ADDRESS_KEYS.filter(([key]) => settings.has(key));
-  const written = given.flatMap(([key, plane]) => literalAddress(settings.scalar(key), plane));
+  const written = given.flatMap(([key, poolType]) => literalAddress(settings.scalar(key), poolType));
   return [...written, ...draft.names, ...hostAddress(draft.host, draft.home)];
 }
 

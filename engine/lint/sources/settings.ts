@@ -64,13 +64,13 @@ export function joinsOf(settings: Assignments, key: string, list: JoinList, mayB
 /** A literal address of the agent; nothing for templates, placeholders and `0.0.0.0`. A port behind it is cut off. */
 export function literalAddress(
   setting: Located<Scalar> | undefined,
-  plane: AgentAddress["plane"],
+  poolType: AgentAddress["poolType"],
 ): readonly AgentAddress[] {
   if (setting?.known !== true) return [];
   const text = String(setting.value).trim();
   const host = ipOfHost(text) !== undefined ? text : text.replace(/:\d+$/, "");
   if (host === "" || isPlaceholderAddress(host) || isSockaddrTemplate(host) || isUnspecified(host)) return [];
-  return [addressOf(host, plane, "", setting.at)];
+  return [addressOf(host, poolType, "", setting.at)];
 }
 
 /** The agent's own name, which DNS may know. */
@@ -88,12 +88,12 @@ export function hostAddress(host: string | undefined, at: AgentAddress["at"]): r
 
 function addressOf(
   text: string,
-  plane: AgentAddress["plane"],
+  poolType: AgentAddress["poolType"],
   scope: string,
   at: AgentAddress["at"],
 ): AgentAddress {
   const { host, isName } = canonicalHost(text);
-  return { host, isName, plane, scope, at };
+  return { host, isName, poolType, scope, at };
 }
 
 /** The port behind an address, as in `10.0.0.1:7946`. */

@@ -34,14 +34,14 @@ export interface MemberWish {
 export const MEMBER_NAME = /^[A-Za-z0-9.-]{1,128}$/;
 
 /** Why no observer may join such a pool, whoever is in it; undefined if one may. */
-export function refusalOfPool({ name, plane, environment, kind }: PoolInfo): PoolProblem | undefined {
+export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): PoolProblem | undefined {
   if (environment === "production") {
     return refused(
       msg`${name} is marked as production. Lanekeeper observes such pools as a guest and never joins them.`,
       GUEST,
     );
   }
-  if (plane === "wan") {
+  if (poolType === "wan") {
     return refused(
       msg`${name} is a WAN pool: only Consul servers join a WAN pool, and an observer that joined as one would appear in the catalog.`,
       GUEST,
@@ -120,7 +120,7 @@ export function laneOf(
   const guests = isConsul ? members.filter((member) => !isConsulAgent(member)).map(({ name }) => name) : [];
   return {
     product: isConsul ? "consul" : "serf",
-    plane: "lan",
+    poolType: "lan",
     datacenter: members.find(isConsulAgent)?.tags["dc"] ?? "",
     ranges,
     isKnown: (name) => seen.has(name) || isKnown(name),

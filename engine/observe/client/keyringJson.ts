@@ -13,18 +13,18 @@ import type { PoolType } from "../../view/view.ts";
 /** More pools, or more keys in one, are no keyring. */
 const COUNT_MAX = 100;
 
-export function readKeyrings(text: string, plane: PoolType): KeyringAnswer {
+export function readKeyrings(text: string, poolType: PoolType): KeyringAnswer {
   const json = parseJson(text);
   const pools = (json.ok ? (asList(json.value) ?? []) : [])
     .map((each) => asRecord(each) ?? {})
-    .filter((pool) => (field(pool, "WAN") === true) === (plane === "wan"));
-  const keyrings = pools.slice(0, COUNT_MAX).flatMap((pool) => keyringOf(pool, plane) ?? []);
+    .filter((pool) => (field(pool, "WAN") === true) === (poolType === "wan"));
+  const keyrings = pools.slice(0, COUNT_MAX).flatMap((pool) => keyringOf(pool, poolType) ?? []);
   return keyrings.length > 0 && keyrings.length === pools.length
     ? { kind: "told", keyrings }
     : { kind: "unknown", reason: t`The agent's answer has no readable keyring of this pool.` };
 }
 
-function keyringOf(pool: JsonRecord, plane: PoolType): KeyringReport | undefined {
+function keyringOf(pool: JsonRecord, poolType: PoolType): KeyringReport | undefined {
   const members = field(pool, "NumNodes");
   const primaries = asRecord(field(pool, "PrimaryKeys")) ?? {};
   const listed = Object.entries(asRecord(field(pool, "Keys")) ?? {});
@@ -38,5 +38,5 @@ function keyringOf(pool: JsonRecord, plane: PoolType): KeyringReport | undefined
   const name = ["Datacenter", "Partition", "Segment"]
     .map((part) => asText(field(pool, part)) ?? "")
     .join(" ");
-  return { pool: plane === "wan" ? "WAN" : escapeControlChars(name.trim().slice(0, 200)), members, keys };
+  return { pool: poolType === "wan" ? "WAN" : escapeControlChars(name.trim().slice(0, 200)), members, keys };
 }

@@ -274,8 +274,8 @@ function edgesOf(pool: Pool): EdgeRow[] {
   const edges = metEdges(pool, groups);
   for (const from of names) {
     for (const to of names.slice(names.indexOf(from) + 1)) {
-      if ((pool.plane === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
-      edges.push(edge(pool.plane, from, to, groups.get(to) ?? []));
+      if ((pool.poolType === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
+      edges.push(edge(pool.poolType, from, to, groups.get(to) ?? []));
     }
   }
   return edges;
@@ -290,7 +290,7 @@ function metEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>
       name === "" || groups.get(name)?.includes(member) === true;
     const came = met.came.filter(isOfName);
     if (came.length === 0 || !met.own.some(isOfName)) return [];
-    return [{ ...edge(pool.plane, name, name, came), expected: false }];
+    return [{ ...edge(pool.poolType, name, name, came), expected: false }];
   });
 }
 
@@ -307,14 +307,14 @@ function groupsOf(pool: Pool): ReadonlyMap<string, readonly SeenMember[]> {
     : byDatacenter(there.filter(({ known }) => known !== "nothing"));
 }
 
-function edge(plane: PoolType, from: string, to: string, members: readonly SeenMember[]): EdgeRow {
+function edge(poolType: PoolType, from: string, to: string, members: readonly SeenMember[]): EdgeRow {
   const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
   // A Consul server under its LAN name does not belong in a WAN pool.
   const isExpected =
-    plane === "wan" && members.every((member) => member.agent.product === "nomad" || isWanSelf(member));
+    poolType === "wan" && members.every((member) => member.agent.product === "nomad" || isWanSelf(member));
   return {
-    id: `edge/${plane}/${from}/${to}`,
-    plane,
+    id: `edge/${poolType}/${from}/${to}`,
+    poolType,
     from,
     to,
     members: members.flatMap(({ id }) => (id === undefined ? [] : [id])),

@@ -13,6 +13,7 @@ import {
   type LineVantage,
   type ViewLine,
 } from "./line.ts";
+import { fromPublicFields } from "../../view/publicNames.ts";
 
 /** Remembers how many texts, tag sets and members there are so far, because later lines refer to them. */
 export class LineDecoder {
@@ -56,7 +57,7 @@ export class LineDecoder {
       coordinates: new Map(coordinates),
       vantages: this.vantages(vantages ?? []),
       accusations: line.accusations ?? [],
-      edges: line.edges ?? [],
+      edges: line.edges?.map(fromPublicFields) ?? [],
       findings: line.findings ?? [],
       problems: line.problems ?? [],
       traffic: line.traffic ?? NO_TRAFFIC,
@@ -66,7 +67,7 @@ export class LineDecoder {
 
   delta(line: DeltaLine): Result<ViewDelta, string> {
     if (this.revision === 0) return fail(t`a change before the first view`);
-    const { ids, columns, strings = [], tagSets = [], vantages, info, ...lists } = line;
+    const { ids, columns, strings = [], tagSets = [], vantages, info, edges, ...lists } = line;
     const added = line.count - this.count;
     if (added < 0 || added > ids.length) return fail(t`${line.count} members after ${this.count}`);
     [this.count, this.texts] = [line.count, this.texts + strings.length];
@@ -79,7 +80,7 @@ export class LineDecoder {
     if (wrong !== undefined) return fail(wrong);
     this.revision += 1;
     return ok({
-      ...defined({ ...lists, kind: undefined, sentences: undefined }),
+      ...defined({ ...lists, edges: edges?.map(fromPublicFields), kind: undefined, sentences: undefined }),
       revision: this.revision,
       atMs: line.atMs,
       count: line.count,
@@ -155,7 +156,7 @@ type Lists = Pick<ViewLine, "accusations" | "edges" | "findings" | "coordinates"
 const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0) };
 
 function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
-  return { ...rest, encrypted };
+  return { ...fromPublicFields(rest), encrypted };
 }
 
 function memberColumns(saved: LineColumns, rows: number, atMs: number): MemberColumns {

@@ -17,6 +17,7 @@ import {
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
 import { timeOf, withWords, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
+import { toPublicFields } from "../../view/publicNames.ts";
 
 export interface WriterOptions {
   /** The program that writes, such as "lanekeeper 0.1.0". */
@@ -118,7 +119,13 @@ export class LineEncoder {
   private view({ atMs, count, columns, vantages, coordinates, ...rest }: PoolView): ViewLine {
     this.answers = new Map();
     // The reader counts revisions itself; undefined fields are not printed.
-    const lists = editable({ ...rest, revision: undefined, coordinates: [...coordinates] });
+    const lists = editable({
+      ...rest,
+      revision: undefined,
+      info: toPublicFields(rest.info),
+      edges: rest.edges.map(toPublicFields),
+      coordinates: [...coordinates],
+    });
     return {
       kind: "view",
       atMs,
@@ -139,7 +146,12 @@ export class LineEncoder {
       ...(tagSets.length === 0 ? {} : { tagSets: editable(tagSets) }),
       ids: [...ids],
       columns: lineColumns(columns, ids.length, atMs),
-      ...editable({ ...rest, revision: undefined }),
+      ...editable({
+        ...rest,
+        revision: undefined,
+        info: rest.info && toPublicFields(rest.info),
+        edges: rest.edges?.map(toPublicFields),
+      }),
       ...(vantages === undefined ? {} : { vantages: this.vantages(vantages) }),
     };
   }

@@ -38,7 +38,7 @@ export function buildPolicy(
       members,
       ips,
       ranges: coverAddresses(ips, foreign, options.widening),
-      ports: portGroups(members, roster.kind, roster.plane, options.ports),
+      ports: portGroups(members, roster.kind, roster.poolType, options.ports),
     };
   };
   const [a, b] = [side("a"), side("b")];
@@ -51,7 +51,7 @@ export function buildPolicy(
     revision: fingerprint(JSON.stringify(statements)),
     pool: lineText(roster.name),
     kind: roster.kind,
-    plane: roster.plane,
+    poolType: roster.poolType,
     a,
     b,
     statements,
@@ -89,5 +89,5 @@ function statementsOn(here: Side, there: Side): Omit<Statement, "number">[] {
 
 function policyId(roster: Roster, rule: SidesRule): string {
   const names = slug(`${rule.a.name}_${rule.b.name}`, 12);
-  return `${names}_${fingerprint([roster.plane, rule.a.name, rule.b.name].join("\n")).slice(0, 4)}`;
+  return `${names}_${fingerprint([roster.poolType, rule.a.name, rule.b.name].join("\n")).slice(0, 4)}`;
 }

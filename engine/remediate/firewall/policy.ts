@@ -53,7 +53,7 @@ export interface Policy {
   readonly revision: string;
   readonly pool: string;
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly a: Side;
   readonly b: Side;
   readonly statements: readonly Statement[];

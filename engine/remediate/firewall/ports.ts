@@ -41,19 +41,19 @@ const RPC_DEFAULTS: Readonly<Partial<Record<PoolKind, number>>> = {
 export function portGroups(
   members: readonly RosterMember[],
   kind: PoolKind,
-  plane: PoolType,
+  poolType: PoolType,
   choice: PortChoice,
 ): PortGroup[] {
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
   const servers = members.filter(({ isServer }) => isServer);
   const groups = [
     group(
-      `${gossipWord(kind, plane)} gossip`,
+      `${gossipWord(kind, poolType)} gossip`,
       GOSSIP,
       members.map(({ port }) => port),
     ),
   ];
-  if (choice.wan && plane === "lan" && kind === "consul" && servers.length > 0) {
+  if (choice.wan && poolType === "lan" && kind === "consul" && servers.length > 0) {
     groups.push(
       group(
         "WAN gossip",
@@ -89,8 +89,8 @@ export function trafficText(traffic: Traffic): string {
     : `${traffic.protocols.join("+")} to port ${traffic.ports.join(", ")}`;
 }
 
-function gossipWord(kind: PoolKind, plane: PoolType): string {
-  return kind === "consul" ? plane.toUpperCase() : kind === "nomad" ? "server" : kind;
+function gossipWord(kind: PoolKind, poolType: PoolType): string {
+  return kind === "consul" ? poolType.toUpperCase() : kind === "nomad" ? "server" : kind;
 }
 
 function group(

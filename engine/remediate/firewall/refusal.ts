@@ -176,15 +176,15 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
  * Whether both sides have servers with the same datacenter name, or of the same region of Nomad. Only then can they share
  * a Raft.
  */
-export function mayShareRaft({ kind, plane }: Roster, { a, b }: Pick<Split, "a" | "b">): boolean {
-  if (kind !== "nomad" && (kind !== "consul" || plane !== "lan")) return false;
+export function mayShareRaft({ kind, poolType }: Roster, { a, b }: Pick<Split, "a" | "b">): boolean {
+  if (kind !== "nomad" && (kind !== "consul" || poolType !== "lan")) return false;
   const datacenters = new Set(a.filter(({ isServer }) => isServer).map(({ datacenter }) => datacenter));
   return b.some(({ isServer, datacenter }) => isServer && datacenters.has(datacenter));
 }
 
 /** Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose. */
 export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boolean {
-  const isOfServers = roster.kind === "nomad" || (roster.kind === "consul" && roster.plane === "wan");
+  const isOfServers = roster.kind === "nomad" || (roster.kind === "consul" && roster.poolType === "wan");
   return isOfServers && !mayShareRaft(roster, split);
 }
 

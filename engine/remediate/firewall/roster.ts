@@ -51,7 +51,7 @@ export interface Roster {
   /** Shown name of the pool. */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   readonly members: readonly RosterMember[];
   /** Rows of pasted lists that were not understood. Each may be a member that is missing here. */
   readonly unread: readonly TextLine[];
@@ -86,14 +86,14 @@ export function rosterOfView(view: PoolView): Roster {
         ? view.info.kind
         : pool.product;
   const isPartial = isPartialView(view);
-  const plane = pool?.plane ?? view.info.plane;
+  const poolType = pool?.poolType ?? view.info.poolType;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = (pool?.members ?? [])
     .map((member) => memberOf(member, member.id ?? 0))
-    .map((member) => (plane === "wan" && kind !== "serf" ? placedByName(member) : member))
+    .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member) : member))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = (view.raft ?? []).map(({ vantage, peers }) => ({ from: t`Raft (${vantage})`, peers }));
-  return { name: view.info.name, kind, plane, members, unread: [], isPartial, raft };
+  return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
 }
 
 /**
@@ -132,8 +132,8 @@ export function rosterOfEvidence(
   const pools = poolsOf(evidence, []).pools.filter(
     ({ isCatalog, ring }) => isCatalog !== true && ring !== "instances",
   );
-  const plane = chosen ?? (pools.some((pool) => pool.plane === "lan") ? "lan" : "wan");
-  const ofPoolType = pools.filter((pool) => pool.plane === plane);
+  const poolType = chosen ?? (pools.some((pool) => pool.poolType === "lan") ? "lan" : "wan");
+  const ofPoolType = pools.filter((pool) => pool.poolType === poolType);
   const told = ofPoolType.filter((pool) => pool.members.length > 0);
   const unread = ofPoolType.flatMap(({ coverage }) => coverage.unread);
   if (told.length + unread.length === 0) return undefined;
@@ -144,7 +144,7 @@ export function rosterOfEvidence(
     told.find(({ product }) => product !== "serf")?.product ??
     (told.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
   const notes = told.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
-  const roster = { name, kind, plane, members: [...members.values()], unread, notes, raft: evidence.raft };
+  const roster = { name, kind, poolType, members: [...members.values()], unread, notes, raft: evidence.raft };
   return { roster, lists };
 }
 

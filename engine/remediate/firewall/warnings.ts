@@ -91,10 +91,10 @@ function raft(
 }
 
 /** What a cut of whole addresses does besides, so that nobody is surprised by it. */
-function everything({ kind, plane }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
+function everything({ kind, poolType }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
   if (!ports.everything) return [];
   const federation =
-    kind === "consul" && plane === "lan" ? t`WAN federation between their servers ends too.` : "";
+    kind === "consul" && poolType === "lan" ? t`WAN federation between their servers ends too.` : "";
   return [
     textOf(
       joinMessages([
@@ -152,8 +152,8 @@ function addressless({ members, name }: Side): string[] {
 }
 
 /** If members use the same port, some for LAN gossip and some for WAN gossip, it can't be closed for LAN gossip only. */
-function wanPortInGossip({ plane }: Roster, side: Side, { ports }: PolicyOptions): string[] {
-  if (plane !== "lan" || ports.wan) return [];
+function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOptions): string[] {
+  if (poolType !== "lan" || ports.wan) return [];
   const closed = new Set(side.ports.flatMap(({ traffic }) => portsOf(traffic)));
   const both = side.members.filter(({ wanPort }) => closed.has(wanPort));
   if (both.length === 0) return [];

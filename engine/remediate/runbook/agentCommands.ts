@@ -101,7 +101,7 @@ function restoreCommands({ case: runbookCase }: Journal, on: SideKey): ActionCom
 }
 
 function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommands {
-  const { members, plane, poolKind } = journal.case;
+  const { members, poolType, poolKind } = journal.case;
   const down = downMembers(journal);
   const stuck = members.filter(({ id }) => ids.includes(id));
   const peerOf = (member: CaseMember): CaseMember | undefined =>
@@ -119,7 +119,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
     poolKind === "nomad"
       ? "nomad server join"
       : poolKind === "consul"
-        ? `consul join${plane === "wan" ? " -wan" : partition === undefined ? "" : ` -partition ${shellWord(partition)}`}`
+        ? `consul join${poolType === "wan" ? " -wan" : partition === undefined ? "" : ` -partition ${shellWord(partition)}`}`
         : "serf join";
   const alone = stuck.filter((member) => peerOf(member) === undefined);
   return {
@@ -199,10 +199,10 @@ function startCommands({ case: runbookCase }: Journal, servers: boolean): Action
 const REJOINS = `awk '/^alive: /{ at = $NF; sub(/^alive: /, ""); sub(/ [^ ]*$/, ""); alive[$0] = at } /^not-alive: /{ sub(/^not-alive: /, ""); delete alive[$0] } /^leave$/{ split("", alive) } END { for (name in alive) print alive[name], name }'`;
 
 function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
-  const { poolKind, plane } = runbookCase;
+  const { poolKind, poolType } = runbookCase;
   const file =
     poolKind === "consul"
-      ? `"\${${DATA_DIR}:?}/serf/${plane === "wan" ? "remote" : "local"}.snapshot"`
+      ? `"\${${DATA_DIR}:?}/serf/${poolType === "wan" ? "remote" : "local"}.snapshot"`
       : poolKind === "nomad"
         ? `"\${${DATA_DIR}:?}/server/serf/snapshot"`
         : '"${SNAPSHOT:?}"';

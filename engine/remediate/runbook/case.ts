@@ -32,7 +32,7 @@ export interface RunbookCase {
   readonly certainty: Certainty;
   readonly pool: string;
   readonly poolKind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** Printable. For kind M all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
@@ -89,7 +89,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     ...told,
     pool: lineText(roster.name),
     poolKind: roster.kind,
-    plane: roster.plane,
+    poolType: roster.poolType,
     names: { a: lineText(rule.a.name, 40), b: lineText(rule.b.name, 40) },
     members: caseMembers(roster, split, told.kind),
     dialect: options.dialect,
@@ -106,8 +106,8 @@ export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "
 }
 
 /** The roster of a case, for the modules that generate commands. */
-export function caseRoster({ pool, poolKind, plane, members }: RunbookCase): Roster {
-  return { name: pool, kind: poolKind, plane, members, unread: [] };
+export function caseRoster({ pool, poolKind, poolType, members }: RunbookCase): Roster {
+  return { name: pool, kind: poolKind, poolType, members, unread: [] };
 }
 
 /** Where an agent may be met: rules name all of these, and a list may show any of them. */

@@ -40,7 +40,7 @@ export interface LeaveSet {
 
 export interface LeavePlan {
   readonly kind: PoolKind;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** The admin partition whose pool this is; "" for the default one. */
   readonly partition: string;
   /** The larger side comes first: it is the first to show all others as failed. */
@@ -122,10 +122,10 @@ export function planForceLeave(
   const unread = (["a", "b"] as const).filter((side) => !lists.some((list) => list.side === side));
   return {
     kind: roster.kind,
-    plane: roster.plane,
+    poolType: roster.poolType,
     partition,
     sets: b.ownCount > a.ownCount ? [b, a] : [a, b],
-    settleSeconds: settleMs(roster.plane) / 1_000,
+    settleSeconds: settleMs(roster.poolType) / 1_000,
     batchSize: Math.max(1, options.batchSize),
     pauseSeconds: Math.max(0, options.pauseSeconds),
     notes: [
@@ -137,8 +137,8 @@ export function planForceLeave(
 }
 
 /** The admin partitions of a roster's clients. Servers are in the pool of each, and have no partition of their own. */
-export function partitionsOf({ members, plane }: Pick<Roster, "members" | "plane">): string[] {
-  return plane === "wan" ? [] : [...new Set(members.flatMap(({ partition }) => partition ?? []))];
+export function partitionsOf({ members, poolType }: Pick<Roster, "members" | "poolType">): string[] {
+  return poolType === "wan" ? [] : [...new Set(members.flatMap(({ partition }) => partition ?? []))];
 }
 
 const SEVERAL_PARTITIONS = {
@@ -254,10 +254,10 @@ function forgettingRefusal({ kind }: Roster): Refusal | undefined {
 }
 
 /** In a WAN pool, nobody is forced out if one server is too old for `force-leave -wan`. */
-function wanRefusal({ kind, plane, members }: Roster): Refusal | undefined {
+function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
   // Who has no address is dead and forgotten, and runs no command.
   const old =
-    plane === "wan" && kind === "consul"
+    poolType === "wan" && kind === "consul"
       ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
       : undefined;
   if (old === undefined) return undefined;
@@ -283,19 +283,19 @@ function unreadNote(side: string): string {
   return t`No agent of ${side} was read when this was generated, so only the script itself checks the names for that side.`;
 }
 
-function notesOf({ kind, plane, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
+function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
   const notes: string[] = [];
   if (prune && !listsAreComplete) {
     notes.push(
       t`Nothing is pruned. That is safe only if every agent shows the name as left, and not every agent was read.`,
     );
   }
-  if (kind === "consul" && plane === "wan")
+  if (kind === "consul" && poolType === "wan")
     notes.push(
       t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
     );
   const servers = members.filter(({ isServer, datacenter }) => isServer && datacenter !== "");
-  if (kind === "consul" && plane === "lan" && servers.length > 0) {
+  if (kind === "consul" && poolType === "lan" && servers.length > 0) {
     const wanNames = servers.map(({ name, datacenter }) => lineText(wanName(name, datacenter), 60));
     notes.push(
       t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,

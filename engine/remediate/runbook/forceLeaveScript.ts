@@ -27,7 +27,7 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
     `Run on ONE agent of ${set.sideName} that shows another member of its own side as alive, while the firewall rules are in place.`,
     "Read ALL agents of both sides first: each must show every member of the other side as failed and its own side as alive.",
     `The script waits until this agent shows every name as failed or left, and ${plan.settleSeconds} s longer. Earlier commands are partly lost on failed members.`,
-    `After gossip is blocked, that takes up to ${failureText(plan.plane, set)}.`,
+    `After gossip is blocked, that takes up to ${failureText(plan.poolType, set)}.`,
     "Read all agents again afterwards, and run this again on each that still shows a name as failed.",
     "Keep the firewall rules for 20 s more: a connection attempt that is still in progress overrides a force-leave.",
     ...plan.notes,
@@ -39,8 +39,8 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
 }
 
 /** `7 min 26 s`, and why so long and where to begin. */
-function failureText(plane: PoolType, { ownCount, otherCount }: LeaveSet): string {
-  const text = waitText(failureWindow(ownCount, otherCount, plane).toMs);
+function failureText(poolType: PoolType, { ownCount, otherCount }: LeaveSet): string {
+  const text = waitText(failureWindow(ownCount, otherCount, poolType).toMs);
   const [own, others] = [ownCount, otherCount].map((count) => (count === 1 ? "1 agent" : `${count} agents`));
   return ownCount < otherCount
     ? `${text}: this side has ${own} to find ${others}, one by one. Begin on the other side, which is done sooner`
@@ -61,7 +61,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
     `say() { printf 'lanekeeper: %s\\n' "$*" >&2; }`,
     `refuse() { say "$*"; exit 1; }`,
-    ...styleFunctions(style, plan.plane === "wan", plan.partition),
+    ...styleFunctions(style, plan.poolType === "wan", plan.partition),
     ...READING,
     ...forAll("all_out", set.targets, "failed | left | ''"),
     ...forAll("none_failed", set.targets, "left | ''"),
@@ -69,7 +69,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     // Before anything is forced out: who is hidden may still be alive here.
     `culprit=${shellWord(set.targets[0]?.name ?? "")}; look`,
     `all_shown || whole || refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it. No member was force-left. This needs $needs"`,
-    ...waiting(set, plan.plane),
+    ...waiting(set, plan.poolType),
     ...LEAVING,
     ...inBatches(set.targets, plan.batchSize).flatMap((batch, index) => [
       ...(index === 0 ? [] : ['sleep "$pause"']),
@@ -107,11 +107,11 @@ function forAll(name: string, targets: readonly LeaveTarget[], states: string): 
  * The cut has a hole if somebody is still alive here after the time that this side needs, or when no further member fails.
  * If an agent lists only itself, or an own member as leaving, its force-leave exits with 0 but is not broadcast.
  */
-function waiting({ ownCount, otherCount }: LeaveSet, plane: PoolType): string[] {
-  const { toMs } = failureWindow(ownCount, otherCount, plane);
+function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string[] {
+  const { toMs } = failureWindow(ownCount, otherCount, poolType);
   const [limitMs, quietMs] = [
-    failureLimitMs(ownCount, otherCount, plane),
-    stillMs(ownCount + otherCount, plane),
+    failureLimitMs(ownCount, otherCount, poolType),
+    stillMs(ownCount + otherCount, poolType),
   ];
   const hole = "still answers here; gossip between the sides is not blocked everywhere";
   return [

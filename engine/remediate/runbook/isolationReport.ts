@@ -200,11 +200,11 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
 export function tellsFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,
-  plane: PoolType,
+  poolType: PoolType,
   cutAtMs: number,
 ): number {
   const [own, others] = [agentCount(split[side]), agentCount(split[otherSide(side)])];
-  return cutAtMs + failureWindow(own, others, plane).toMs;
+  return cutAtMs + failureWindow(own, others, poolType).toMs;
 }
 
 /**
@@ -214,11 +214,11 @@ export function tellsFromMs(
 export function listsSay(
   lists: readonly SidedList[],
   split: Pick<Split, SideKey>,
-  plane: PoolType,
+  poolType: PoolType,
   cutAtMs: number,
 ): ListsSay {
   const side = (key: SideKey): SideSays => {
-    const tellsFrom = tellsFromMs(split, key, plane, cutAtMs);
+    const tellsFrom = tellsFromMs(split, key, poolType, cutAtMs);
     const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
     const foreign = split[otherSide(key)];
     const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > cutAtMs);

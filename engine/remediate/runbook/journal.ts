@@ -4,6 +4,7 @@ import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
 import type { IsolationRow } from "./observation.ts";
 import { waitText } from "./windows.ts";
+import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../view/publicNames.ts";
 
 export const JOURNAL_VERSION = 1;
 
@@ -219,4 +220,15 @@ export function withFile(journal: Journal, file: string, changedMs: number): Jou
   return oldFiles === undefined || oldFiles[file] !== undefined
     ? journal
     : { ...journal, oldFiles: { ...oldFiles, [file]: changedMs } };
+}
+
+/** A journal as it is stored, in a runbook's folder or by the editor. */
+export type StoredJournal = Omit<Journal, "case"> & { readonly case: WithPublicFields<RunbookCase> };
+
+export function toStoredJournal(journal: Journal): StoredJournal {
+  return { ...journal, case: toPublicFields(journal.case) };
+}
+
+export function fromStoredJournal(stored: StoredJournal): Journal {
+  return { ...stored, case: fromPublicFields(stored.case) };
 }

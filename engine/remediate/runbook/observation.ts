@@ -165,7 +165,7 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
   };
   const told = parts.flatMap(({ evidence, teller }) => {
     const { pools: all } = poolsOf(evidence, []);
-    const ofPoolType = all.filter(({ plane }) => plane === runbookCase.plane);
+    const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
     const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isLanWanMerged)).map((pool) => ({
       ...pool,
       agent: agentOf(pool.teller === "" ? teller : pool.teller),
@@ -206,8 +206,8 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
 }
 
 /** Whether `consul info` in the same text counts as many members as the list has: then ACLs hide none. */
-function hasAllCounted({ plane, members }: Pool, { counts }: Evidence): boolean {
-  const own = counts.filter((count) => count.plane === plane && count.isDeployed !== true);
+function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boolean {
+  const own = counts.filter((count) => count.poolType === poolType && count.isDeployed !== true);
   return own.length > 0 && own.every((count) => count.members === members.length);
 }
 

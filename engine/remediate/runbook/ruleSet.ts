@@ -97,11 +97,11 @@ export function setReadme(policy: Policy, dialect: FirewallFormat): string {
 }
 
 /** The larger side comes first: it is done first, and a force-leave begins there. */
-function failureText({ a, b, kind, plane }: Policy): string {
+function failureText({ a, b, kind, poolType }: Policy): string {
   const sides = [a, b].map(({ name, members }) => ({ name: markdownText(name), count: agentCount(members) }));
   const [more, fewer] = sides.sort((one, other) => other.count - one.count);
   if (more === undefined || fewer === undefined) return "";
-  const within = (own: number, others: number): string => waitText(failureWindow(own, others, plane).toMs);
+  const within = (own: number, others: number): string => waitText(failureWindow(own, others, poolType).toMs);
   const next = kind === "ring" ? "" : t`Begin a force-leave on ${more.name}.`;
   return more.count === fewer.count
     ? t`That takes up to ${within(more.count, fewer.count)}.`

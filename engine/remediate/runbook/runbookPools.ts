@@ -44,7 +44,7 @@ export function observePools(
   const parts: Observation[] = [];
   const [read, alike]: [string[], string[]] = [[], []];
   for (const { view, aheadMs } of pools) {
-    if (view.info.plane !== runbookCase.plane) continue;
+    if (view.info.poolType !== runbookCase.poolType) continue;
     const vantages = isSameWorld(view, own, ownView) ? knownVantages(view, own, runbookCase) : [];
     const seen = observeView(view, runbookCase, aheadMs, vantages);
     const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;

@@ -138,7 +138,7 @@ function isolationView({ journal, seen, running }: RunbookFacts): IsolationView 
   const lists =
     kept === undefined
       ? undefined
-      : listsSay(seen.lists, caseSplit(journal.case), journal.case.plane, kept.atMs);
+      : listsSay(seen.lists, caseSplit(journal.case), journal.case.poolType, kept.atMs);
   const report = reportIsolation(pairsOf(journal.case, rows), running === undefined ? lists : undefined);
   const pairs = shownPairs(plan, rows, running !== undefined);
   const isVoid = running === undefined && kept !== undefined && !kept.isConfirmed;

@@ -24,8 +24,8 @@ export function freshMs(agents: number): number {
  * Wait after the last failure, ms. Until then, agents still gossip to dead members too, and a force-leave may not reach
  * everybody: without the wait, 5 of 8 runs left stragglers. Source: memberlist config.go, GossipToTheDeadTime.
  */
-export function settleMs(plane: PoolType): number {
-  return plane === "lan" ? 30_000 : 60_000;
+export function settleMs(poolType: PoolType): number {
+  return poolType === "lan" ? 30_000 : 60_000;
 }
 
 /**
@@ -41,39 +41,41 @@ export function settleMs(plane: PoolType): number {
  *
  * Source: memberlist state.go, probe and suspectNode; awareness.go, ScaleTimeout; suspicion.go.
  */
-export function failureWindow(own: number, others: number, plane: PoolType): Window {
-  const { probeIntervalMs, awarenessMaxMultiplier } = configOf(plane);
+export function failureWindow(own: number, others: number, poolType: PoolType): Window {
+  const { probeIntervalMs, awarenessMaxMultiplier } = configOf(poolType);
   const n = own + others;
   const part = 1 - (FOUND_BY * Math.max(1, others)) ** (-1 / Math.max(1, own));
   return {
-    fromMs: probeIntervalMs + shortestSuspicionMs(n, plane),
-    toMs: Math.ceil(part * (n - 1) * awarenessMaxMultiplier * probeIntervalMs + longestSuspicionMs(n, plane)),
+    fromMs: probeIntervalMs + shortestSuspicionMs(n, poolType),
+    toMs: Math.ceil(
+      part * (n - 1) * awarenessMaxMultiplier * probeIntervalMs + longestSuspicionMs(n, poolType),
+    ),
   };
 }
 
 const FOUND_BY = 10;
 
 /** Whoever is still heard after this time, ms, is not cut off. Twice the window, since busy machines are slow. */
-export function failureLimitMs(own: number, others: number, plane: PoolType): number {
-  return 2 * failureWindow(own, others, plane).toMs;
+export function failureLimitMs(own: number, others: number, poolType: PoolType): number {
+  return 2 * failureWindow(own, others, poolType).toMs;
 }
 
 /** If no further member has failed for this long, ms, those that are still heard are not cut off. */
-export function stillMs(n: number, plane: PoolType): number {
-  return 2 * longestSuspicionMs(n, plane);
+export function stillMs(n: number, poolType: PoolType): number {
+  return 2 * longestSuspicionMs(n, poolType);
 }
 
-function shortestSuspicionMs(n: number, plane: PoolType): number {
-  const { suspicionMult, probeIntervalMs } = configOf(plane);
+function shortestSuspicionMs(n: number, poolType: PoolType): number {
+  const { suspicionMult, probeIntervalMs } = configOf(poolType);
   return suspicionTimeoutMs(suspicionMult, n, probeIntervalMs);
 }
 
-function longestSuspicionMs(n: number, plane: PoolType): number {
-  return configOf(plane).suspicionMaxTimeoutMult * shortestSuspicionMs(n, plane);
+function longestSuspicionMs(n: number, poolType: PoolType): number {
+  return configOf(poolType).suspicionMaxTimeoutMult * shortestSuspicionMs(n, poolType);
 }
 
-function configOf(plane: PoolType): SwimConfig {
-  return plane === "lan" ? lan() : wan();
+function configOf(poolType: PoolType): SwimConfig {
+  return poolType === "lan" ? lan() : wan();
 }
 
 /** `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of `view/words.ts`. */

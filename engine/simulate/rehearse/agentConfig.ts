@@ -13,12 +13,12 @@ import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
 import type { SimulatedMember } from "./plan.ts";
 
 /** Leaves out coordinates and compression, which do not matter here, and votes on names, which could stop members. */
-export function agentConfig(product: PoolKind, plane: PoolType, agent?: Agent): SerfConfig {
-  const base = profileOf(product, plane);
+export function agentConfig(product: PoolKind, poolType: PoolType, agent?: Agent): SerfConfig {
+  const base = profileOf(product, poolType);
   const swim =
     agent === undefined
       ? base.swim
-      : { ...profileSetting(agent, base.swim), ...gossipSettings(agent, plane) };
+      : { ...profileSetting(agent, base.swim), ...gossipSettings(agent, poolType) };
   return {
     ...base,
     disableCoordinates: true,
@@ -27,10 +27,10 @@ export function agentConfig(product: PoolKind, plane: PoolType, agent?: Agent): 
   };
 }
 
-function profileOf(product: PoolKind, plane: PoolType): SerfConfig {
+function profileOf(product: PoolKind, poolType: PoolType): SerfConfig {
   if (product === "nomad") return nomadServer();
   if (product !== "consul") return serfAgent();
-  return plane === "wan" ? consulWan() : consulLan();
+  return poolType === "wan" ? consulWan() : consulLan();
 }
 
 const PROFILES: Readonly<Record<string, () => SwimConfig>> = { lan, local, wan };
@@ -55,9 +55,9 @@ const COUNTS = new Map<string, keyof SwimConfig>([
   ["suspicion_mult", "suspicionMult"],
 ]);
 
-function gossipSettings(agent: Agent, plane: PoolType): Partial<SwimConfig> {
+function gossipSettings(agent: Agent, poolType: PoolType): Partial<SwimConfig> {
   const found: [keyof SwimConfig, number][] = [];
-  for (const key of gossipKeys(agent, plane)) {
+  for (const key of gossipKeys(agent, poolType)) {
     const name = key.slice(key.lastIndexOf(".") + 1);
     const value = known(agent.settings.scalar(key));
     const duration = DURATIONS.get(name);
@@ -70,8 +70,8 @@ function gossipSettings(agent: Agent, plane: PoolType): Partial<SwimConfig> {
 }
 
 /** Consul has a block for each pool; systems built on memberlist have the settings beside their join list. */
-function gossipKeys({ product, settings }: Agent, plane: PoolType): string[] {
-  const prefix = product === "consul" ? `gossip_${plane}.` : "";
+function gossipKeys({ product, settings }: Agent, poolType: PoolType): string[] {
+  const prefix = product === "consul" ? `gossip_${poolType}.` : "";
   const isRead = product === "consul" || product === "memberlist";
   return [...DURATIONS.keys(), ...COUNTS.keys()]
     .map((name) => prefix + name)
@@ -81,7 +81,7 @@ function gossipKeys({ product, settings }: Agent, plane: PoolType): string[] {
 /** What the agent's files say about the speed of gossip, as written: `profile`, `gossip_lan.gossip_interval`. */
 export function writtenGossipSettings(agent: Agent): string[] {
   const profile = agent.product === "serf" && agent.settings.has("profile") ? ["profile"] : [];
-  return [...profile, ...(["lan", "wan"] as const).flatMap((plane) => gossipKeys(agent, plane))];
+  return [...profile, ...(["lan", "wan"] as const).flatMap((poolType) => gossipKeys(agent, poolType))];
 }
 
 const NONCE_BYTES = 12;

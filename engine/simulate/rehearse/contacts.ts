@@ -62,9 +62,9 @@ class Planner {
       all.filter((agent) => this.pools.isCertain(agent) === isCertain),
     );
     // LAN joins go first: they tell an unknown seed's datacenter. A WAN join only tells that it is another one.
-    for (const plane of ["lan", "wan"] as const)
+    for (const poolType of ["lan", "wan"] as const)
       for (const agent of agents)
-        for (const join of agent.joins) if (join.list === plane) this.follow(agent, join, plane);
+        for (const join of agent.joins) if (join.list === poolType) this.follow(agent, join, poolType);
     for (const agent of agents) this.discover(agent);
     this.snapshots();
     this.registrations();
@@ -84,8 +84,8 @@ class Planner {
     return { members, crossings, skipped: this.skipped, assumptions: [...this.assumptions] };
   }
 
-  private follow(agent: Agent, join: Join, plane: "lan" | "wan"): void {
-    const from = this.members.side(agent, plane);
+  private follow(agent: Agent, join: Join, poolType: "lan" | "wan"): void {
+    const from = this.members.side(agent, poolType);
     if (from === undefined)
       return this.leaveOut(
         join,
@@ -126,12 +126,12 @@ class Planner {
     const behind = this.strangerBehind(agent, from, join, host, port);
     const to =
       behind.find(({ address }) => address.port === port) ??
-      behind.find(({ pool }) => pool.plane === from.pool.plane);
+      behind.find(({ pool }) => pool.poolType === from.pool.poolType);
     if (to !== undefined) this.add(from, to, join);
   }
 
   private isForeign(owner: Agent, pool: PlannedPool): boolean {
-    return this.pools.isCertain(owner) && this.pools.of(owner) !== pool && pool.plane === "lan";
+    return this.pools.isCertain(owner) && this.pools.of(owner) !== pool && pool.poolType === "lan";
   }
 
   /** Members behind an address that no file describes. The first agent that names it decides which pool they are in. */

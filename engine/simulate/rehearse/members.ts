@@ -41,8 +41,8 @@ export class SimulatedMembers {
   }
 
   /** The agent's member in one pool. */
-  side(agent: Agent, plane: "lan" | "wan"): SimulatedMember | undefined {
-    return this.byAgent.get(agent)?.find(({ pool }) => pool.plane === plane);
+  side(agent: Agent, poolType: "lan" | "wan"): SimulatedMember | undefined {
+    return this.byAgent.get(agent)?.find(({ pool }) => pool.poolType === poolType);
   }
 
   /** The agent's member that listens at a port, and at an address if a segment has one of its own there. */
@@ -165,7 +165,7 @@ export class SimulatedMembers {
 
 /** The allow list of the member's pool. An address that no file names is taken to be on it. */
 function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): SimulatedMember["admits"] {
-  const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.plane}_allowed_cidrs`);
+  const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.poolType}_allowed_cidrs`);
   if (list === undefined || !list.isComplete || list.entries.length === 0) return undefined;
   return (other) => {
     const ip = other.agent === undefined || other.agent === agent ? undefined : reachableIp(other.agent);

@@ -21,7 +21,7 @@ export const PRODUCT_NAMES: Readonly<Record<GossipProduct, string>> = {
 export const WAN: PlannedPool = {
   id: "consul|wan",
   product: "consul",
-  plane: "wan",
+  poolType: "wan",
   get title() {
     return t`Consul WAN pool`;
   },
@@ -56,7 +56,7 @@ export class PlannedPools {
 
   /** A pool that is known only from a seed's name. */
   foreign(id: string, product: GossipProduct, title: string): PlannedPool {
-    return this.make(id, { product, plane: "lan" }, title);
+    return this.make(id, { product, poolType: "lan" }, title);
   }
 
   private enter(agent: Agent): void {
@@ -65,7 +65,7 @@ export class PlannedPools {
     const agents = clusters.flatMap((cluster) => cluster.agents);
     const pool = this.make(
       `${agent.product}|${agent.id}`,
-      { product: agent.product, plane: "lan" },
+      { product: agent.product, poolType: "lan" },
       this.titleOf(agent),
     );
     for (const member of agents) this.byAgent.set(member, pool);
@@ -129,7 +129,7 @@ export class PlannedPools {
       mate?.[1] ??
       this.make(
         `memberlist|${agent.id}`,
-        { product: "memberlist", plane: "lan" },
+        { product: "memberlist", poolType: "lan" },
         t`pool of ${systemName(agent)}`,
       )
     );
@@ -137,17 +137,17 @@ export class PlannedPools {
 
   private alone(agent: Agent): PlannedPool {
     const title = t`${PRODUCT_NAMES[agent.product]} pool of ${agentName(agent)}`;
-    return this.make(`alone|${agent.id}`, { product: agent.product, plane: "lan" }, title);
+    return this.make(`alone|${agent.id}`, { product: agent.product, poolType: "lan" }, title);
   }
 
   private make(
     id: string,
-    { product, plane }: Pick<PlannedPool, "product" | "plane">,
+    { product, poolType }: Pick<PlannedPool, "product" | "poolType">,
     title: string,
   ): PlannedPool {
     const before = this.made.get(id);
     if (before !== undefined) return before;
-    const pool = { id, product, plane, title };
+    const pool = { id, product, poolType, title };
     this.made.set(id, pool);
     return pool;
   }
@@ -170,7 +170,7 @@ export function apartWanPools(
   contacts: readonly PlannedContact[],
   fleet: Fleet,
 ): { readonly members: readonly SimulatedMember[]; readonly contacts: readonly PlannedContact[] } {
-  const sides = members.filter(({ pool }) => pool.plane === "wan");
+  const sides = members.filter(({ pool }) => pool.poolType === "wan");
   const links = linksOf(sides, members, contacts, fleet);
   const groups = new Map<number, SimulatedMember[]>();
   sides.forEach((side, index) => {
@@ -204,7 +204,7 @@ function linksOf(
   const index = new Map(sides.map((side, at) => [side, at]));
   // In the simulation each agent has its own address, which leads from its WAN member to its LAN pool.
   const lanPools = new Map(
-    members.flatMap(({ pool, address }) => (pool.plane === "lan" ? [[address.ip, pool] as const] : [])),
+    members.flatMap(({ pool, address }) => (pool.poolType === "lan" ? [[address.ip, pool] as const] : [])),
   );
   const first = new Map<PlannedPool | undefined, number>();
   sides.forEach(({ address }, at) => {
@@ -264,7 +264,7 @@ function poolOf(group: readonly SimulatedMember[]): PlannedPool {
   return {
     id: `consul|wan|${group[0]?.name ?? ""}`,
     product: "consul",
-    plane: "wan",
+    poolType: "wan",
     title: t`Consul WAN pool of ${series(datacenters, NAMES_MAX)}${sites.length === 0 ? inSite(site) : ""}`,
   };
 }

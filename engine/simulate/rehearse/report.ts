@@ -243,7 +243,7 @@ function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): o
     pools: pools.map(({ pool, members, strangers }) => ({
       title: pool.title,
       product: pool.product,
-      plane: pool.plane,
+      plane: pool.poolType,
       members,
       strangers,
     })),

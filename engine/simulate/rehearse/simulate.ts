@@ -124,7 +124,7 @@ class JoinSimulation {
 
   private launch(member: SimulatedMember, all: readonly SimulatedMember[], barriers: boolean): RunningMember {
     const { name, address, tags, guard, seal, label } = member;
-    const config = agentConfig(member.pool.product, member.pool.plane, member.agent);
+    const config = agentConfig(member.pool.product, member.pool.poolType, member.agent);
     const kept = barriers ? { config: configOf(member, all), guard, label, keyring: keyringOf(seal) } : {};
     const serf = this.world.start({ name, address, tags, tellsFirst: true, config, ...kept });
     return { member, serf };
@@ -184,7 +184,7 @@ function configOf(
   { pool, agent, seal, admits }: SimulatedMember,
   all: readonly SimulatedMember[],
 ): SerfConfig {
-  const config = agentConfig(pool.product, pool.plane, agent);
+  const config = agentConfig(pool.product, pool.poolType, agent);
   const admitted = admits === undefined ? undefined : all.filter(admits);
   return {
     ...config,

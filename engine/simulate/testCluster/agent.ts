@@ -53,13 +53,13 @@ export class ClusterAgent implements NetworkEnd {
 const BUILD = "1.8.7:";
 
 /** The node of `plan` in one plane; undefined if it has none there. */
-export function nodeOptions(plan: AgentPlan, plane: PoolType, spec: ClusterSpec): Options | undefined {
-  return plane === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
+export function nodeOptions(plan: AgentPlan, poolType: PoolType, spec: ClusterSpec): Options | undefined {
+  return poolType === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
 }
 
 /** A node's name in one plane. */
-function nameIn(plan: AgentPlan, plane: PoolType): string {
-  return plane === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
+function nameIn(plan: AgentPlan, poolType: PoolType): string {
+  return poolType === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
 }
 
 /** Compression saves nothing on one machine; receivers read both forms. */

@@ -32,7 +32,7 @@ export interface ClusterMake {
   readonly key: Secret | undefined;
 }
 
-export type ClusterListener = (agent: ClusterAgent, plane: PoolType, event: SerfEvent) => void;
+export type ClusterListener = (agent: ClusterAgent, poolType: PoolType, event: SerfEvent) => void;
 
 /** Members of simulated pools from this size on know each other from the start instead of joining. */
 const INTRODUCED_FROM = 500;
@@ -147,7 +147,7 @@ export class Cluster implements FaultGround {
   restart(agent: ClusterAgent, key: "cluster's" | "another" = "cluster's"): void {
     if (agent.nodes.size > 0) this.halt(agent, t`is restarting`);
     this.startAgent(agent, key === "another" ? this.strayKeyring() : this.keyring());
-    for (const [plane, running] of agent.nodes) this.joinPool(agent, plane, running);
+    for (const [poolType, running] of agent.nodes) this.joinPool(agent, poolType, running);
   }
 
   /** Adds a plain Serf agent that belongs to no datacenter and joins the LAN pool of this one. */
@@ -170,8 +170,8 @@ export class Cluster implements FaultGround {
   }
 
   /** Lets an agent's LAN node join through another agent of any pool. */
-  joinThrough(agent: ClusterAgent, other: ClusterAgent, plane: PoolType = "lan"): void {
-    const address = plane === "lan" ? other.plan.lan : other.plan.wan;
+  joinThrough(agent: ClusterAgent, other: ClusterAgent, poolType: PoolType = "lan"): void {
+    const address = poolType === "lan" ? other.plan.lan : other.plan.wan;
     assert(address !== undefined, "only servers are in the WAN pool");
     agent.nodes.get("lan")?.command({ kind: "join", join: 0, addresses: [address] });
   }
@@ -180,23 +180,23 @@ export class Cluster implements FaultGround {
     for (const pool of this.pools.values()) pool.noteFault(note);
   }
 
-  poolKey(agent: ClusterAgent, plane: PoolType): string {
-    return plane === "wan" ? WAN : agent.lanPool;
+  poolKey(agent: ClusterAgent, poolType: PoolType): string {
+    return poolType === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, plane: PoolType): void {
+  private addPool(key: string, name: string, poolType: PoolType): void {
     const { spec, runtime } = this.make;
     const { product: kind, isEncrypted: encrypted, runs } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
-    const info = { id: `${spec.name}/${key}`, name, kind, plane, attach, encrypted };
+    const info = { id: `${spec.name}/${key}`, name, kind, poolType, attach, encrypted };
     const security = { label: spec.label, keyring: this.keyring() };
     this.pools.set(key, new ClusterPool(key, { ...info, environment: "development" }, runtime, security));
   }
 
   private startAgent(agent: ClusterAgent, keyring: Keyring | undefined): void {
     const { spec, runtime } = this.make;
-    for (const plane of ["lan", "wan"] as const) {
-      const options = nodeOptions(agent.plan, plane, spec);
+    for (const poolType of ["lan", "wan"] as const) {
+      const options = nodeOptions(agent.plan, poolType, spec);
       if (options === undefined) continue;
       const running = runtime.start({
         ...options,
@@ -207,37 +207,37 @@ export class Cluster implements FaultGround {
         joinGossip: this.joinGossip,
         // As with real agents, a join that a guard refuses may already have told the other side about us.
         tellsFirst: true,
-        snapshot: plane === "lan" ? agent.snapshot : undefined,
+        snapshot: poolType === "lan" ? agent.snapshot : undefined,
         host: agent,
-        onEvent: (event) => this.handle(agent, plane, running, event),
+        onEvent: (event) => this.handle(agent, poolType, running, event),
       });
-      agent.nodes.set(plane, running);
-      this.pools.get(this.poolKey(agent, plane))?.joined(running);
+      agent.nodes.set(poolType, running);
+      this.pools.get(this.poolKey(agent, poolType))?.joined(running);
     }
     agent.state = "running";
   }
 
   private halt(agent: ClusterAgent, why: string): void {
-    for (const [plane, running] of agent.nodes) {
+    for (const [poolType, running] of agent.nodes) {
       running.stop();
-      this.pools.get(this.poolKey(agent, plane))?.stopped(running, why);
+      this.pools.get(this.poolKey(agent, poolType))?.stopped(running, why);
     }
     agent.nodes.clear();
   }
 
-  private joinPool(agent: ClusterAgent, plane: PoolType, running: RunningNode): void {
-    const others = this.pools.get(this.poolKey(agent, plane))?.running ?? [];
+  private joinPool(agent: ClusterAgent, poolType: PoolType, running: RunningNode): void {
+    const others = this.pools.get(this.poolKey(agent, poolType))?.running ?? [];
     const addresses = others.filter((other) => other !== running).map(({ node }) => node.address);
     // One answer is enough, but a paused or cut-off member gives none, so try three.
     running.command({ kind: "join", join: 0, addresses: addresses.slice(0, 3), ignoreOld: true });
   }
 
-  private handle(agent: ClusterAgent, plane: PoolType, running: RunningNode, event: SerfEvent): void {
-    this.pools.get(this.poolKey(agent, plane))?.handle(running, event);
+  private handle(agent: ClusterAgent, poolType: PoolType, running: RunningNode, event: SerfEvent): void {
+    this.pools.get(this.poolKey(agent, poolType))?.handle(running, event);
     if (event.kind === "joinFinished")
       for (const gathering of this.gatherings) gathering.handle(running, event);
     if (event.kind === "left") this.runtime.after(0, () => this.halt(agent, t`has left`));
-    for (const listener of this.listeners) listener(agent, plane, event);
+    for (const listener of this.listeners) listener(agent, poolType, event);
   }
 
   private keyring(): Keyring | undefined {

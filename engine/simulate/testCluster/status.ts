@@ -139,7 +139,7 @@ export function watched(
   isSo: (cluster: Cluster) => boolean,
 ): { isSo(): boolean; end(): void } {
   let [hasNews, lookedAt, answer] = [true, -Infinity, false];
-  const end = cluster.onEvent((_agent, _plane, event) => (hasNews ||= isNews(event)));
+  const end = cluster.onEvent((_agent, _poolType, event) => (hasNews ||= isNews(event)));
   return {
     end,
     isSo: () => {

@@ -19,7 +19,7 @@ const INFO: PoolInfo = {
   id: "bench",
   name: "dc1 LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -27,7 +27,7 @@ it.each([
   ["10.1.0.4", [undefined]],
 ])("offers with %s the pools that use its port, and a way to all others", (text, pools) => {
   const gossip = sourceChoices(text).filter(({ kind }) => kind === "gossip");
-  expect(gossip.map(({ pool }) => pool && `${pool.kind} ${pool.plane}`)).toEqual(pools);
+  expect(gossip.map(({ pool }) => pool && `${pool.kind} ${pool.poolType}`)).toEqual(pools);
 });
 
 it("offers three kinds of source if nothing was typed, and none for an invalid address", () => {
@@ -52,10 +52,13 @@ it("leaves the gossip port open if none was typed, because Serf and Consul have 
 it("takes an HTTP API for a Consul LAN, and RPC for Serf", () => {
   expect(guessSource({ kind: "consulHttp", host: "a", port: 443 })).toMatchObject({
     kind: "consul",
-    plane: "lan",
+    poolType: "lan",
   });
   expect(guessSource({ kind: "consulHttp", host: "a", port: 4646 })).toMatchObject({ kind: "nomad" });
-  expect(guessSource({ kind: "serfRpc", host: "a", port: 1 })).toMatchObject({ kind: "serf", plane: "lan" });
+  expect(guessSource({ kind: "serfRpc", host: "a", port: 1 })).toMatchObject({
+    kind: "serf",
+    poolType: "lan",
+  });
 });
 
 it.each([

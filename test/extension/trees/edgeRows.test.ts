@@ -32,7 +32,12 @@ it("lists the members that cross below the edge, marked as foreign", () => {
 
 it("shows a WAN edge as expected, after the unexpected ones, and has no group without edges", () => {
   const view = samplePool(500);
-  const wan: EdgeRow = { ...view.edges[0], id: "edge/wan/dc1/dc3", plane: "wan", expected: true } as EdgeRow;
+  const wan: EdgeRow = {
+    ...view.edges[0],
+    id: "edge/wan/dc1/dc3",
+    poolType: "wan",
+    expected: true,
+  } as EdgeRow;
   const rows = rowsBelow({ ...view, edges: [wan, ...view.edges] }, "edges");
   expect(rows.map(({ contextValue }) => contextValue)).toEqual(["edge", "edge.expected"]);
   const facts = factsOf({ ...view, edges: [] });

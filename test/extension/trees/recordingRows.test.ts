@@ -45,7 +45,7 @@ it("shows below its pool that one is being recorded, and where to", () => {
       id: "lan/a",
       name: "dc1",
       kind: "consul",
-      plane: "lan",
+      poolType: "lan",
       host: "10.1.0.1",
       port: 8301,
       label: "",

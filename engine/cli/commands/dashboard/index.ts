@@ -73,8 +73,8 @@ async function memberOf(name: string): Promise<Result<string | undefined, string
 
 /** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
 function shownInfo(view: PoolView): Pick<PoolInfo, "name" | "kind"> {
-  const { datacenters, kind, plane } = preflightReport(view);
+  const { datacenters, kind, poolType } = preflightReport(view);
   const own = datacenters[0]?.name ?? "";
   const name = own === "" ? view.info.name : own;
-  return { name: plane === "wan" ? "WAN" : `${name} LAN`, kind };
+  return { name: poolType === "wan" ? "WAN" : `${name} LAN`, kind };
 }

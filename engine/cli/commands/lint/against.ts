@@ -11,19 +11,19 @@ import { problemText } from "../../terminal.ts";
 export interface AgainstOptions {
   /** Gossip address of one member. */
   readonly place: string;
-  readonly plane: "lan" | "wan";
+  readonly poolType: "lan" | "wan";
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
 }
 
 /** Compares seeds and keys with the pool's; the error says why the pool could not be seen. */
 export async function findAgainst(
-  { place, plane, keyFile, label }: AgainstOptions,
+  { place, poolType, keyFile, label }: AgainstOptions,
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<Result<LintFinding[], string>> {
   const request = await attachRequest(place, {
-    plane,
+    poolType,
     cidr: [],
     ...(keyFile === undefined ? {} : { keyFile }),
     ...(label === undefined ? {} : { label }),

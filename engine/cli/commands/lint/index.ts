@@ -1,6 +1,6 @@
 /** The options of `lanekeeper lint`. */
 import { Option, type Command } from "commander";
-import { LINT_FORMATS } from "../../options.ts";
+import { poolTypeOption, LINT_FORMATS } from "../../options.ts";
 import type { LintArguments } from "./prepareRun.ts";
 
 type GivenOptions = Omit<LintArguments, "places" | "show"> & { readonly show?: LintArguments["show"] };
@@ -36,11 +36,7 @@ export function addCommand(program: Command): void {
       "--against <host:port>",
       "compare join addresses and keys with a live pool, which is read once, as a guest",
     )
-    .addOption(
-      new Option("--plane <plane>", "with --against: which gossip pool uses that address")
-        .choices(["lan", "wan"])
-        .default("lan"),
-    )
+    .addOption(poolTypeOption("with --against: which gossip pool uses that address"))
     .option("--key-file <file>", "with --against: file with gossip keys in base64, one per line")
     .option("--label <label>", "with --against: memberlist label of the pool")
     .option("--stdin-filename <path>", "file name to use for standard input", "stdin.hcl")

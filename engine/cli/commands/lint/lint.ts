@@ -52,11 +52,11 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
 
 async function liveOf(
   { workspace, options }: LintRun,
-  { against, plane = "lan", keyFile, label }: LintArguments,
+  { against, poolType = "lan", keyFile, label }: LintArguments,
 ): Promise<Result<readonly LintFinding[], string>> {
   if (against === undefined) return ok([]);
   const { findAgainst } = await import("./against.ts");
-  return findAgainst({ place: against, plane, keyFile, label }, workspace.texts, options);
+  return findAgainst({ place: against, poolType, keyFile, label }, workspace.texts, options);
 }
 
 function misuse({ stderr }: Pick<LintStreams, "stderr">, message: string): 2 {

@@ -35,7 +35,7 @@ export interface LintArguments {
   readonly stdinFilename: string;
   /** Gossip address of a member of a live pool to compare with, and how to read it. */
   readonly against?: string | undefined;
-  readonly plane?: "lan" | "wan" | undefined;
+  readonly poolType?: "lan" | "wan" | undefined;
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
   /** Ask DNS for the names in join lists. */

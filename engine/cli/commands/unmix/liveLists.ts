@@ -76,7 +76,7 @@ async function attach(
   };
   const request = await attachRequest(address, {
     ...(address === undefined ? options : byGossip),
-    plane: journal.case.plane,
+    poolType: journal.case.poolType,
     ring: journal.case.poolKind === "ring" && !isAlertmanager(journal.case.members),
   });
   if (!request.ok)

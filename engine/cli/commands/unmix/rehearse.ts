@@ -31,7 +31,7 @@ export interface RehearseUnmixOptions {
   readonly assign: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane?: PoolType;
+  readonly poolType?: PoolType;
   readonly dialect: FirewallFormatId;
   readonly kind?: MergeKind;
   /** Folders with agent configs. */

@@ -50,7 +50,7 @@ export interface VerifyOptions {
   readonly from: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
-  readonly plane: PoolType;
+  readonly poolType: PoolType;
   /** Ranges whose members may be asked. */
   readonly cidr: readonly string[];
   readonly send: boolean;
@@ -77,11 +77,11 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
     return exitWith(2, "name both sides with --a and --b, or a runbook with --record");
   if (journal === undefined && from.length > 1)
     return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
-  const plane = journal?.value.case.plane ?? options.plane;
+  const poolType = journal?.value.case.poolType ?? options.poolType;
   const pools: GuestPool[] = [];
   try {
     for (const place of from) {
-      const request = await attachRequest(place, { ...options, plane });
+      const request = await attachRequest(place, { ...options, poolType });
       if (!request.ok) return exitWith(2, request.error);
       const attached = await attachGuest({ ...request.value, intervalMs: 1_000 });
       if (!attached.ok) return exitWith(1, problemText(attached.error));
@@ -94,7 +94,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
         ? questionOfPool(first, { a: a ?? "", b: b ?? "", assign })
         : questionOfRunbook(journal.value, pools);
     return question.ok
-      ? await verify(question.value, pools, first, plane, options)
+      ? await verify(question.value, pools, first, poolType, options)
       : exitWith(2, question.error);
   } finally {
     await Promise.all(pools.map((pool) => pool.detach()));
@@ -105,7 +105,7 @@ async function verify(
   { plan, split, lists: read, undecided }: IsolationQuestion,
   pools: readonly PoolSource[],
   asking: GuestPool,
-  plane: PoolType,
+  poolType: PoolType,
   options: VerifyOptions,
 ): Promise<number> {
   if (undecided !== "") warn(t`not asked, because they have no side: ${undecided}`);
@@ -117,8 +117,8 @@ async function verify(
   const results = await askAll(asking, plan);
   const kinds = new Set(results.map(({ verdict }) => verdict.kind));
   const isSilent = kinds.has("blocked") && !kinds.has("open");
-  const say = (): ListsSay => listsSay(read(), split, plane, startedMs);
-  if (isSilent) await readLater(pools, say, split, plane, startedMs);
+  const say = (): ListsSay => listsSay(read(), split, poolType, startedMs);
+  if (isSilent) await readLater(pools, say, split, poolType, startedMs);
   const lists = isSilent ? say() : undefined;
   process.stdout.write(isolationMarkdown(results, lists));
   const isRecorded = options.record === undefined || (await record(options.record, results, options));
@@ -139,13 +139,13 @@ async function readLater(
   pools: readonly PoolSource[],
   say: () => ListsSay,
   split: Split,
-  plane: PoolType,
+  poolType: PoolType,
   cutAtMs: number,
 ): Promise<void> {
   const members = split.a.length + split.b.length;
   // After that time, each agent must be read once more.
   const readingMs = 5_000 + 1_000 * members * readScale(members);
-  const tellFromMs = (["a", "b"] as const).map((side) => tellsFromMs(split, side, plane, cutAtMs));
+  const tellFromMs = (["a", "b"] as const).map((side) => tellsFromMs(split, side, poolType, cutAtMs));
   const longestMs = Math.max(...tellFromMs) + readingMs - Date.now();
   warn(
     `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,

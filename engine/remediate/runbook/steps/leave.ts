@@ -56,7 +56,7 @@ function leaveWindow(runbookCase: RunbookCase): Window {
   const { batchSize, pauseSeconds } = LEAVE_DEFAULTS;
   const [{ count }] = largerFirst(runbookCase);
   const pausesMs = Math.max(0, Math.ceil(count / batchSize) - 1) * pauseSeconds * 1_000;
-  const fromMs = settleMs(runbookCase.plane) + pausesMs;
+  const fromMs = settleMs(runbookCase.poolType) + pausesMs;
   return { fromMs, toMs: fromMs + 60_000 };
 }
 

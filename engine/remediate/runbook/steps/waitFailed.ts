@@ -16,7 +16,7 @@ export const waitFailed: Step = {
   goBack: msg`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
   window: ({ case: runbookCase }) => {
     const { fromMs, toMs } = bothFailedWindow(runbookCase);
-    const calmMs = settleMs(runbookCase.plane);
+    const calmMs = settleMs(runbookCase.poolType);
     return { fromMs: fromMs + calmMs, toMs: toMs + calmMs };
   },
   check: (context) => {
@@ -30,7 +30,7 @@ export const waitFailed: Step = {
         missing: [...smallSideText(context), ...shown.missing, ...lateText(context)],
         bySide,
       };
-    const untilMs = journal.failedSinceMs + settleMs(journal.case.plane);
+    const untilMs = journal.failedSinceMs + settleMs(journal.case.poolType);
     return {
       isDone: nowMs >= untilMs,
       progress: shown.progress,
@@ -49,21 +49,21 @@ export const waitFailed: Step = {
 /** Time from the cut until each side shows the other one as failed: the smaller one takes longest. */
 function bothFailedWindow(runbookCase: RunbookCase): Window {
   const [more, fewer] = largerFirst(runbookCase);
-  return failureWindow(fewer.count, more.count, runbookCase.plane);
+  return failureWindow(fewer.count, more.count, runbookCase.poolType);
 }
 
 function bothFailedLimitMs(runbookCase: RunbookCase): number {
   const [more, fewer] = largerFirst(runbookCase);
-  return failureLimitMs(fewer.count, more.count, runbookCase.plane);
+  return failureLimitMs(fewer.count, more.count, runbookCase.poolType);
 }
 
 /** Why the wait is long; nothing if both sides need about the same time. */
 function smallSideText({ journal: { case: runbookCase } }: Context): Message[] {
   const [more, fewer] = largerFirst(runbookCase);
-  const { plane, names } = runbookCase;
+  const { poolType, names } = runbookCase;
   const [soonMs, lateMs] = [
-    failureWindow(more.count, fewer.count, plane).toMs,
-    failureWindow(fewer.count, more.count, plane).toMs,
+    failureWindow(more.count, fewer.count, poolType).toMs,
+    failureWindow(fewer.count, more.count, poolType).toMs,
   ];
   return lateMs < 2 * soonMs
     ? []

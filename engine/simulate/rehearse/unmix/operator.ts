@@ -91,7 +91,7 @@ export class RunbookOperator {
         return this.startThose((member) => !member.isServer);
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
-        return this.selection.case.plane === "wan" ? this.rollingRestart() : undefined;
+        return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
       case "saveSnapshots":
       case "restoreSnapshot":
       case "readSnapshots":

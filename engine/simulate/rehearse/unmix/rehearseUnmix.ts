@@ -288,12 +288,12 @@ class Performance {
   }
 
   private waitFailed(): void {
-    const { plane } = this.selection.case;
+    const { poolType } = this.selection.case;
     const [more, fewer] = largerFirst(this.selection.case);
-    const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, plane);
+    const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, poolType);
     while (this.nowMs < untilMs && this.heardIn(this.operator.read(this.nowMs)) !== "")
       this.operator.pass(READ_EVERY_MS);
-    this.operator.pass(settleMs(plane));
+    this.operator.pass(settleMs(poolType));
   }
 
   private heardIn(seen: Observation): string {

@@ -98,7 +98,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
   const unplaced = members.filter(({ ip }) => ip === "");
   const absent = members.filter(({ state }) => state === "failed");
   const apart = members.filter(({ side }) => side === "apart");
-  const { poolKind, plane } = whole;
+  const { poolKind, poolType } = whole;
   return [
     ...(whole.kind === "P" && hasSharedRaft(whole)
       ? [
@@ -121,7 +121,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
     profileText(poolKind),
     t`Gossip keys and datacenter names don't keep the sides apart, since they didn't before.`,
     t`The network loses no packets and takes 0.2 to 2 ms. Each step is done as soon as the runbook allows it.`,
-    ...(poolKind === "nomad" || (poolKind === "consul" && plane === "lan")
+    ...(poolKind === "nomad" || (poolKind === "consul" && poolType === "lan")
       ? [t`Raft is simulated without its log. With merged Raft, all servers of both sides vote.`]
       : []),
   ];
@@ -175,10 +175,10 @@ export const AS_ASKED: WhatIf = {
 /** The loops between two members of the case, and how many agents in the files are not members of it. */
 export function retryLoopsOf(
   fleet: Fleet,
-  { members, plane, poolKind }: RunbookCase,
+  { members, poolType, poolKind }: RunbookCase,
 ): { readonly loops: readonly RetryLoop[]; readonly strangers: number } {
   // Nomad has one pool, across regions, and its config has one join list for it.
-  const list = poolKind === "nomad" ? "lan" : plane;
+  const list = poolKind === "nomad" ? "lan" : poolType;
   const agents = fleet.agents.filter(({ isDev }) => !isDev);
   const loops: RetryLoop[] = [];
   let strangers = 0;

@@ -14,7 +14,7 @@ export const sickAccuser: ClusterScenario = {
     const all = run.namesOf("dc1");
     const healthy = all.filter((name) => name !== "dc1-client-1");
     let [accusations, deaths, worst] = [0, 0, 0];
-    const stop = run.cluster.onEvent(({ name }, _plane, event) => {
+    const stop = run.cluster.onEvent(({ name }, _poolType, event) => {
       if (name !== "dc1-client-1" && event.kind === "memberFailed" && event.name !== "dc1-client-1")
         deaths += 1;
       if (event.kind !== "swim") return;

@@ -140,7 +140,7 @@ describe("lists", () => {
   it("get their pool, their host and whether they are filtered from the command", () => {
     const text = `root@s1:~# consul members -wan\n${WAN}\n[ops@c7 ~]$ sudo consul members | grep alive\n${CONSUL}$ curl -s http://10.0.0.9:8500/v1/agent/members?wan=1\n${CONSUL_JSON}root@c7:~# exit`;
     const { evidence, unreadCount } = readPaste(text, "x");
-    expect(evidence.lists.map(({ teller, plane, isPartial }) => [teller, plane, isPartial])).toEqual([
+    expect(evidence.lists.map(({ teller, poolType, isPartial }) => [teller, poolType, isPartial])).toEqual([
       ["s1", "wan", false],
       ["c7", "lan", true],
       ["10.0.0.9", "wan", false],
@@ -156,9 +156,9 @@ describe("lists", () => {
     ["# consul of dc1", undefined, false],
     ["$ kubectl -n ops exec consul-server-0 -c consul -- consul members -wan -status=alive", "wan", true],
     ["$ docker compose exec agent consul members -wan", "wan", false],
-  ])("are understood by what was typed at the prompt %s", (typed, plane, isPartial) => {
+  ])("are understood by what was typed at the prompt %s", (typed, poolType, isPartial) => {
     const [list] = readPaste(`${typed}\n${CONSUL}`, "x").evidence.lists;
-    expect([list?.plane, list?.isPartial]).toEqual([plane, isPartial]);
+    expect([list?.poolType, list?.isPartial]).toEqual([poolType, isPartial]);
   });
 
   it.each(["-q", "-p 2222", "-i key.pem -4"])(
@@ -166,7 +166,7 @@ describe("lists", () => {
     (options) => {
       const text = `ops@desk:~$ ssh ${options} root@s1 'consul members -wan'\n${WAN}`;
       const [list] = readPaste(text, "x").evidence.lists;
-      expect([list?.teller, list?.plane]).toEqual(["s1", "wan"]);
+      expect([list?.teller, list?.poolType]).toEqual(["s1", "wan"]);
     },
   );
 
@@ -331,7 +331,7 @@ describe("logs", () => {
       `{"@level":"info","@message":"${joined}","@module":"agent.server.serf.lan","@timestamp":"2026-11-23T01:36:34.000Z"}`,
       "lan",
     ],
-  ])("in %s are read", (_, line, plane) => {
+  ])("in %s are read", (_, line, poolType) => {
     const [log] = readPaste(line, "x").evidence.logs;
     expect(log?.facts).toEqual([
       {
@@ -340,7 +340,7 @@ describe("logs", () => {
         ip: "10.77.2.11",
         line: 1,
         atMs: Date.UTC(2026, 10, 23, 1, 36, 34),
-        plane: plane === "" ? undefined : plane,
+        poolType: poolType === "" ? undefined : poolType,
       },
     ]);
   });
@@ -395,7 +395,7 @@ describe("logs", () => {
         kind: "joinFailed",
         address: "10.77.2.11:8301",
         refusal: "wrongDatacenter",
-        plane: "lan",
+        poolType: "lan",
       });
     });
   });
@@ -582,7 +582,7 @@ it("takes the time of a syslog line from syslog, where the agent writes none", (
       name: "web-3",
       ip: "10.1.0.3",
       line: 1,
-      plane: "lan",
+      poolType: "lan",
       atMs: Date.UTC(2026, 10, 23, 1, 54, 36),
     },
   ]);

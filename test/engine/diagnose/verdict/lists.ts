@@ -59,7 +59,7 @@ export function list(members: readonly SeenMember[], rest: Partial<MemberList> =
   return {
     from: "the list",
     teller: "",
-    plane: undefined,
+    poolType: undefined,
     isPartial: false,
     isLoose: false,
     beganAs: "",

@@ -15,7 +15,7 @@ function listOf(self: string, ...members: ListedMember[]): NamedPool {
     id: name,
     name,
     kind: "consul",
-    plane: "lan",
+    poolType: "lan",
     environment: "unknown",
     attach: "api",
     encrypted: false,

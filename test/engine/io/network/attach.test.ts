@@ -34,7 +34,7 @@ async function attachTo(
     poolId: "p",
     poolName: "p",
     kind: "consul",
-    plane: "lan",
+    poolType: "lan",
     environment: "unknown",
     seed: { host, port },
     api: { kind: "consulHttp", url: `http://${host}:${port}`, tls: {}, ...login },
@@ -56,7 +56,7 @@ it("finds out by itself that an HTTP API is Nomad's, and shows its pool as one o
   }, {});
   if (!attached.ok) throw new Error(textOf(attached.error.message));
   const { info, count, problems } = attached.value.snapshot();
-  expect(info).toMatchObject({ kind: "nomad", plane: "wan" });
+  expect(info).toMatchObject({ kind: "nomad", poolType: "wan" });
   expect(count).toBe(1);
   expect(worded(problems)).toMatchObject([
     { message: expect.stringContaining("doesn't show them to this token (403)") },

@@ -17,7 +17,7 @@ const INFO: PoolInfo = {
   id: "hostile",
   name: "hostile",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -38,7 +38,7 @@ describe("nobody joins", () => {
       wish,
       /marked as production/,
     ],
-    ["a WAN pool", viewOf(members, { plane: "wan" }), wish, /only Consul servers join/],
+    ["a WAN pool", viewOf(members, { poolType: "wan" }), wish, /only Consul servers join/],
     ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), wish, /only servers join/],
     [
       "a pool whose members are Nomad servers",
@@ -129,7 +129,7 @@ function viewOf(rows: readonly Row[], info: Partial<PoolInfo> = {}, left: readon
     id: "p",
     name: "dc1 LAN",
     kind: "consul",
-    plane: "lan",
+    poolType: "lan",
     attach: "shadow",
     environment: "development",
     encrypted: false,

@@ -11,7 +11,7 @@ const info: PoolInfo = {
   id: "api",
   name: "dc1 LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,

@@ -9,7 +9,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   environment: "unknown",
   attach: "api",
   encrypted: false,

@@ -25,7 +25,7 @@ function mergesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): 
     id: "p",
     name: "p",
     kind,
-    plane: "lan",
+    poolType: "lan",
     attach: "api",
     environment: "unknown",
     encrypted: undefined,

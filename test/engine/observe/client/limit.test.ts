@@ -9,7 +9,7 @@ const info: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  plane: "lan",
+  poolType: "lan",
   environment: "unknown",
   attach: "shadow",
   encrypted: false,

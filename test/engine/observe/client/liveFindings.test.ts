@@ -10,7 +10,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,
@@ -68,7 +68,7 @@ it("names the foreign rows and draws the edge", () => {
   expect(observer.ledger.get("edges")).toEqual([
     {
       id: "edge/lan/dc1/dc2",
-      plane: "lan",
+      poolType: "lan",
       from: "dc1",
       to: "dc2",
       members: [3],

@@ -9,7 +9,7 @@ function newViewBuilder(): ViewBuilder {
     id: "p",
     name: "p",
     kind: "serf",
-    plane: "lan",
+    poolType: "lan",
     attach: "shadow",
     environment: "unknown",
     encrypted: false,

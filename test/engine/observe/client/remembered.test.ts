@@ -7,7 +7,7 @@ import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPull
 const A = "10.1.0.1:7946";
 
 it("lists members that Serf still remembers and memberlist has forgotten, from the first answer on", () => {
-  const info = { id: "p", name: "p", kind: "serf", plane: "lan", environment: "unknown" } as const;
+  const info = { id: "p", name: "p", kind: "serf", poolType: "lan", environment: "unknown" } as const;
   const observer = new Observer({ ...info, attach: "shadow", encrypted: false });
   const [meta, versions] = [new Uint8Array(0), [1, 5, 2, 2, 5, 4] as const];
   const alive = {

@@ -9,7 +9,7 @@ export const INFO: PoolInfo = {
   id: "lan/consul-1.internal.example:8301",
   name: "payments LAN",
   kind: "consul",
-  plane: "lan",
+  poolType: "lan",
   attach: "api",
   environment: "production",
   encrypted: true,

@@ -265,7 +265,7 @@ function lanOf(node: string, datacenter = "dc1"): MergeGuard {
 function lane(given: Partial<PoolLane>): PoolLane {
   return {
     product: "consul",
-    plane: "lan",
+    poolType: "lan",
     datacenter: "dc1",
     ranges: [],
     guests: [],

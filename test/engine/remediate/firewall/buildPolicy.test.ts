@@ -246,7 +246,7 @@ describe("a warning is given", () => {
   });
 
   it("when a WAN pool is cut: that un-federates", () => {
-    expect(policyOf({ ...mergedRoster(), plane: "wan" }).warnings[0]).toContain(
+    expect(policyOf({ ...mergedRoster(), poolType: "wan" }).warnings[0]).toContain(
       "end the federation of the two datacenters",
     );
   });
@@ -258,7 +258,7 @@ describe("a warning is given", () => {
         names.map((datacenter, id) =>
           member({ ...server, id, name: `s${id}.${datacenter}`, ip: `10.${id}.0.1`, datacenter }),
         ),
-        { kind: "nomad", plane: "wan" },
+        { kind: "nomad", poolType: "wan" },
       );
     const sides = membersAgainstRest("these", [1]);
     expect(policyOf(regions("eu", "us"), {}, sides).warnings).toEqual([

@@ -11,12 +11,12 @@ import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import type { PoolType } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
-const read = (text: string, plane?: PoolType) =>
-  rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", plane);
+const read = (text: string, poolType?: PoolType) =>
+  rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", poolType);
 
 const short = (roster: Roster | undefined): unknown => ({
   kind: roster?.kind,
-  plane: roster?.plane,
+  poolType: roster?.poolType,
   members: roster?.members.map(({ name, ip, port, state, datacenter, isServer, build }) =>
     [name, `${ip} ${port}`, state, datacenter, isServer ? "server" : "", build].join("|"),
   ),
@@ -35,12 +35,12 @@ describe("a roster", () => {
   it("is the LAN list of pasted output, or the WAN list where that is asked for or alone", () => {
     const lan = {
       kind: "consul",
-      plane: "lan",
+      poolType: "lan",
       members: ["s1|10.1.0.10 8301|alive|dc1|server|1.8.7", "b2|10.2.0.12 7946|failed|||"],
     };
     const wan = {
       kind: "consul",
-      plane: "wan",
+      poolType: "wan",
       members: [
         "s1.dc1|10.1.0.10 8302|alive|dc1|server|1.8.7",
         "s2.dc2|10.2.0.10 8302|failed|dc2|server|1.8.7",
@@ -103,7 +103,7 @@ describe("a roster", () => {
     const roster = rosterOfView(samplePool(12));
     expect(short({ ...roster, members: roster.members.slice(0, 1) })).toEqual({
       kind: "consul",
-      plane: "lan",
+      poolType: "lan",
       members: ["edge-1|10.2.0.11 8301|alive|dc2||1.8.7"],
     });
     expect(roster.members).toHaveLength(12);
@@ -115,7 +115,7 @@ it("knows by its name where a server of another region was, of which gossip has 
     id: "n",
     name: "n",
     kind: "nomad",
-    plane: "wan",
+    poolType: "wan",
     attach: "shadow",
     environment: "unknown",
     encrypted: false,

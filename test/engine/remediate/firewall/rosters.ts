@@ -16,7 +16,7 @@ export function member(part: Partial<RosterMember> & Pick<RosterMember, "id" | "
 }
 
 export function roster(members: readonly RosterMember[], part: Partial<Roster> = {}): Roster {
-  return { name: "dc1 LAN", kind: "consul", plane: "lan", members, unread: [], ...part };
+  return { name: "dc1 LAN", kind: "consul", poolType: "lan", members, unread: [], ...part };
 }
 
 /** Two datacenters in one LAN pool, IPv4 and IPv6, servers with their ports. */

@@ -56,7 +56,7 @@ function run(
   };
   const plan: LeavePlan = {
     kind: "serf",
-    plane: "lan",
+    poolType: "lan",
     partition: "",
     sets: [set, set],
     settleSeconds: 30,
@@ -272,10 +272,10 @@ describe("a force-leave script", () => {
       refused: [],
     };
     for (const style of LEAVE_STYLES) {
-      for (const plane of ["lan", "wan"] as const) {
+      for (const poolType of ["lan", "wan"] as const) {
         const plan: LeavePlan = {
           kind: "consul",
-          plane,
+          poolType,
           partition: "",
           sets: [set, set],
           settleSeconds: 30,

@@ -6,7 +6,7 @@ import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
 import { membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
+import { toStoredJournal, openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { forgetCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
 import { NOTHING_SEEN, observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
 import { runbookStatus, currentStep, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
@@ -54,7 +54,7 @@ function after(
     strays: strays && (at === 0 ? strays : []),
   }));
   const said = stated(journal, { step: currentStep(journal)?.id ?? "forget", what: "done" }, nowMs);
-  const loaded = parseJournal(JSON.stringify(observe(said, { ...seen, rings }, nowMs)));
+  const loaded = parseJournal(JSON.stringify(toStoredJournal(observe(said, { ...seen, rings }, nowMs))));
   if (!loaded.ok) throw new Error(loaded.error);
   return loaded.value;
 }

@@ -54,7 +54,7 @@ describe("a case", () => {
   });
 
   it("of Nomad's merged Raft has no WAN lists to clean, and Nomad's own commands", () => {
-    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
     const opened = caseOf(openCase(nomad, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "R" }));
     const journal = openJournal(opened, NOW);
     const { steps } = runbookStatus(journal, observeEvidence([], opened, NOW), NOW);
@@ -70,7 +70,7 @@ describe("a case", () => {
   });
 
   it("of two regions of Nomad is kind W, unless both have servers of one region", () => {
-    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
     const sides = datacenterSides("dc1", "dc2");
     expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("W");
     const members = nomad.members.map((each) => ({ ...each, datacenter: "global", isServer: true }));

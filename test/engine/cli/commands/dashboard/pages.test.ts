@@ -71,7 +71,7 @@ describe("the pages that a browser gets", () => {
   });
 });
 
-const words = new PoolWords("10.1.0.1:8301", { plane: "lan", cidr: [] });
+const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
 
 it("forces out the chosen members only", async () => {
   const pool = { snapshot: () => view } as PoolSource;

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { rehearsedRunbook } from "../../../../../engine/workers/lintService.ts";
 import { FleetSession } from "../../../../../engine/lint/session.ts";
 import { RULES } from "../../../../../engine/lint/rules/index.ts";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { toStoredJournal, openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
 import { serfCase } from "../../../simulate/rehearse/unmix/cases.ts";
 
 function fleetOf(texts: Readonly<Record<string, string>>): FleetSession["fleet"] {
@@ -13,7 +13,7 @@ function fleetOf(texts: Readonly<Record<string, string>>): FleetSession["fleet"]
   return session.fleet;
 }
 
-const journal = JSON.stringify(openJournal(serfCase(), serfCase().openedAtMs));
+const journal = JSON.stringify(toStoredJournal(openJournal(serfCase(), serfCase().openedAtMs)));
 
 it("holds, and says so on a page", () => {
   const { markdown, verdict } = rehearsedRunbook(journal, fleetOf({}));
@@ -31,6 +31,8 @@ it("does not hold when a join list of the workspace leads back", () => {
 
 it("gives the reason where nothing can be played", () => {
   expect(rehearsedRunbook("{", fleetOf({})).verdict).toContain("can't be read");
-  const half = JSON.stringify(openJournal({ ...serfCase(), kind: "H" }, serfCase().openedAtMs));
+  const half = JSON.stringify(
+    toStoredJournal(openJournal({ ...serfCase(), kind: "H" }, serfCase().openedAtMs)),
+  );
   expect(rehearsedRunbook(half, fleetOf({})).markdown).toContain("This runbook can't be simulated");
 });

@@ -231,7 +231,7 @@ function caseOf(world: World, kind: "P" | "R", raft: "none" | "apart" | "merged"
     certainty: "certain",
     pool: "model",
     poolKind: raft === "none" ? "serf" : "consul",
-    plane: "lan",
+    poolType: "lan",
     names: { a: "A", b: "B" },
     members: world.agents.map(({ id, side }): CaseMember => {
       const ports = { port: 8301, wanPort: 8302, rpcPort: 8300 };
