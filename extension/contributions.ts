@@ -170,7 +170,7 @@ export const SETTINGS = {
   statusBarShow: "statusBar.show",
   mixNotices: "notifications.mixing",
   trace: "trace",
-  firewallDefaultDialect: "firewall.defaultDialect",
+  firewallDefaultFormat: "firewall.defaultDialect",
   firewallConfirmWithin: "firewall.confirmWithin",
   firewallIncludeServerRpc: "firewall.includeServerRpc",
   forceLeaveBatchSize: "forceLeave.batchSize",

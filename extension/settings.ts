@@ -22,7 +22,7 @@ export function readSettings() {
     },
     mixNotices: section.get<"notify" | "badge" | "off">(SETTINGS.mixNotices, "notify"),
     statusBarShow: section.get<"whenActive" | "always" | "never">(SETTINGS.statusBarShow, "whenActive"),
-    defaultDialect: section.get(SETTINGS.firewallDefaultDialect, "nftables"),
+    defaultFirewallFormat: section.get(SETTINGS.firewallDefaultFormat, "nftables"),
     confirmWithinSeconds: wholeNumber(section.get(SETTINGS.firewallConfirmWithin, 60), 0, 86_400),
     includeServerRpc: section.get<boolean>(SETTINGS.firewallIncludeServerRpc, false),
     leaveBatchSize: wholeNumber(section.get(SETTINGS.forceLeaveBatchSize, 5), 1, 100),

@@ -6,6 +6,7 @@
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
   poolType: "plane",
+  firewallFormat: "dialect",
 } as const;
 
 type PublicFields = typeof PUBLIC_FIELDS;

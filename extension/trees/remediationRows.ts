@@ -80,13 +80,13 @@ function stepRow(runbookId: string, { steps, check, alarm }: RunbookStatus, inde
 const MEMBERS_MAX = 100;
 
 export function ruleSetRow(set: RuleSetRecord): RemediationRow {
-  const { id, names, dialect, policyId, revision, statements, pool, folder } = set;
+  const { id, names, firewallFormat, policyId, revision, statements, pool, folder } = set;
   const label = `${names.a} | ${names.b}`;
   return {
     id: `set/${id}`,
     ruleSetId: id,
     label,
-    description: `${dialect} · ${standing(set)}`,
+    description: `${firewallFormat} · ${standing(set)}`,
     icon: isHolding(set) ? "finished" : (set.isolation?.open ?? 0) > 0 ? "alarm" : "rules",
     contextValue: set.files.some(({ name }) => name === "undo.sh") ? "ruleSet.undo" : "ruleSet",
     expansion: "collapsed",

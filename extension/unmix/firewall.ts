@@ -37,10 +37,10 @@ export function registerFirewall(services: Services): void {
   onClick(REMEDY_COMMANDS.generateFirewall, (click) => writeRules(services, click, "document"));
   onClick(REMEDY_COMMANDS.generateFirewallAs, async (click) => {
     const placeHolder = t`Which firewall format?`;
-    const dialect = await chooseFirewallFormat(globalState, (items) =>
+    const format = await chooseFirewallFormat(globalState, (items) =>
       pickOne(items, { placeHolder, matchOnDetail: true }),
     );
-    const ports = dialect && (await choosePorts());
+    const ports = format && (await choosePorts());
     if (ports !== undefined) await writeRules(services, click, "document", ports);
   });
   onCommand(REMEDY_COMMANDS.saveRuleSet, (clicked?: Clicked, rows?: readonly Clicked[]) =>
@@ -51,14 +51,15 @@ export function registerFirewall(services: Services): void {
 
 interface FirewallFormatChoice extends vscode.QuickPickItem {
   /** Undefined for the row that leads to the other dialects. */
-  readonly dialect: FirewallFormat | undefined;
+  readonly format: FirewallFormat | undefined;
 }
 
 /** The firewall format that the user works with: the last choice, or else the setting. */
 export async function usualFirewallFormat(memento: vscode.Memento): Promise<FirewallFormat> {
   const { firewallFormatOf, FIREWALL_FORMATS } = await loadTools();
   return (
-    firewallFormatOf(memento.get(LAST_FIREWALL_FORMAT, readSettings().defaultDialect)) ?? FIREWALL_FORMATS[0]
+    firewallFormatOf(memento.get(LAST_FIREWALL_FORMAT, readSettings().defaultFirewallFormat)) ??
+    FIREWALL_FORMATS[0]
   );
 }
 
@@ -68,23 +69,23 @@ export async function chooseFirewallFormat(
   pick: (items: readonly FirewallFormatChoice[]) => PromiseLike<FirewallFormatChoice | undefined>,
 ): Promise<FirewallFormat | undefined> {
   const [{ FIREWALL_FORMATS }, usual] = await Promise.all([loadTools(), usualFirewallFormat(memento)]);
-  const item = (dialect: FirewallFormat) => ({
-    label: textOf(dialect.title),
-    description: dialect.group,
-    detail: textOf(dialect.card),
-    dialect,
+  const item = (format: FirewallFormat) => ({
+    label: textOf(format.title),
+    description: format.group,
+    detail: textOf(format.card),
+    format,
   });
-  const others = FIREWALL_FORMATS.filter((dialect) => dialect !== usual);
+  const others = FIREWALL_FORMATS.filter((format) => format !== usual);
   const untested = others.filter(({ isMeasured }) => !isMeasured);
   const more = {
     label: t`More…`,
     detail: t`${untested.length} more formats, not tested yet`,
-    dialect: undefined,
+    format: undefined,
   };
   const first = await pick([...[usual, ...others.filter(({ isMeasured }) => isMeasured)].map(item), more]);
-  const dialect = first && (first.dialect ?? (await pick(untested.map(item)))?.dialect);
-  if (dialect !== undefined) await memento.update(LAST_FIREWALL_FORMAT, dialect.id);
-  return dialect;
+  const format = first && (first.format ?? (await pick(untested.map(item)))?.format);
+  if (format !== undefined) await memento.update(LAST_FIREWALL_FORMAT, format.id);
+  return format;
 }
 
 /** Opens the first file of the set as a document, or saves all of them and opens the README. */
@@ -97,20 +98,20 @@ async function writeRules(
   const cut = await cutOf(services, click);
   const policy = cut && (await policyWithQuestions(cut, ports));
   if (cut === undefined || policy === undefined) return;
-  const dialect = await usualFirewallFormat(services.globalState);
+  const format = await usualFirewallFormat(services.globalState);
   const readme: RuleFile = {
     name: README,
     languageId: "markdown",
-    text: (await loadTools()).setReadme(policy, dialect),
+    text: (await loadTools()).setReadme(policy, format),
   };
-  const files = [...dialect.render(policy), readme];
+  const files = [...format.render(policy), readme];
   if (to === "document") {
-    await services.ruleSets.note(cut.poolId, policy, dialect, files);
+    await services.ruleSets.note(cut.poolId, policy, format, files);
     return openDocument(files[0] ?? readme);
   }
   const folder = await saveFiles(`rules-${policy.id}`, files, to === "workspace");
   if (folder === undefined) return;
-  await services.ruleSets.note(cut.poolId, policy, dialect, files, folder.fsPath);
+  await services.ruleSets.note(cut.poolId, policy, format, files, folder.fsPath);
   await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
 }
 

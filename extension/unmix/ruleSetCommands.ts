@@ -32,7 +32,7 @@ export function registerRuleSetCommands({ sessions, ruleSets, reports }: Service
     if (set === undefined) return;
     const undo = set.files.find(({ name }) => name === "undo.sh");
     if (undo === undefined)
-      throw new Error(t`There is no undo script for ${set.dialect}. Remove the added rules by hand.`);
+      throw new Error(t`There is no undo script for ${set.firewallFormat}. Remove the added rules by hand.`);
     await vscode.env.clipboard.writeText(undo.text);
     mention(t`Copied undo.sh of ${set.policyId}`);
   });
@@ -95,9 +95,9 @@ async function pick(ruleSets: RuleSets, click: Click): Promise<RuleSetRecord | u
   const all = ruleSets.list();
   if (all.length === 0)
     throw new NeedsFirst(t`No rule sets yet.`, t`Generate Firewall Rules…`, REMEDY_COMMANDS.generateFirewall);
-  return chooseOne(all, t`Which rule set?`, ({ names, dialect, pool }) => ({
+  return chooseOne(all, t`Which rule set?`, ({ names, firewallFormat, pool }) => ({
     label: `${names.a} | ${names.b}`,
-    description: dialect,
+    description: firewallFormat,
     detail: pool,
   }));
 }

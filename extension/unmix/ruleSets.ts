@@ -6,6 +6,7 @@ import * as vscode from "vscode";
 import type { FirewallFormat, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
+import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../engine/view/publicNames.ts";
 
 const STATE_KEY = "lanekeeper.ruleSets";
 const SETS_MAX = 30;
@@ -20,7 +21,7 @@ export interface RuleSetRecord {
   readonly names: { readonly a: string; readonly b: string };
   readonly policyId: string;
   readonly revision: string;
-  readonly dialect: string;
+  readonly firewallFormat: string;
   /** True if the rules undo themselves unless somebody confirms them. */
   readonly hasTimer: boolean;
   readonly statements: number;
@@ -48,7 +49,7 @@ export class RuleSets implements vscode.Disposable {
   readonly onChange = this.changes.event;
 
   constructor(private readonly memento: vscode.Memento) {
-    this.sets = memento.get<readonly RuleSetRecord[]>(STATE_KEY, []);
+    this.sets = memento.get<readonly WithPublicFields<RuleSetRecord>[]>(STATE_KEY, []).map(fromPublicFields);
   }
 
   /** Newest first. */
@@ -64,11 +65,11 @@ export class RuleSets implements vscode.Disposable {
   async note(
     poolId: string,
     policy: Policy,
-    dialect: FirewallFormat,
+    firewallFormat: FirewallFormat,
     files: readonly RuleFile[],
     folder = "",
   ): Promise<void> {
-    const id = `${poolId}\n${policy.id}\n${dialect.id}`;
+    const id = `${poolId}\n${policy.id}\n${firewallFormat.id}`;
     const before = this.get(id);
     const isSame = before?.revision === policy.revision;
     const set: RuleSetRecord = {
@@ -78,8 +79,8 @@ export class RuleSets implements vscode.Disposable {
       names: { a: policy.a.name, b: policy.b.name },
       policyId: policy.id,
       revision: policy.revision,
-      dialect: textOf(dialect.title),
-      hasTimer: dialect.isScript && policy.confirmWithinSeconds > 0,
+      firewallFormat: textOf(firewallFormat.title),
+      hasTimer: firewallFormat.isScript && policy.confirmWithinSeconds > 0,
       statements: policy.statements.length,
       members: { a: policy.a.members, b: policy.b.members },
       files,
@@ -116,7 +117,7 @@ export class RuleSets implements vscode.Disposable {
     this.changes.fire();
     await this.memento.update(
       STATE_KEY,
-      sets.filter((set) => JSON.stringify(set).length <= KEPT_MAX),
+      sets.map(toPublicFields).filter((set) => JSON.stringify(set).length <= KEPT_MAX),
     );
   }
 }

@@ -36,7 +36,7 @@ interface Draft {
   /** Members without a side; there is one question per group. */
   groups: readonly (readonly RosterMember[])[];
   readonly places: Map<readonly RosterMember[], SideKey | "apart">;
-  dialect: FirewallFormat;
+  firewallFormat: FirewallFormat;
   kind?: MergeKind | undefined;
 }
 
@@ -49,8 +49,8 @@ export async function askForCase(
 ): Promise<{ readonly poolId: string; readonly runbookCase: RunbookCase } | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
-  const [{ openCase }, dialect] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
-  const draft: Draft = { openCase, globalState, view, dialect, groups: [], places: new Map() };
+  const [{ openCase }, firewallFormat] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
+  const draft: Draft = { openCase, globalState, view, firewallFormat, groups: [], places: new Map() };
   const clicked = sidesOfClick(view, click);
   const sides = clicked ?? onlyMerge(view);
   if (sides !== undefined) setSides(draft, sides);
@@ -96,12 +96,12 @@ const askFirewallFormat: Step = async (frame, draft) => {
   const { a, b } = draft.sides ?? {};
   const placeHolder = t`Which firewall format separates ${a?.name ?? ""} from ${b?.name ?? ""}?`;
   let last: StepResult<unknown> = { kind: "cancelled" };
-  const dialect = await chooseFirewallFormat(draft.globalState, async (items) => {
+  const firewallFormat = await chooseFirewallFormat(draft.globalState, async (items) => {
     const result = await pickStep(frame, placeHolder, items);
     last = result;
     return result.kind === "next" ? result.value : undefined;
   });
-  draft.dialect = dialect ?? draft.dialect;
+  draft.firewallFormat = firewallFormat ?? draft.firewallFormat;
   return last;
 };
 
@@ -114,7 +114,7 @@ const askKind: Step = async (frame, draft) => {
     : t`What kind of merge is it?`;
   const format = {
     label: `$(gear) ${t`Change Firewall Format…`}`,
-    description: textOf(draft.dialect.title),
+    description: textOf(draft.firewallFormat.title),
     mix: undefined,
   };
   const kinds = kindChoices(told?.ok === true ? told.value.kind : "P", hasRaft);
@@ -142,7 +142,7 @@ function isKindInDoubt(draft: Draft): boolean {
 
 /** Undefined while the sides are not known. */
 function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
-  const { openCase, view, sides, places, dialect, kind } = draft;
+  const { openCase, view, sides, places, firewallFormat, kind } = draft;
   if (sides === undefined) return undefined;
   let rule = sides;
   for (const [group, to] of places)
@@ -152,7 +152,7 @@ function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
       to,
     );
   const options = {
-    dialect: isRing(view) ? "gossip-keys" : dialect.id,
+    firewallFormat: isRing(view) ? "gossip-keys" : firewallFormat.id,
     findings: view.findings,
     nowMs: Date.now(),
   };

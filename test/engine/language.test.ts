@@ -84,11 +84,11 @@ const ACTIONS: readonly Action[] = [
 
 it.each(FIREWALL_FORMAT_IDS)(
   "writes the same commands and rules for %s, but for their comments",
-  (dialect) => {
+  (firewallFormat) => {
     const withoutComments = (lines: readonly string[]) => lines.filter((line) => !/^\s*#/.test(line));
     const commands = () => {
       const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
-        dialect,
+        firewallFormat,
         findings: [],
         kind: "R",
         nowMs: 1,

@@ -76,7 +76,7 @@ describe.skipIf(isSkipped)("two federated datacenters that should not be", () =>
       found.roster,
       datacenterSides("dc1", "dc2"),
       {
-        dialect: "nftables",
+        firewallFormat: "nftables",
         findings: [],
       },
     );

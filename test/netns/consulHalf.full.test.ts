@@ -58,7 +58,7 @@ describe.skipIf(isSkipped)("two sites of one datacenter name, one of which takes
     const print = async (host: string): Promise<string[]> => [
       [...(await driven.print(host)), (await consul.consul(host, "info")).stdout].join("\n"),
     ];
-    drive = new Drive({ ...driven, print }, found.roster, SITES, { dialect: "nftables", findings });
+    drive = new Drive({ ...driven, print }, found.roster, SITES, { firewallFormat: "nftables", findings });
     expect(drive.journal.case.kind).toBe("H");
   });
 

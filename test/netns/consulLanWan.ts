@@ -79,7 +79,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
         await fleetOf("a4"),
         datacenterSides("dc1", "dc2"),
         {
-          dialect: "nftables",
+          firewallFormat: "nftables",
           findings: [],
         },
       );

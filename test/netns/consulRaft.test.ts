@@ -45,7 +45,7 @@ describe.skipIf(isSkipped)("two sites of servers with one datacenter name, merge
       await eventually(`no leader on ${host}`, async () => (await raft.leader(host)) === undefined);
     for (const host of ["a1", "b1"]) expect(await raft.put(host, "x", "y")).toBe(false);
     drive = new Drive(await raft.driven(SERVERS), roster, SITES, {
-      dialect: "nftables",
+      firewallFormat: "nftables",
       kind: "R",
       findings: [],
     });

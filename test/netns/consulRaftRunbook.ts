@@ -29,7 +29,7 @@ export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): vo
       await raft.merge();
       if (id === "R2") await raft.voters();
       drive = new Drive(await raft.driven(SERVERS, "lan", env), await raft.roster("a1"), SITES, {
-        dialect: "nftables",
+        firewallFormat: "nftables",
         kind: "R",
         findings: [],
       });

@@ -44,7 +44,7 @@ export async function fleetSeenBy(pools: SerfLab, ...hosts: string[]): Promise<R
 export async function writeRules(
   pools: SerfLab,
   hosts: readonly string[],
-  dialect: FirewallFormatId,
+  firewallFormat: FirewallFormatId,
   forgotten: readonly string[] = [],
   tellers: readonly string[] = hosts.slice(0, 1),
 ): Promise<void> {
@@ -52,7 +52,7 @@ export async function writeRules(
   const roster = { ...seen, members: seen.members.filter(({ name }) => !forgotten.includes(name)) };
   const policy = buildPolicy(roster, SIDES, CAREFUL);
   if (!policy.ok) throw new Error(textOf(policy.error.message));
-  const files = firewallFormatOf(dialect)?.render(policy.value) ?? [];
+  const files = firewallFormatOf(firewallFormat)?.render(policy.value) ?? [];
   for (const host of hosts) for (const { name, text } of files) pools.lab.write(host, name, text);
 }
 

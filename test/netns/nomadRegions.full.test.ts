@@ -36,7 +36,7 @@ describe.skipIf(isSkipped)("two federated regions of Nomad that should not be", 
       await nomad.driven(SERVERS, { LANEKEEPER_SETTLE: "0" }),
       await nomad.roster("a1"),
       datacenterSides("eu", "us"),
-      { dialect: "nftables", findings: [] },
+      { firewallFormat: "nftables", findings: [] },
     );
     expect(drive.journal.case.kind).toBe("W");
     await drive.run("end", 540_000);

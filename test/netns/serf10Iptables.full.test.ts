@@ -2,7 +2,7 @@ import { describeSerfCut, WATCHED } from "./serfIsolation.ts";
 
 // A rule for each protocol and range: members .11 to .14 are three ranges.
 describeSerfCut({
-  dialect: "iptables",
+  firewallFormat: "iptables",
   prefix: "lksn",
   tool: "iptables",
   agent: "serf-0.10",

@@ -1,7 +1,7 @@
 import { describeSerfCut, WATCHED } from "./serfIsolation.ts";
 
 describeSerfCut({
-  dialect: "nftables",
+  firewallFormat: "nftables",
   prefix: "lksm",
   tool: "nft",
   agent: "serf-0.10",

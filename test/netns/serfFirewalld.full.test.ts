@@ -8,7 +8,7 @@ import { describeSerfCut } from "./serfIsolation.ts";
 vi.setConfig({ testTimeout: 180_000 });
 
 describeSerfCut({
-  dialect: "firewalld",
+  firewallFormat: "firewalld",
   prefix: "lkfg",
   tool: "iptables",
   obstacle: firewalldObstacle,

@@ -1,3 +1,3 @@
 import { describeSerfCut } from "./serfIsolation.ts";
 
-describeSerfCut({ dialect: "iptables", prefix: "lkf2", tool: "iptables", rulesOnHost: 4 });
+describeSerfCut({ firewallFormat: "iptables", prefix: "lkf2", tool: "iptables", rulesOnHost: 4 });

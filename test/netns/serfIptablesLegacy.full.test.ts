@@ -1,4 +1,10 @@
 import { describeSerfCut, WATCHED } from "./serfIsolation.ts";
 
 // A rule for each protocol and range: members .11 to .14 are three ranges.
-describeSerfCut({ dialect: "iptables", prefix: "lksl", tool: "iptables-legacy", rulesOnHost: 6, ...WATCHED });
+describeSerfCut({
+  firewallFormat: "iptables",
+  prefix: "lksl",
+  tool: "iptables-legacy",
+  rulesOnHost: 6,
+  ...WATCHED,
+});

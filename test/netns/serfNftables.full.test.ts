@@ -1,3 +1,3 @@
 import { describeSerfCut, WATCHED } from "./serfIsolation.ts";
 
-describeSerfCut({ dialect: "nftables", prefix: "lksj", tool: "nft", rulesOnHost: 1, ...WATCHED });
+describeSerfCut({ firewallFormat: "nftables", prefix: "lksj", tool: "nft", rulesOnHost: 1, ...WATCHED });

@@ -1,7 +1,7 @@
 import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({
-  dialect: "nftables",
+  firewallFormat: "nftables",
   prefix: "lkf1",
   tool: "nft",
   rulesOnHost: 1,

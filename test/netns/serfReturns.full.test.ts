@@ -29,7 +29,7 @@ const ENV = { LANEKEEPER_SETTLE: "0", LANEKEEPER_PAUSE: "0" };
 async function open(pools: SerfLab, hosts: readonly string[] = HOSTS): Promise<Drive> {
   const roster = await fleetSeenBy(pools, "a1");
   return new Drive(pools.driven(hosts, ENV), roster, SIDES, {
-    dialect: "nftables",
+    firewallFormat: "nftables",
     findings: [],
     isLeftOut: (action) => action.kind === "forceLeave" && action.prune,
   });

@@ -13,10 +13,10 @@ async function translate(lab: Lab, router: string): Promise<void> {
 }
 
 describeSerfCut({
-  dialect: "nftables-router",
+  firewallFormat: "nftables-router",
   prefix: "lkfh",
   tool: "nft",
   rulesOnHost: 2,
   prepare: translate,
 });
-describeSerfCut({ dialect: "iptables-router", prefix: "lkfi", tool: "iptables", rulesOnHost: 16 });
+describeSerfCut({ firewallFormat: "iptables-router", prefix: "lkfi", tool: "iptables", rulesOnHost: 16 });

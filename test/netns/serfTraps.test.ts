@@ -89,7 +89,7 @@ describe.skipIf(isSkipped)("on agents of memberlist before 0.3.0", () => {
   /** Agents on which the runbook would ask for the commands again, because they show a foreign member as failed. */
   async function stragglers(): Promise<string[]> {
     const opened = openCase(await fleetSeenBy(pools, "a1"), datacenterSides("dc1", "dc2"), {
-      dialect: "nftables",
+      firewallFormat: "nftables",
       findings: [],
       nowMs: Date.now(),
     });

@@ -2,7 +2,7 @@
 import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({
-  dialect: "ufw",
+  firewallFormat: "ufw",
   prefix: "lkfe",
   tool: "ufw",
   rulesOnHost: 4,

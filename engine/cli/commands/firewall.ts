@@ -21,12 +21,12 @@ import type { GossipProduct } from "../../lint/model/agent.ts";
 import { VERSION } from "../../base/version.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
-import { apiOptions, rosterOptions } from "../options.ts";
+import { RenamedOption, apiOptions, rosterOptions } from "../options.ts";
 
 export interface FirewallOptions extends RosterOptions, SideOptions {
   /** Product whose agents count, if `from` is a folder of agent configs. */
   readonly product?: GossipProduct;
-  readonly dialect: string;
+  readonly firewallFormat: string;
   readonly output?: string;
   readonly wan: boolean;
   readonly serverRpc: boolean;
@@ -46,7 +46,7 @@ export function addCommand(program: Command): void {
     )
     .requiredOption("--b <side>", "side B, in the same way")
     .addOption(
-      new Option("--format, --dialect <format>", "format of the rules")
+      new RenamedOption("firewallFormat", "--format, --dialect <format>", "format of the rules")
         .choices(FIREWALL_FORMATS.map(({ id }) => id))
         .default("nftables"),
     )
@@ -89,16 +89,16 @@ export function addCommand(program: Command): void {
 }
 
 export async function firewall(options: FirewallOptions): Promise<number> {
-  const dialect = firewallFormatOf(options.dialect);
-  if (dialect === undefined)
+  const format = firewallFormatOf(options.firewallFormat);
+  if (format === undefined)
     return exitWith(
       2,
-      `"${options.dialect}" isn't a firewall format; choose one of ${FIREWALL_FORMATS.map(({ id }) => id).join(", ")}`,
+      `"${options.firewallFormat}" isn't a firewall format; choose one of ${FIREWALL_FORMATS.map(({ id }) => id).join(", ")}`,
     );
   const policy = await readPolicy(options);
   if (!policy.ok) return exitWith(policy.error.code, policy.error.text);
   for (const warning of policy.value.warnings) warn(`note: ${warning}`);
-  const files = dialect.render(policy.value);
+  const files = format.render(policy.value);
   if (options.output === undefined) {
     process.stdout.write(files[0]?.text ?? "");
     return 0;

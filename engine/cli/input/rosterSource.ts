@@ -236,7 +236,7 @@ function cause(error: unknown): string {
 // Opens the case of an accident from what `--from` names and from the two sides.
 
 export interface CaseSourceOptions extends RosterOptions, SideOptions {
-  readonly dialect: FirewallFormatId;
+  readonly firewallFormat: FirewallFormatId;
   /** The kind that a person chose; by default it follows from what was read. */
   readonly kind?: MergeKind;
 }
@@ -249,11 +249,11 @@ export async function readCase(
   if (!source.ok) return fail({ code: 2, text: source.error });
   const sides = readSides(source.value.roster, options);
   if (!sides.ok) return sides;
-  const { dialect, kind } = options;
+  const { firewallFormat, kind } = options;
   const refused = refusedKind(source.value.roster, sides.value, kind);
   if (refused !== undefined) return fail({ code: 1, text: refused });
   const opened = openCase(source.value.roster, sides.value, {
-    dialect,
+    firewallFormat,
     findings: findingsOf(source.value, options),
     nowMs,
     ...(kind === undefined ? {} : { kind }),

@@ -36,7 +36,7 @@ export interface RunbookCase {
   /** Printable. For kind M all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
-  readonly dialect: FirewallFormatId;
+  readonly firewallFormat: FirewallFormatId;
   /** The findings that the kind follows from, one sentence each. */
   readonly findings: readonly string[];
   /** ms since 1970. */
@@ -51,7 +51,7 @@ export interface CaseFinding {
 }
 
 export interface CaseOptions {
-  readonly dialect: FirewallFormatId;
+  readonly firewallFormat: FirewallFormatId;
   readonly findings: readonly CaseFinding[];
   /** The kind that a person chose; without it, the findings decide. */
   readonly kind?: MergeKind;
@@ -92,7 +92,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     poolType: roster.poolType,
     names: { a: lineText(rule.a.name, 40), b: lineText(rule.b.name, 40) },
     members: caseMembers(roster, split, told.kind),
-    dialect: options.dialect,
+    firewallFormat: options.firewallFormat,
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
     openedAtMs: options.nowMs,
   });

@@ -71,15 +71,15 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
 function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
-  const { dialect, policy, files } = set.value;
-  const isRun = dialect.isScript;
+  const { format, policy, files } = set.value;
+  const isRun = format.isScript;
   const hasRpc = cutsRpc(journal.case, ports);
 
   return ok({
     title: hasRpc
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
-    where: appliedWhere(dialect),
+    where: appliedWhere(format),
     files,
     lines: isRun
       ? ["sh rules.sh check", "sh rules.sh apply", "sh rules.sh confirm", "sh rules.sh verify"]
@@ -88,9 +88,9 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
       hasRpc
         ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
         : t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, gossip ports only.`,
-      ...(dialect.isMeasured
+      ...(format.isMeasured
         ? []
-        : [t`${dialect.title} was not tested on real clusters. Verify the isolation.`]),
+        : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
       ...(isRun
         ? [
             t`Before you run \`confirm\`, check that your shell still works and that agents still show their own side as alive. If not, wait: the timer removes the rules.`,
@@ -121,11 +121,11 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
     return fail(
       t`The undo could not be generated again: ${set.error} Use the undo.sh that was saved with the rules.`,
     );
-  const { dialect, files } = set.value;
+  const { format, files } = set.value;
   const undo = files.filter(({ name }) => name === "undo.sh");
   const isRun = undo.length > 0;
   const where =
-    dialect.group === "Router"
+    format.group === "Router"
       ? t`Root on every router between them, one by one.`
       : t`Root on every host of both sides, host by host.`;
   return ok({
@@ -133,7 +133,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
     where: isRun ? where : t`Where the rules were put, for both sides.`,
     files: undo,
     lines: isRun ? ["sh undo.sh"] : [],
-    notes: isRun ? [] : [t`Remove what was added for ${dialect.title}; the header of its file names it.`],
+    notes: isRun ? [] : [t`Remove what was added for ${format.title}; the header of its file names it.`],
   });
 }
 

@@ -184,8 +184,8 @@ export function pairsOf({ members }: RunbookCase, rows: readonly IsolationRow[])
 }
 
 /** Whether the rules of this case undo themselves unless they are confirmed. */
-export function hasRollbackTimer({ dialect }: RunbookCase): boolean {
-  const found = firewallFormatOf(dialect);
+export function hasRollbackTimer({ firewallFormat }: RunbookCase): boolean {
+  const found = firewallFormatOf(firewallFormat);
   return found?.isScript === true;
 }
 

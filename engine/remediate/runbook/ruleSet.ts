@@ -17,14 +17,14 @@ export type BlockedPorts = "gossip" | "gossipAndRpc";
 
 export interface CaseRuleSet {
   readonly policy: Policy;
-  readonly dialect: FirewallFormat;
+  readonly format: FirewallFormat;
   /** The rules, the undo script if the dialect has one, and a README. */
   readonly files: readonly RuleFile[];
 }
 
 export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result<CaseRuleSet, string> {
-  const dialect = firewallFormatOf(runbookCase.dialect);
-  if (dialect === undefined) return fail(t`"${runbookCase.dialect}" isn't a known firewall format.`);
+  const format = firewallFormatOf(runbookCase.firewallFormat);
+  if (format === undefined) return fail(t`"${runbookCase.firewallFormat}" isn't a known firewall format.`);
   const lines = runbookCase.members.flatMap((member) =>
     addressesOf(member).map((at) => ({ ...member, ...at })),
   );
@@ -40,9 +40,9 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   const readme = {
     name: "README.md",
     languageId: "markdown",
-    text: setReadme(policy.value, dialect),
+    text: setReadme(policy.value, format),
   } as const;
-  return ok({ policy: policy.value, dialect, files: [...dialect.render(policy.value), readme] });
+  return ok({ policy: policy.value, format, files: [...format.render(policy.value), readme] });
 }
 
 /** Kind W closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */
@@ -64,15 +64,15 @@ function caseSides({ members, names }: RunbookCase): SidesRule {
 }
 
 /** The README that is saved with a rule set. */
-export function setReadme(policy: Policy, dialect: FirewallFormat): string {
+export function setReadme(policy: Policy, format: FirewallFormat): string {
   const { a, b, id, revision, pool, warnings } = policy;
   return `${[
     `# ${t`Rule set \`${id}\``}`,
     "",
-    t`Keeps **${markdownText(a.name)}** (side A) and **${markdownText(b.name)}** (side B) of the pool ${markdownText(pool)} from gossiping with each other. Firewall format: ${dialect.isMeasured ? dialect.title : t`${dialect.title}, **not tested**`}. Revision \`${revision}\`.`,
+    t`Keeps **${markdownText(a.name)}** (side A) and **${markdownText(b.name)}** (side B) of the pool ${markdownText(pool)} from gossiping with each other. Firewall format: ${format.isMeasured ? format.title : t`${format.title}, **not tested**`}. Revision \`${revision}\`.`,
     "",
-    ...(dialect.isScript
-      ? steps(dialect, policy.confirmWithinSeconds)
+    ...(format.isScript
+      ? steps(format, policy.confirmWithinSeconds)
       : [t`The header of the file says where it belongs and what it can't do.`]),
     "",
     t`| # | on the hosts of | incoming packets that are dropped | why |`,

@@ -14,7 +14,7 @@ function set(changed: Partial<RuleSetRecord> = {}): RuleSetRecord {
     names: { a: "dc1", b: "dc2" },
     policyId: "dc1_dc2_ab12",
     revision: "0011aabb",
-    dialect: "nftables",
+    firewallFormat: "nftables",
     hasTimer: true,
     statements: 4,
     members: {

@@ -16,7 +16,12 @@ export function sampleJournal(kind: "P" | "M" = "P"): Journal {
   const split = splitMembers(fleet.members, suggested.sides);
   const ids = [...split.unassigned, ...split.contested].map(({ id }) => id);
   const sides = assign(suggested.sides, ids, "a");
-  const opened = openCase(fleet, sides, { dialect: "nftables", findings: [], kind, nowMs: OPENED_AT_MS });
+  const opened = openCase(fleet, sides, {
+    firewallFormat: "nftables",
+    findings: [],
+    kind,
+    nowMs: OPENED_AT_MS,
+  });
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, OPENED_AT_MS);
 }

@@ -1,5 +1,6 @@
 /** The subcommands of `lanekeeper unmix`, and their options. */
 import {
+  RenamedOption,
   apiOptions,
   cidrOption,
   formatOption,
@@ -72,7 +73,7 @@ function addRunbook(unmix: Command): void {
 }
 
 function firewallFormatOption(): Option {
-  return new Option("--firewall, --dialect <format>", "format of the firewall rules")
+  return new RenamedOption("firewallFormat", "--firewall, --dialect <format>", "format of the firewall rules")
     .choices(FIREWALL_FORMATS.map(({ id }) => id))
     .default("nftables");
 }

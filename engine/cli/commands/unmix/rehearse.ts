@@ -32,7 +32,7 @@ export interface RehearseUnmixOptions {
   readonly keyFile?: string;
   readonly label?: string;
   readonly poolType?: PoolType;
-  readonly dialect: FirewallFormatId;
+  readonly firewallFormat: FirewallFormatId;
   readonly kind?: MergeKind;
   /** Folders with agent configs. */
   readonly configs: readonly string[];

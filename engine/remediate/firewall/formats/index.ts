@@ -23,5 +23,5 @@ export const FIREWALL_FORMATS: readonly [FirewallFormat, ...FirewallFormat[]] = 
 
 /** The dialect with that id; undefined if there is none. */
 export function firewallFormatOf(id: string): FirewallFormat | undefined {
-  return FIREWALL_FORMATS.find((dialect) => dialect.id === id);
+  return FIREWALL_FORMATS.find((format) => format.id === id);
 }

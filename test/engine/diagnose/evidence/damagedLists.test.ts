@@ -183,7 +183,8 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
           "x",
         )?.roster;
         const opened =
-          roster && openCase(roster, SIDES, { dialect: "nftables", findings: [], kind: "P", nowMs: NOW });
+          roster &&
+          openCase(roster, SIDES, { firewallFormat: "nftables", findings: [], kind: "P", nowMs: NOW });
         if (opened?.ok !== true) throw new Error(opened?.error ?? "no roster");
         const journal = openJournal(opened.value, NOW);
         const checks = (damagedAgent: number): boolean[] => {

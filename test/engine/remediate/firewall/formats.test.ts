@@ -37,9 +37,9 @@ const policyOf = (
 };
 
 function filesOf(id: FirewallFormatId, policy: Policy): readonly RuleFile[] {
-  const dialect = firewallFormatOf(id);
-  if (dialect === undefined) throw new Error(`no dialect ${id}`);
-  return dialect.render(policy);
+  const format = firewallFormatOf(id);
+  if (format === undefined) throw new Error(`no dialect ${id}`);
+  return format.render(policy);
 }
 
 describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the dialect %s", (id) => {
@@ -53,13 +53,13 @@ describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the dialect %s", (id) => {
   });
 
   it("says in its header whether it was tested, and warns of what the policy warns of", () => {
-    const dialect = firewallFormatOf(id);
+    const format = firewallFormatOf(id);
     const policy = policyOf(mergedRoster(), { observerIps: ["10.2.0.11"] });
     const [first] = filesOf(id, policy);
-    expect(first?.text).toContain(dialect?.isMeasured === true ? "Tested: " : "NOT TESTED: ");
+    expect(first?.text).toContain(format?.isMeasured === true ? "Tested: " : "NOT TESTED: ");
     expect(first?.text).toContain("The address of your machine, 10.2.0.11, is in dc2");
-    if (dialect !== undefined)
-      expect(setReadme(policy, dialect)).toContain("The address of your machine, 10.2.0.11");
+    if (format !== undefined)
+      expect(setReadme(policy, format)).toContain("The address of your machine, 10.2.0.11");
   });
 });
 
@@ -299,8 +299,8 @@ describe("hostile names stay harmless", () => {
   it("and no file of any dialect has an unprintable character in it", () => {
     for (const name of hostile) {
       const policy = of(name);
-      for (const dialect of FIREWALL_FORMATS) {
-        for (const { text } of [...dialect.render(policy), { text: setReadme(policy, dialect) }]) {
+      for (const format of FIREWALL_FORMATS) {
+        for (const { text } of [...format.render(policy), { text: setReadme(policy, format) }]) {
           expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/);
         }
       }
@@ -322,10 +322,10 @@ it("a ring gets labels in three rounds with a check after each, and at last its 
     /Round 1.*rejoin_interval: 20s.*verification_disabled: true.*Check.*Round 2.*cluster_label: dc1\n.*cluster_label: dc2\n.*Check.*Round 3.*without cluster_label_verification_disabled.*Check.*Forget.*forget=NAME.*Check/su;
   expect(labels?.text).toMatch(order);
   expect(labels?.name).toBe("cluster-labels.txt");
-  for (const dialect of FIREWALL_FORMATS) {
-    const texts = [...dialect.render(policy).map(({ text }) => text), setReadme(policy, dialect)];
-    for (const text of texts) expect(text, dialect.id).not.toMatch(/force-leave|serf (?:keygen|keys)/);
-    expect(texts[0], dialect.id).toContain("forget=NAME");
+  for (const format of FIREWALL_FORMATS) {
+    const texts = [...format.render(policy).map(({ text }) => text), setReadme(policy, format)];
+    for (const text of texts) expect(text, format.id).not.toMatch(/force-leave|serf (?:keygen|keys)/);
+    expect(texts[0], format.id).toContain("forget=NAME");
   }
 });
 
@@ -427,11 +427,11 @@ describe("the dialects' own parsers", () => {
   });
 
   it.skipIf(!has(tools.shellcheck))("shellcheck finds nothing in any script", () => {
-    for (const dialect of FIREWALL_FORMATS) {
-      for (const { name, text, languageId } of dialect.render(policy)) {
+    for (const format of FIREWALL_FORMATS) {
+      for (const { name, text, languageId } of format.render(policy)) {
         if (languageId !== "shellscript") continue;
         const { stdout } = spawnSync("shellcheck", ["-s", "sh", "-"], { input: text, encoding: "utf8" });
-        expect(stdout, `${dialect.id} ${name}`).toBe("");
+        expect(stdout, `${format.id} ${name}`).toBe("");
       }
     }
   });

@@ -27,7 +27,7 @@ function journalOf(
   of: Roster = mergedRoster(),
   sides = datacenterSides("dc1", "dc2"),
 ): Journal {
-  const opened = openCase(of, sides, { dialect: "nftables", findings: [], kind, nowMs: NOW });
+  const opened = openCase(of, sides, { firewallFormat: "nftables", findings: [], kind, nowMs: NOW });
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, NOW);
 }

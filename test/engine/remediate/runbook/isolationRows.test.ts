@@ -10,7 +10,12 @@ import { mergedRoster } from "../firewall/rosters.ts";
 const SIDES = datacenterSides("dc1", "dc2");
 
 function opened(): Journal {
-  const found = openCase(mergedRoster(), SIDES, { dialect: "nftables", findings: [], kind: "P", nowMs: 1 });
+  const found = openCase(mergedRoster(), SIDES, {
+    firewallFormat: "nftables",
+    findings: [],
+    kind: "P",
+    nowMs: 1,
+  });
   if (!found.ok) throw new Error(found.error);
   return openJournal(found.value, 1);
 }

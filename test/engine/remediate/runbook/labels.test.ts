@@ -30,7 +30,11 @@ function opened(): Journal {
   const roster = rosterOfEvidence(page(ALL, 0), "pool")?.roster;
   const made =
     roster &&
-    openCase(roster, membersAgainstRest("dev", [2, 3]), { dialect: "nftables", findings: [], nowMs: 1 });
+    openCase(roster, membersAgainstRest("dev", [2, 3]), {
+      firewallFormat: "nftables",
+      findings: [],
+      nowMs: 1,
+    });
   if (made?.ok !== true) throw new Error("not opened");
   return openJournal(made.value, 1);
 }

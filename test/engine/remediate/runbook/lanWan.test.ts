@@ -49,7 +49,7 @@ function raftText(up: readonly string[]): string {
 function lanWanMergedCase(): RunbookCase {
   const found = rosterOfEvidence(readPaste(membersText(AGENTS, SERVERS), "web-1").evidence, "web-1");
   if (found === undefined) throw new Error("it is a list");
-  const options = { dialect: "nftables", findings: [], nowMs: START_MS } as const;
+  const options = { firewallFormat: "nftables", findings: [], nowMs: START_MS } as const;
   const opened = openCase(found.roster, datacenterSides("dc1", "dc2"), options);
   if (!opened.ok) throw new Error(opened.error);
   return opened.value;

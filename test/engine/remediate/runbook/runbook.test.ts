@@ -28,7 +28,7 @@ import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
 
 const NOW = 1_790_000_000_000;
-const OPTIONS = { dialect: "nftables" as const, findings: [], nowMs: NOW };
+const OPTIONS = { firewallFormat: "nftables" as const, findings: [], nowMs: NOW };
 
 function caseOf(found: ReturnType<typeof openCase>): RunbookCase {
   if (!found.ok) throw new Error(found.error);

@@ -59,7 +59,7 @@ function cut(made: SimulatedCluster): void {
 
 function caseOf(view: PoolView, sides = datacenterSides("dc1", "dc2")): RunbookCase {
   const opened = openCase(rosterOfView(view), sides, {
-    dialect: "nftables",
+    firewallFormat: "nftables",
     findings: [],
     kind: "P",
     nowMs: view.atMs,

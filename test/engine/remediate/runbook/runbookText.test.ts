@@ -13,7 +13,7 @@ const NOW = Date.UTC(2026, 10, 25, 7);
 
 function opened(of = mergedRoster()): Journal {
   const found = openCase(of, datacenterSides("dc1", "dc2"), {
-    dialect: "nftables",
+    firewallFormat: "nftables",
     findings: [{ kind: "P", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
     nowMs: NOW,
   });

@@ -18,7 +18,7 @@ const HOUR = 3_600_000;
 
 function opened(): Journal {
   const found = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
-    dialect: "nftables",
+    firewallFormat: "nftables",
     findings: [],
     kind: "P",
     nowMs: NOW,

@@ -99,7 +99,7 @@ async function plan(options: Partial<PlanOptions> = {}): Promise<number> {
     a: "dc1",
     b: "dc2",
     assign: [],
-    dialect: "nftables",
+    firewallFormat: "nftables",
     kind: "P",
     output: folder,
     ...options,

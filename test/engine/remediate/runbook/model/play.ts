@@ -249,7 +249,7 @@ function caseOf(world: World, kind: "P" | "R", raft: "none" | "apart" | "merged"
         build: "1.8.7",
       };
     }),
-    dialect: "nftables",
+    firewallFormat: "nftables",
     findings: [],
     openedAtMs: world.nowMs,
   };

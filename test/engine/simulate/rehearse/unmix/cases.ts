@@ -4,7 +4,7 @@ import { openCase, type RunbookCase } from "../../../../../engine/remediate/runb
 import { roster, member } from "../../../remediate/firewall/rosters.ts";
 
 const NOW = 1_790_000_000_000;
-const OPTIONS = { dialect: "nftables" as const, findings: [], nowMs: NOW };
+const OPTIONS = { firewallFormat: "nftables" as const, findings: [], nowMs: NOW };
 const SERVER = { isServer: true, wanPort: 8302, rpcPort: 8300 };
 
 function opened(found: ReturnType<typeof openCase>): RunbookCase {

@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const OPTIONS: RehearseUnmixOptions = {
   assign: [],
-  dialect: "nftables",
+  firewallFormat: "nftables",
   configs: [],
   forget: [],
   returner: [],
