@@ -34,11 +34,11 @@ export function diagnosticsText({ versions, settings, pools }: Diagnosed): strin
 function poolLine({ view, problemKind, isMember }: DiagnosedPool, index: number): string {
   const way = isMember ? "member" : "guest";
   if (view === undefined) return `- pool ${index + 1}: ${way}, no answer yet${problemText(problemKind)}`;
-  const { info, count, vantages, findings, problems, revision, traffic } = view;
-  const answered = vantages.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const { info, count, reporters, findings, problems, revision, traffic } = view;
+  const answered = reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
   return [
     `- pool ${index + 1}: ${info.kind} ${info.poolType}, ${info.attach}, ${count} rows, revision ${revision}`,
-    `${answered} of ${vantages.length} vantages answered`,
+    `${answered} of ${reporters.length} vantages answered`,
     `findings ${kinds(findings)}, problems ${kinds(problems)}${problemText(problemKind)}`,
     `${traffic.packetsOut} packets out, ${traffic.packetsIn} in, ${traffic.packetsUnasked} unasked`,
   ].join("; ");

@@ -58,10 +58,10 @@ export function poolJson(view: PoolView): unknown {
       datacenters: report.datacenters,
       attach: view.info.attach,
       // False: members may be missing from the list.
-      isWhole: view.vantages.every(({ partial }) => partial === undefined),
+      isWhole: view.reporters.every(({ partial }) => partial === undefined),
     },
     problems: view.problems,
-    raft: view.raft ?? [],
+    raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
     edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),
     members: shownMembers(view).map((member) => {
@@ -121,7 +121,7 @@ export function verdictLines(view: PoolView, terminal = PIPE): string[] {
   const counts = [...new Set(states)]
     .sort()
     .map((state) => `${states.filter((each) => each === state).length} ${state}`);
-  const asked = view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const asked = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
   const verdict =
     isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
       ? t`Can't tell whether pools have merged, because members may be missing from this list.`

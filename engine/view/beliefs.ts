@@ -2,7 +2,7 @@
 import { memberRow, stateOf, type MemberId, type MemberState, type PoolView } from "./view.ts";
 
 /** What one asked member said about a member in its last answer. */
-export interface VantageBelief {
+export interface ReporterBelief {
   /** Name of the asked member, or its address while the name is not known. */
   readonly by: string;
   /** `unknown`: the answer does not mention the member at all. */
@@ -16,8 +16,8 @@ export interface VantageBelief {
 /**
  * What each member that answered says about member `id`. A filtered list that lacks the member says nothing about it.
  */
-export function beliefsOf(view: PoolView, id: MemberId): VantageBelief[] {
-  return view.vantages.flatMap(({ member, address, answeredAtMs, states, incarnations, partial }) => {
+export function beliefsOf(view: PoolView, id: MemberId): ReporterBelief[] {
+  return view.reporters.flatMap(({ member, address, answeredAtMs, states, incarnations, partial }) => {
     const state = stateOf(states[id]);
     if (answeredAtMs === 0 || (partial !== undefined && state === "unknown")) return [];
     const by = member === undefined ? address : memberRow(view, member).name;

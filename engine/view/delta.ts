@@ -24,7 +24,7 @@ import type {
   PoolView,
   ReportedRaft,
   TagSet,
-  Vantage,
+  Reporter,
 } from "./view.ts";
 import type { Vitals } from "./vitals.ts";
 
@@ -46,7 +46,7 @@ export interface ViewDelta {
   readonly coordinates?: readonly (readonly [MemberId, Coordinate])[];
   readonly info?: PoolInfo;
   readonly accusations?: readonly Accusation[];
-  readonly vantages?: readonly Vantage[];
+  readonly reporters?: readonly Reporter[];
   readonly edges?: readonly EdgeRow[];
   readonly findings?: readonly FindingRow[];
   readonly problems?: readonly PoolProblem[];
@@ -75,7 +75,7 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
     columns: changedColumns(view.columns, delta),
     coordinates: changedCoordinates(view.coordinates, delta.coordinates),
     accusations: delta.accusations ?? view.accusations,
-    vantages: delta.vantages ?? view.vantages,
+    reporters: delta.reporters ?? view.reporters,
     edges: delta.edges ?? view.edges,
     findings: delta.findings ?? view.findings,
     problems: delta.problems ?? view.problems,

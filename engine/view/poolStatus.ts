@@ -13,7 +13,7 @@ import {
   type MemberId,
   type PoolInfo,
   type PoolView,
-  type Vantage,
+  type Reporter,
 } from "./view.ts";
 
 export interface PoolStatus {
@@ -181,26 +181,26 @@ function isAsking({ info }: PoolView): boolean {
 
 /** ms since 1970 of the last answer; for a source that isn't asked, of the last change. */
 export function lastAnswerMs(view: PoolView): number {
-  const answers = isAsking(view) ? view.vantages.map(({ answeredAtMs }) => answeredAtMs) : [];
+  const answers = isAsking(view) ? view.reporters.map(({ answeredAtMs }) => answeredAtMs) : [];
   return Math.max(0, ...answers) || view.atMs;
 }
 
 function isSilent(view: PoolView, answeredAtMs: number, nowMs: number): boolean {
   if (!isAsking(view)) return false;
-  const failing = view.vantages.filter(({ problem }) => problem !== undefined).length;
+  const failing = view.reporters.filter(({ problem }) => problem !== undefined).length;
   const ageMs = nowMs - answeredAtMs;
-  const isAll = failing > 0 && failing === view.vantages.length;
+  const isAll = failing > 0 && failing === view.reporters.length;
   return (isAll && ageMs >= SILENT_AFTER_MS) || (failing > 0 && ageMs >= OLD_AFTER_MS);
 }
 
-function isSplit({ vantages, columns }: PoolView, nowMs: number): boolean {
-  const answering = vantages.filter(
+function isSplit({ reporters, columns }: PoolView, nowMs: number): boolean {
+  const answering = reporters.filter(
     ({ problem, answeredAtMs }) => problem === undefined && nowMs - answeredAtMs < OLD_AFTER_MS,
   );
-  const holdsFailed = ({ states }: Vantage, { member }: Vantage): boolean =>
+  const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
     member !== undefined && stateOf(states[member]) === "failed";
   // An answer from before its failure is that of a member that has died since.
-  const isHeardSince = ({ member = 0, answeredAtMs }: Vantage): boolean =>
+  const isHeardSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
     answeredAtMs > (columns.stateSinceMs[member] ?? 0);
   return answering.some((one) =>
     answering.some(

@@ -7,6 +7,8 @@
 const PUBLIC_FIELDS = {
   poolType: "plane",
   firewallFormat: "dialect",
+  reporter: "vantage",
+  reporters: "vantages",
 } as const;
 
 type PublicFields = typeof PUBLIC_FIELDS;

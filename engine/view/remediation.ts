@@ -18,7 +18,7 @@ import {
   type MemberState,
   type PoolKind,
   type PoolView,
-  type Vantage,
+  type Reporter,
 } from "./view.ts";
 
 /** The runbooks that take one pool apart. */
@@ -244,8 +244,8 @@ export function isCutNext(view: PoolView, finding: FindingRow): boolean {
 }
 
 /** Whether every answer in the view was filtered, so that members may be missing. */
-export function isPartialView({ vantages }: PoolView): boolean {
-  return vantages.length > 0 && vantages.every(({ partial }) => partial !== undefined);
+export function isPartialView({ reporters }: PoolView): boolean {
+  return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
 }
 
 /**
@@ -254,7 +254,7 @@ export function isPartialView({ vantages }: PoolView): boolean {
  */
 export function saidOf(
   { columns }: Pick<PoolView, "columns">,
-  { states, partial }: Pick<Vantage, "states" | "partial">,
+  { states, partial }: Pick<Reporter, "states" | "partial">,
   id: number,
 ): MemberState | undefined {
   const code = states[id] ?? 0;

@@ -88,9 +88,9 @@ export function foreignDatacenters({ edges }: PoolView): ReadonlySet<string> {
  * Ignores members that no longer answer, since a dead member's last answer calls itself alive. Where the member is
  * missing, ignores filtered lists and answers from before we first saw it.
  */
-export function isDisputed({ vantages, columns }: PoolView, id: MemberId): boolean {
+export function isDisputed({ reporters, columns }: PoolView, id: MemberId): boolean {
   let first: number | undefined;
-  for (const { states, answeredAtMs, partial, problem } of vantages) {
+  for (const { states, answeredAtMs, partial, problem } of reporters) {
     const code = states[id] ?? 0;
     // Shortcut: nearly always, all say the same.
     if (answeredAtMs === 0 || problem !== undefined || code === first) continue;

@@ -46,7 +46,7 @@ export interface PoolInfo {
 }
 
 /** One member that was asked, and what it said: a pool has no global view, only those of its members. */
-export interface Vantage {
+export interface Reporter {
   /** Member asked, when its name is known. */
   readonly member: MemberId | undefined;
   /** `ip:port` that was asked. */
@@ -87,7 +87,7 @@ export interface StrayInstance {
 /** Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers". */
 export interface ReportedRaft {
   /** Address that was asked, as in `Vantage.address`. */
-  readonly vantage: string;
+  readonly reporter: string;
   /** ms since 1970. */
   readonly readAtMs: number;
   readonly peers: readonly RaftPeer[];
@@ -214,7 +214,7 @@ export interface PoolView {
   readonly columns: MemberColumns;
   readonly coordinates: ReadonlyMap<MemberId, Coordinate>;
   readonly accusations: readonly Accusation[];
-  readonly vantages: readonly Vantage[];
+  readonly reporters: readonly Reporter[];
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
   readonly problems: readonly PoolProblem[];

@@ -214,7 +214,7 @@ export function memberFacts(
         .join(" "),
     ],
     [t`Last seen`, momentText(member.lastSeenMs, nowMs)],
-    [t`As seen by`, view.vantages.map((vantage) => vantage.address).join(", ")],
+    [t`As seen by`, view.reporters.map((reporter) => reporter.address).join(", ")],
   ].filter((fact): fact is [string, string] => fact[1] !== "");
 }
 

@@ -58,7 +58,7 @@ it("tells of pools in diagnostics without a name, an address or a message", () =
   expect(text).toContain("pool 1: consul lan, shadow, 500 rows");
   expect(text).toContain("pool 2: member, no answer yet; stopped by refused");
   expect(text).not.toMatch(/\d+\.\d+\.\d+\.\d+|dc1|dc2/);
-  for (const { address } of view.vantages) expect(text).not.toContain(address);
+  for (const { address } of view.reporters) expect(text).not.toContain(address);
 });
 
 it("reports a check as a page in which no text from the network can break out of its cell", () => {

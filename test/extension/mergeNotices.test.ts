@@ -36,7 +36,7 @@ it("names the merged datacenters in the status bar, each mix once, or the pool i
 
 it("says in the status bar which pool doesn't answer, if none is merged", () => {
   const problem = { kind: "noListener", message: "", advice: "" } as const;
-  const dead = { ...quiet, vantages: view.vantages.map((each) => ({ ...each, problem })) };
+  const dead = { ...quiet, reporters: view.reporters.map((each) => ({ ...each, problem })) };
   const silent = status("stage", dead, SAMPLE_MS + 360_000);
   expect(barAlarm([silent], true)).toMatchObject({ text: "no answer: stage", isMerge: false });
   expect(barAlarm([status("a", view), silent], true)?.text).toBe("likely merged: dc1+dc2");

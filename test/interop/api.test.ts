@@ -55,8 +55,8 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
     );
     const view = pool.snapshot();
     expect(view.problems).toEqual([]);
-    expect(view.vantages).toMatchObject([{ address: `http://${LOOPBACK}.2.1:8500` }]);
-    expect(memberRow(view, view.vantages[0]?.member ?? -1).name).toBe("srv");
+    expect(view.reporters).toMatchObject([{ address: `http://${LOOPBACK}.2.1:8500` }]);
+    expect(memberRow(view, view.reporters[0]?.member ?? -1).name).toBe("srv");
     expect(view.raft?.[0]?.peers).toMatchObject([
       { node: "srv", address: `${LOOPBACK}.2.1:8300`, voter: true, leader: true },
     ]);
@@ -160,7 +160,7 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
       kind: "partial",
       message: expect.stringContaining(`${LOOPBACK}.3.1:8300`),
     });
-    expect(worded(pool.snapshot().vantages[0]?.partial)).toMatch(ONE_OF_TWO);
+    expect(worded(pool.snapshot().reporters[0]?.partial)).toMatch(ONE_OF_TWO);
   });
 
   it("prints on the command line that the list is not whole", async () => {
@@ -208,10 +208,10 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     const refusals = (): number => server.log().split("Permission denied").length - 1;
     const pool = await attached(url, { token });
     const before = refusals();
-    let answered = pool.snapshot().vantages[0]?.answeredAtMs ?? 0;
+    let answered = pool.snapshot().reporters[0]?.answeredAtMs ?? 0;
     for (let round = 0; round < 3; round += 1) {
       answered = await eventually("the next answer", () => {
-        const at = pool.snapshot().vantages[0]?.answeredAtMs ?? 0;
+        const at = pool.snapshot().reporters[0]?.answeredAtMs ?? 0;
         return Promise.resolve(at > answered && at);
       });
     }
@@ -357,7 +357,7 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
       })),
     );
     const view = pool.snapshot();
-    expect(memberRow(view, view.vantages[0]?.member ?? -1).name).toBe("m1");
+    expect(memberRow(view, view.reporters[0]?.member ?? -1).name).toBe("m1");
     expect(view.info.encrypted).toBe(false);
     // An agent has the coordinate of a member only after it has pinged it.
     await eventually("three coordinates", () => Promise.resolve(pool.snapshot().coordinates.size === 3));

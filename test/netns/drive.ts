@@ -75,7 +75,7 @@ export class Drive {
     const told = await Promise.all(
       hosts.map(async (host): Promise<ToldEvidence[]> => {
         const texts = await print(host);
-        return texts.map((text) => ({ evidence: readPaste(text, host).evidence, teller: member(host) }));
+        return texts.map((text) => ({ evidence: readPaste(text, host).evidence, reporter: member(host) }));
       }),
     );
     this.seen = observeEvidence(told.flat(), this.journal.case, atMs);

@@ -46,9 +46,9 @@ export async function writeRules(
   hosts: readonly string[],
   firewallFormat: FirewallFormatId,
   forgotten: readonly string[] = [],
-  tellers: readonly string[] = hosts.slice(0, 1),
+  reporters: readonly string[] = hosts.slice(0, 1),
 ): Promise<void> {
-  const seen = await fleetSeenBy(pools, ...tellers);
+  const seen = await fleetSeenBy(pools, ...reporters);
   const roster = { ...seen, members: seen.members.filter(({ name }) => !forgotten.includes(name)) };
   const policy = buildPolicy(roster, SIDES, CAREFUL);
   if (!policy.ok) throw new Error(textOf(policy.error.message));

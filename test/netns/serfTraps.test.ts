@@ -97,7 +97,7 @@ describe.skipIf(isSkipped)("on agents of memberlist before 0.3.0", () => {
     const told = await Promise.all(
       HOSTS.map(async (host) => {
         const text = (await pools.serf(host, "members", "-format=json")).stdout;
-        return { evidence: readPaste(text, host).evidence, teller: host };
+        return { evidence: readPaste(text, host).evidence, reporter: host };
       }),
     );
     const nowMs = Date.now();

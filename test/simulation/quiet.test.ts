@@ -73,7 +73,7 @@ function datacenter(dc: string, net: string, clients: number): FakeMember[] {
 it("raises nothing in one quiet hour", () => {
   const watched = new Watched(datacenter("dc1", "10.1", 40), 1, 5_000);
   watched.run(HOUR_MS);
-  expect(watched.observer.ledger.get("vantages").length).toBeGreaterThan(30);
+  expect(watched.observer.ledger.get("reporters").length).toBeGreaterThan(30);
   expect(watched.observer.ledger.get("findings")).toEqual([]);
   expect(watched.observer.ledger.get("edges")).toEqual([]);
   expect(watched.observer.ledger.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);

@@ -123,7 +123,7 @@ export class Watched {
     const machine = this.pool.members[0]?.node;
     if (machine === undefined) return;
     this.observer.handleReading(this.nowMs, {
-      vantage: "127.0.0.1:7373",
+      reporter: "127.0.0.1:7373",
       self: undefined,
       members: [...machine.members.all()].map(({ name, status, ip, port }) => ({
         name,

@@ -70,7 +70,7 @@ export function samplePool(count: number, atMs = SAMPLE_MS): PoolView {
       { accused, accuser: 0, sinceMs: atMs - 6_000, incarnation: 3 },
       { accused, accuser: 2, sinceMs: atMs - 4_000, incarnation: 3 },
     ]),
-    vantages: [
+    reporters: [
       {
         member: 0,
         address: "10.1.0.0:8301",

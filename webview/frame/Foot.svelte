@@ -10,7 +10,7 @@
   /** The most addresses that are written out. */
   const NAMED_MAX = 3;
   const counts = $derived(countStates(view));
-  const answering = $derived(view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0));
+  const answering = $derived(view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0));
   const whose = $derived.by(() => {
     const named = answering.slice(0, NAMED_MAX).map(({ address }) => address);
     const more = answering.length - named.length;
@@ -20,7 +20,7 @@
       : t`as seen by ${named.join(", ")} and ${more} more`;
   });
   const answered = $derived.by(() => {
-    const asked = view.vantages.length;
+    const asked = view.reporters.length;
     if (answering.length === asked) return "";
     return asked === 1
       ? t`(0 of 1 asked member answered)`
@@ -41,7 +41,7 @@
   <span
     >{t`${wholeText(counts.alive)} alive · ${counts.suspect} suspect · ${counts.failed} failed · ${counts.left} left`}</span
   >
-  <span class="vantage" title={whose}>{whose} {answered}</span>
+  <span class="reporter" title={whose}>{whose} {answered}</span>
   <span class="quiet">{trafficText(view)}</span>
   <Button label={t`Shortcuts`} look="link" title={t`Keyboard shortcuts (?)`} onclick={onhelp} />
 </footer>

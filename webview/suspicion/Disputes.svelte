@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The members about which the asked members disagree, and what each of those says. */
-  import { memberName, stateOf, type PoolView, type Vantage } from "../../engine/view/view.ts";
+  import { memberName, stateOf, type PoolView, type Reporter } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/words.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -13,11 +13,11 @@
 
   const disputed = $derived(disputedMembers(view, filter));
   const asked = $derived(
-    view.vantages
+    view.reporters
       .filter(({ answeredAtMs }) => answeredAtMs > 0)
-      .map((vantage) => ({
-        ...vantage,
-        name: vantage.member === undefined ? vantage.address : memberName(view, vantage.member),
+      .map((reporter) => ({
+        ...reporter,
+        name: reporter.member === undefined ? reporter.address : memberName(view, reporter.member),
       })),
   );
 </script>
@@ -37,9 +37,9 @@
     rows={asked}
     columns={disputed.shown}
   >
-    {#snippet aside({ answeredAtMs }: Vantage)}<span class="quiet number">{clockText(answeredAtMs)}</span
+    {#snippet aside({ answeredAtMs }: Reporter)}<span class="quiet number">{clockText(answeredAtMs)}</span
       >{/snippet}
-    {#snippet cell({ name, states }: Vantage & { name: string }, member: MatrixMember)}
+    {#snippet cell({ name, states }: Reporter & { name: string }, member: MatrixMember)}
       {@const state = stateOf(states[member.id])}
       {@const word = state === "unknown" ? t`not listed` : STATE_WORDS[state]}
       <td class="state-{state}" title={t`${name} reports ${member.name} as ${word}`}

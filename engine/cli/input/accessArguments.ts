@@ -69,8 +69,8 @@ export class PoolWords {
  * For half a minute after a merge, a member may not have heard of those who came: then one is asked that lists more. The first
  * vantage is the one that the user named.
  */
-function knowingPlace({ vantages }: PoolView, place: string): string {
-  const known = vantages.map(({ address, problem, states }) => ({
+function knowingPlace({ reporters }: PoolView, place: string): string {
+  const known = reporters.map(({ address, problem, states }) => ({
     address,
     count: problem === undefined ? states.filter((state) => state !== 0).length : 0,
   }));

@@ -69,12 +69,12 @@ async function attachAsItIs(
 async function sideOf(place: string, pool: PoolSource, label: string): Promise<JoinSide> {
   const view = pool.snapshot();
   const reader = new ViewReader();
-  const [vantage] = view.vantages;
+  const [reporter] = view.reporters;
   const raft = view.raft?.flatMap(({ peers }) => peers) ?? [];
   return {
     place,
-    list: { ...reader.list(view), isPartial: vantage?.partial !== undefined },
-    self: vantage?.member === undefined ? undefined : reader.member(view, vantage.member),
+    list: { ...reader.list(view), isPartial: reporter?.partial !== undefined },
+    self: reporter?.member === undefined ? undefined : reader.member(view, reporter.member),
     isRing: view.info.kind === "ring",
     isEncrypted: view.info.encrypted,
     label,

@@ -136,8 +136,8 @@ function* inPool(log: AgentLog, lanes: readonly Lane[], poolType: "lan" | "wan")
   }
 }
 
-function selfOf({ teller, ip }: AgentLog): Placed {
-  return { name: teller, ip };
+function selfOf({ reporter, ip }: AgentLog): Placed {
+  return { name: reporter, ip };
 }
 
 function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, poolType: "lan" | "wan"): Finding {

@@ -28,7 +28,7 @@ export function* environments({ pools, lanes, evidence }: Pools): Generator<Find
       sides.slice(1).flatMap(({ members }) => members),
     );
   }
-  yield* byTellers(own);
+  yield* byReporters(own);
   for (const log of evidence.logs) yield* inLog(log);
 }
 
@@ -88,14 +88,14 @@ function isServer({ agent }: SeenMember): boolean {
 }
 
 /** Hosts of two environments list the same members. */
-function* byTellers(pools: readonly Pool[]): Generator<Finding> {
-  const told = [...grouped(pools, ({ teller }) => environmentOf({ name: teller, agent: NO_FACTS }))];
+function* byReporters(pools: readonly Pool[]): Generator<Finding> {
+  const told = [...grouped(pools, ({ reporter }) => environmentOf({ name: reporter, agent: NO_FACTS }))];
   for (const [at, [name, [one]]] of told.entries())
     for (const [otherName, [other]] of told.slice(at + 1))
       if (one !== undefined && other !== undefined && sharesMember(one, other))
         yield findingOf(
           [name, otherName],
-          [msg`${one.teller} (${one.from}) and ${other.teller} (${other.from}) list the same members`],
+          [msg`${one.reporter} (${one.from}) and ${other.reporter} (${other.from}) list the same members`],
           [],
         );
 }

@@ -77,13 +77,13 @@ function* betweenLists({ pools }: Pools): Generator<Finding> {
     const addresses = new Map(one.present.map((member) => [member.name, member]));
     for (const other of pools.slice(index + 1)) {
       // One agent has one address for a name at a time, so two lists of it are from before and after a move.
-      if (!sharesMember(one, other) || (one.teller !== "" && one.teller === other.teller)) continue;
+      if (!sharesMember(one, other) || (one.reporter !== "" && one.reporter === other.reporter)) continue;
       for (const theirs of other.present) {
         const mine = addresses.get(theirs.name);
         if (mine === undefined || mine.ip === "" || theirs.ip === "") continue;
         // One node ID is one agent that moved, unless two hosts are known to see it in two places.
         const isMoved = mine.agent.nodeId !== "" && mine.agent.nodeId === theirs.agent.nodeId;
-        if (isMoved && (one.teller === "" || other.teller === "")) continue;
+        if (isMoved && (one.reporter === "" || other.reporter === "")) continue;
         // A catalog has no ports.
         if (mine.ip === theirs.ip && (mine.port === theirs.port || mine.port === 0 || theirs.port === 0))
           continue;

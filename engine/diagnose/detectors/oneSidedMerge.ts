@@ -52,7 +52,7 @@ function* betweenLists({ pools, evidence }: Pools): Generator<Finding> {
         evidence.logs.flatMap(({ facts }) => facts),
         sides.unlisted,
       );
-      const isTold = sides.unlisted.some(({ name }) => name === lister.teller);
+      const isTold = sides.unlisted.some(({ name }) => name === lister.reporter);
       const isRefused = (refusal?.times ?? 0) >= REFUSALS_MIN && !lister.isLoose && !other.isLoose;
       const certainty: Certainty = isRefused
         ? "certain"
@@ -79,7 +79,7 @@ function sidesOf(
 ): { readonly shared: SeenMember[]; readonly unlisted: SeenMember[] } | undefined {
   if (lister.poolType !== other.poolType || !isWhole(lister) || !isWhole(other)) return undefined;
   // One agent's lists are of two times.
-  if (lister.teller !== "" && lister.teller === other.teller) return undefined;
+  if (lister.reporter !== "" && lister.reporter === other.reporter) return undefined;
   if (lister.product !== other.product || plainMembersOf(lister).length > 0) return undefined;
   const [inLister, inOther] = [keysOf(lister.present), keysOf(other.members)];
   const shared = lister.present.filter((member) => inOther.has(keyOf(member)));
@@ -216,7 +216,7 @@ function halfFinding(
   rest: Pick<Finding, "sentence" | "evidence" | "checks">,
 ): Finding {
   return {
-    id: `mix/H/${log.teller === "" ? log.from : log.teller}/${whom}`,
+    id: `mix/H/${log.reporter === "" ? log.from : log.reporter}/${whom}`,
     kind: "H",
     certainty: rest.evidence.length > 1 ? "likely" : "possible",
     ...rest,

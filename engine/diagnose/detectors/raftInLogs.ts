@@ -143,9 +143,9 @@ function hasGone({ facts }: AgentLog, ip: string): boolean {
 
 /** Servers that were each elected by their own vote alone, never followed another, and are in one pool. */
 function* twoLeaders(logs: readonly AgentLog[]): Generator<Finding> {
-  const tellers = [...new Set(logs.map(({ teller }) => teller))].filter((teller) => teller !== "");
-  const leaders = tellers.flatMap((name) => {
-    const own = logs.filter(({ teller }) => teller === name);
+  const reporters = [...new Set(logs.map(({ reporter }) => reporter))].filter((reporter) => reporter !== "");
+  const leaders = reporters.flatMap((name) => {
+    const own = logs.filter(({ reporter }) => reporter === name);
     const [log] = own;
     const won = own.flatMap((each) => of(each, "raftWon")).at(-1);
     const follows = own.flatMap((each) => of(each, "raftFollows"));

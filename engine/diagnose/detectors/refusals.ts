@@ -91,7 +91,7 @@ function finding(
   // Docker Swarm and MetalLB log as Serf does, but have neither its settings nor datacenters.
   const isOfKeys = log.product === "serf" && refusal === "encryption";
   return {
-    id: `join/${log.teller === "" ? log.from : log.teller}/${place}`,
+    id: `join/${log.reporter === "" ? log.from : log.reporter}/${place}`,
     kind: "foreignJoin",
     certainty: "likely",
     sentence,

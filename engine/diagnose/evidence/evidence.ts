@@ -41,7 +41,7 @@ export interface MemberList {
   /** Where the list comes from, for people: a pool's name, or `a.txt, lines 3 to 9`. */
   readonly from: string;
   /** Name of the agent whose list it is, "" when not known. */
-  readonly teller: string;
+  readonly reporter: string;
   /** As the command or the port says. The members' names can overrule it. */
   readonly poolType: PoolType | undefined;
   /** Filtered or cut off: there may be members that it does not list. */

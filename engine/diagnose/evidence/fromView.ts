@@ -8,7 +8,7 @@ import {
   tagRecord,
   type MemberId,
   type PoolView,
-  type Vantage,
+  type Reporter,
 } from "../../view/view.ts";
 import { ALL_READ, isPresent, type SeenMember, type MemberList, type OneSided } from "./evidence.ts";
 
@@ -16,7 +16,7 @@ import { ALL_READ, isPresent, type SeenMember, type MemberList, type OneSided } 
 export type ViewRows = Pick<PoolView, "info" | "count" | "strings" | "tagSets" | "columns">;
 
 /** Most members that are compared with each other, pair by pair. */
-const VANTAGES_MAX = 64;
+const REPORTERS_MAX = 64;
 const ONE_SIDED_MAX = 20;
 /** A lister that answered this much earlier than the other one, ms, may be gone since. */
 const LATELY_MS = 60_000;
@@ -40,7 +40,7 @@ export class ViewReader {
     }
     return {
       from: view.info.name,
-      teller: "",
+      reporter: "",
       poolType: view.info.poolType,
       isPartial: false,
       isLoose: false,
@@ -107,17 +107,17 @@ export type Gaps = ReadonlyMap<string, number>;
 /** Pairs of asked members of which one lists the other, but not the other way round; and the gaps, for the next time. */
 export function oneSided(
   view: ViewRows,
-  vantages: readonly Vantage[],
+  reporters: readonly Reporter[],
   reader: ViewReader,
   before: Gaps,
 ): { readonly pairs: readonly OneSided[]; readonly gaps: Gaps } {
-  const asked = vantages
+  const asked = reporters
     .filter(
       ({ member, problem, answeredAtMs }) =>
         member !== undefined && problem === undefined && answeredAtMs > 0,
     )
     .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
-    .slice(0, VANTAGES_MAX);
+    .slice(0, REPORTERS_MAX);
   const pairs: OneSided[] = [];
   const gaps = new Map<string, number>();
   for (const lister of asked) {

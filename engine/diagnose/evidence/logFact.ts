@@ -104,7 +104,7 @@ export type LogFact = At &
 export interface AgentLog {
   readonly from: string;
   /** Name of the agent that wrote it, "" when not known. */
-  readonly teller: string;
+  readonly reporter: string;
   /** Its own address, "" when not known. */
   readonly ip: string;
   /** `ring` is Loki, Tempo, Mimir, Alertmanager and others that keep rings in a memberlist pool. */

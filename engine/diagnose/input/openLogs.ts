@@ -7,7 +7,7 @@ import { inOrder } from "./logBlocks.ts";
 
 /** What we have read of one agent's log so far. */
 interface OpenLog {
-  teller: string;
+  reporter: string;
   ip: string;
   product: AgentLog["product"];
   program?: Told["program"];
@@ -19,9 +19,9 @@ interface OpenLog {
   messages: number;
 }
 
-function newLog(teller: string): OpenLog {
+function newLog(reporter: string): OpenLog {
   const nothing = { facts: [], unread: [], mentioned: new Map<string, number>(), messages: 0 };
-  return { teller, ip: "", product: "serf", hasStart: false, isPartial: false, ...nothing };
+  return { reporter, ip: "", product: "serf", hasStart: false, isPartial: false, ...nothing };
 }
 
 /** Facts and logs of one text that are kept as they are. */
@@ -50,7 +50,7 @@ export class OpenLogs {
         log.mentioned.set(detached(name), at + 1);
     if (product !== "serf" && log.product !== "nomad") log.product = product;
     if (log.ip === "" && ip !== "") log.ip = detached(ip);
-    if (log.teller === "" && self !== "") log.teller = detached(self);
+    if (log.reporter === "" && self !== "") log.reporter = detached(self);
     if (host !== "") log.messages += 1;
     log.facts.push(...facts);
     this.size += facts.length;
@@ -65,7 +65,7 @@ export class OpenLogs {
     const log = this.log("", agent);
     log.hasStart ||= started !== undefined;
     if (started !== undefined && started !== "serf") log.product = started;
-    if (name !== "") log.teller = detached(name);
+    if (name !== "") log.reporter = detached(name);
     if (ip !== "") log.ip = detached(ip);
   }
 
@@ -80,12 +80,12 @@ export class OpenLogs {
   end(from: string): AgentLog[] {
     this.close();
     return this.logs.map(
-      ({ teller, ip, product, program, facts, unread, mentioned, hasStart, isPartial }) => ({
+      ({ reporter, ip, product, program, facts, unread, mentioned, hasStart, isPartial }) => ({
         from,
         mentioned: [...mentioned].map(([name, line]) => ({ name, line })),
         hasStart,
         isPartial,
-        teller,
+        reporter,
         ip,
         product,
         program: writerOf(program, product, facts),

@@ -115,7 +115,7 @@ export class PasteReader {
   /** Reads what one of several hosts printed. `text` begins at this line. */
   takeHost({ host, text, isPartial }: OwnText, at: number): void {
     const { lists, raft } = this.readOutput("\n".repeat(at) + text, this.from);
-    for (const list of lists) this.keep({ ...list, teller: host, isPartial: list.isPartial || isPartial });
+    for (const list of lists) this.keep({ ...list, reporter: host, isPartial: list.isPartial || isPartial });
     for (const one of raft) this.keepRaft(one);
   }
 
@@ -160,7 +160,7 @@ export class PasteReader {
       const values = unread.map((text) => ({ from: this.from, line: at + 1, text: shownLine(text) }));
       this.keep({
         from,
-        teller: this.agent,
+        reporter: this.agent,
         poolType: command.poolType,
         isPartial: command.isPartial,
         isLoose: false,
@@ -189,7 +189,7 @@ export class PasteReader {
         cut: placed(cut),
       });
       for (const list of lists)
-        this.keep({ ...list, from, teller: this.agent, coverage: coverageOf(list.coverage) });
+        this.keep({ ...list, from, reporter: this.agent, coverage: coverageOf(list.coverage) });
       for (const one of raft) this.keepRaft({ ...one, from, coverage: coverageOf(one.coverage) });
     }
   }
@@ -243,7 +243,7 @@ export class PasteReader {
     const isPicked = members.values.length === 0 || (!members.hasHeader && members.form === "types");
     const list: MemberList = {
       from: this.place(members.first, members.next),
-      teller: this.agent,
+      reporter: this.agent,
       poolType: members.form === "nomad" ? "wan" : this.command.poolType,
       isPartial: this.command.isPartial || isPicked,
       isLoose,

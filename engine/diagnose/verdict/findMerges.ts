@@ -160,7 +160,7 @@ export function areOnePool(a: NamedPool, b: NamedPool): boolean {
 
 /** Name and address must both match: either alone could be another member's. */
 function listing(lister: NamedPool, { name, view }: NamedPool): Message | undefined {
-  const self = view.vantages[0]?.member;
+  const self = view.reporters[0]?.member;
   if (self === undefined) return undefined;
   const asked = memberRow(view, self);
   const { count, columns, strings } = lister.view;

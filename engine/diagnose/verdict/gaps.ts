@@ -253,10 +253,12 @@ function* doubled(pools: Pools): Generator<Gap> {
 
 /** One agent's lists of two times don't show whether the newcomers came one by one. */
 function* grown({ pools, lanes }: Pools): Generator<Gap> {
-  const whole = pools.filter(({ isPartial, teller }) => !isPartial && teller !== "" && lanes.length === 0);
+  const whole = pools.filter(
+    ({ isPartial, reporter }) => !isPartial && reporter !== "" && lanes.length === 0,
+  );
   for (const own of grouped(
     whole,
-    ({ teller, poolType, product }) => `${teller} ${poolType} ${product}`,
+    ({ reporter, poolType, product }) => `${reporter} ${poolType} ${product}`,
   ).values()) {
     const [first, last] = [own[0], own.at(-1)];
     if (first === undefined || last === undefined) continue;

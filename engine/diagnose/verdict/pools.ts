@@ -121,8 +121,8 @@ export function grouped<Member>(
  */
 export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): string {
   if (groups.has(pool.beganAs)) return pool.beganAs;
-  const teller = pool.members.find(({ name }) => name === pool.teller)?.agent.datacenter ?? "";
-  if (groups.has(teller)) return teller;
+  const reporter = pool.members.find(({ name }) => name === pool.reporter)?.agent.datacenter ?? "";
+  if (groups.has(reporter)) return reporter;
   const bySize = [...groups].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
   return bySize[0]?.[0] ?? "";
 }

@@ -15,7 +15,7 @@ import { FedPool, PoolFeed } from "./poolFeed.ts";
 /** The API of a Consul, Nomad or Serf agent. */
 export interface ApiAgent {
   /** The agent's address, as users see it. */
-  readonly vantage: string;
+  readonly reporter: string;
   readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
   /** One round of questions. Never rejects. */
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
@@ -101,7 +101,7 @@ export class ApiPool extends FedPool implements PoolSource {
       this.observer.handleReading(wallMs(), reading.value);
     } else {
       this.failures += 1;
-      this.observer.vantageFailed(wallMs(), this.agent.vantage, reading.error);
+      this.observer.reporterFailed(wallMs(), this.agent.reporter, reading.error);
     }
     this.feed.notify();
     return reading.ok ? undefined : reading.error;

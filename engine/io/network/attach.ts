@@ -205,7 +205,7 @@ export function preflightReport(view: PoolView): PreflightReport {
   const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const counts = new Map<string, number>();
   for (const { datacenter } of members) counts.set(datacenter, (counts.get(datacenter) ?? 0) + 1);
-  const [first] = view.vantages;
+  const [first] = view.reporters;
   const asked = first?.member === undefined ? undefined : members[first.member]?.datacenter;
   const datacenters = [...counts].sort(
     ([a, x], [b, y]) => Number(b === asked) - Number(a === asked) || y - x,

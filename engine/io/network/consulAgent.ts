@@ -36,7 +36,7 @@ export class ConsulAgent implements ApiAgent {
     private readonly poolType: PoolType,
   ) {}
 
-  get vantage(): string {
+  get reporter(): string {
     return this.http.url;
   }
 
@@ -62,7 +62,7 @@ export class ConsulAgent implements ApiAgent {
     ]);
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
-      vantage: this.http.url,
+      reporter: this.http.url,
       self: self.ok ? this.memberName(self.value) : undefined,
       members: members === this.told ? undefined : members,
       partial,

@@ -14,7 +14,7 @@ export class NomadAgent implements ApiAgent {
 
   constructor(private readonly http: ConsulHttp) {}
 
-  get vantage(): string {
+  get reporter(): string {
     return this.http.url;
   }
 
@@ -30,7 +30,7 @@ export class NomadAgent implements ApiAgent {
     const isNews = list.value !== this.told;
     this.told = list.value;
     return ok({
-      vantage: this.http.url,
+      reporter: this.http.url,
       self: list.value.self,
       members: isNews ? list.value.members : undefined,
       // Nomad's ACLs allow the whole list or nothing.

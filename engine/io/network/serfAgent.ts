@@ -18,7 +18,7 @@ import type { ApiAgent } from "./apiPool.ts";
 const COORDINATES_PER_ROUND = 16;
 
 export class SerfAgent implements ApiAgent {
-  readonly vantage: string;
+  readonly reporter: string;
   readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
   private connection: RpcConnection | undefined;
   private nextCoordinate = 0;
@@ -27,7 +27,7 @@ export class SerfAgent implements ApiAgent {
     private readonly address: Address,
     private readonly authKey: Secret | undefined,
   ) {
-    this.vantage = formatAddress(address);
+    this.reporter = formatAddress(address);
   }
 
   async read(): Promise<Result<AgentReading, PoolProblem>> {
@@ -38,12 +38,12 @@ export class SerfAgent implements ApiAgent {
     const told = await connection.value.call({ command: "stats" });
     if (!told.ok) return told;
     if (listed.value.kind !== "members" || told.value.kind !== "stats")
-      return fail(notSerfRpc(this.vantage, msg`its answers do not fit the questions`));
+      return fail(notSerfRpc(this.reporter, msg`its answers do not fit the questions`));
     const { members } = listed.value;
     const { stats } = told.value;
     const encrypted = stats.get("serf.encrypted");
     return ok({
-      vantage: this.vantage,
+      reporter: this.reporter,
       self: stats.get("agent.name"),
       members,
       partial: undefined,

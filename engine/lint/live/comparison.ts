@@ -329,7 +329,7 @@ export interface LivePool {
 export function livePool(view: PoolView, keyFingerprints: readonly string[]): LivePool {
   const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const { id, name, poolType } = view.info;
-  const answering = view.vantages.filter(({ answeredAtMs }) => answeredAtMs > 0);
+  const answering = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0);
   return {
     id,
     name,

@@ -53,8 +53,8 @@ export class ListedStates {
 }
 
 /** The member at the vantage's address. If an answer lists several there, one that is alive. */
-export function memberAt(ledger: ViewBuilder, vantage: string, states: Uint8Array): MemberId | undefined {
-  const address = parseHostPort(vantage, 0);
+export function memberAt(ledger: ViewBuilder, reporter: string, states: Uint8Array): MemberId | undefined {
+  const address = parseHostPort(reporter, 0);
   if (!address.ok) return undefined;
   const { host: ip, port } = address.value;
   let found: MemberId | undefined;
@@ -173,7 +173,7 @@ export class Reading {
 /** The result of one round of questions to an agent's API, in one form for Consul and Serf. */
 export interface AgentReading {
   /** The address that was asked, as users see it. */
-  readonly vantage: string;
+  readonly reporter: string;
   /** Name of the member that answered; undefined if it does not say. */
   readonly self: string | undefined;
   /** Undefined if the answer had the same bytes as the one before. */

@@ -3,7 +3,7 @@ import { msg } from "../../base/message.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
-import type { Vantages } from "./vantages.ts";
+import type { Reporters } from "./reporters.ts";
 
 // Decides which of two statements about a member is newer, as every member does: the one with the higher incarnation or,
 // if these are equal, with the worse state. Source: SWIM §4.2; memberlist state.go, aliveNode, suspectNode, deadNode.
@@ -83,25 +83,25 @@ export class CutOff {
   /** A member on the other side has answered. */
   private isCut = false;
 
-  constructor(private readonly vantages: Vantages) {}
+  constructor(private readonly reporters: Reporters) {}
 
   /** Whether the member at `vantage` is on the other side. `stateOf` gives what it says of a member now, or said last. */
   isAcross(
-    vantage: string,
-    stateOf: (id: MemberId) => MemberState = (id) => this.vantages.said(vantage, id),
+    reporter: string,
+    stateOf: (id: MemberId) => MemberState = (id) => this.reporters.said(reporter, id),
   ): boolean {
-    if (!this.vantages.isAnswering(this.home)) this.home = vantage;
-    if (vantage === this.home) return false;
-    const [own, other] = [this.vantages.memberAt(this.home), this.vantages.memberAt(vantage)];
-    const isHeldGone = other !== undefined && isGone(this.vantages.said(this.home, other));
+    if (!this.reporters.isAnswering(this.home)) this.home = reporter;
+    if (reporter === this.home) return false;
+    const [own, other] = [this.reporters.memberAt(this.home), this.reporters.memberAt(reporter)];
+    const isHeldGone = other !== undefined && isGone(this.reporters.said(this.home, other));
     const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
     this.isCut ||= isAcross;
     return isAcross;
   }
 
   /** Whether there is a cut and `vantage` is the member whose side is shown. */
-  isHome(vantage: string): boolean {
-    return this.isCut && vantage === this.home;
+  isHome(reporter: string): boolean {
+    return this.isCut && reporter === this.home;
   }
 }
 

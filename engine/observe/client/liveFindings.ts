@@ -97,8 +97,8 @@ export class LiveFindings {
   }
 
   /** Drops the claims of a vantage that no longer answers. */
-  forget(vantage: string): void {
-    if (this.claims.forget(vantage)) this.touch();
+  forget(reporter: string): void {
+    if (this.claims.forget(reporter)) this.touch();
   }
 
   /** Judges the pool if something has changed, but not too often. */
@@ -115,16 +115,16 @@ export class LiveFindings {
       this.gaps = new Map();
     }
     const { rows } = this;
-    const vantages = this.ledger.get("vantages");
-    const isPartial = vantages.length > 0 && vantages.every(({ partial }) => partial !== undefined);
+    const reporters = this.ledger.get("reporters");
+    const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
     const list = { ...this.reader.list(rows), isPartial, resumedAtMs: this.resumedAtMs };
-    const { pairs, gaps } = oneSided(rows, vantages, this.reader, this.gaps);
+    const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {
       ...NO_EVIDENCE,
       lists: [list],
-      raft: (this.ledger.get("raft") ?? []).map(({ vantage, peers }) => ({
-        from: `Raft (${vantage})`,
+      raft: (this.ledger.get("raft") ?? []).map(({ reporter, peers }) => ({
+        from: `Raft (${reporter})`,
         peers,
         coverage: ALL_READ,
       })),
@@ -133,7 +133,7 @@ export class LiveFindings {
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),
     };
-    this.isTimed = vantages.length > 1 || evidence.returns.length > 0;
+    this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
     const pools = poolsOf(evidence, []);
     const [pool] = pools.pools;
     const findings = findMergesIn(pools).map((finding) => findingRow(finding, nowMs));
@@ -208,28 +208,28 @@ export class Claims {
   private readonly byMember = new Map<MemberId, Map<string, Saying>>();
 
   /** A vantage listed the member as alive at `said`, while our table has it at `held`. */
-  handle(id: MemberId, vantage: string, said: string, held: string, nowMs: number): void {
+  handle(id: MemberId, reporter: string, said: string, held: string, nowMs: number): void {
     const sayings = this.byMember.get(id);
     if (said === held) {
-      this.drop(id, vantage);
+      this.drop(id, reporter);
       return;
     }
-    const saying = sayings?.get(vantage);
+    const saying = sayings?.get(reporter);
     if (saying?.address === said) saying.lastMs = nowMs;
-    else if (sayings !== undefined) sayings.set(vantage, { address: said, sinceMs: nowMs, lastMs: nowMs });
+    else if (sayings !== undefined) sayings.set(reporter, { address: said, sinceMs: nowMs, lastMs: nowMs });
     else if (this.byMember.size < CLAIMS_MAX) {
-      this.byMember.set(id, new Map([[vantage, { address: said, sinceMs: nowMs, lastMs: nowMs }]]));
+      this.byMember.set(id, new Map([[reporter, { address: said, sinceMs: nowMs, lastMs: nowMs }]]));
     }
   }
 
   /** Forgets what a vantage said; true if there was anything. */
-  forget(vantage: string): boolean {
-    return [...this.byMember.keys()].filter((id) => this.drop(id, vantage)).length > 0;
+  forget(reporter: string): boolean {
+    return [...this.byMember.keys()].filter((id) => this.drop(id, reporter)).length > 0;
   }
 
-  private drop(id: MemberId, vantage: string): boolean {
+  private drop(id: MemberId, reporter: string): boolean {
     const sayings = this.byMember.get(id);
-    const isDropped = sayings?.delete(vantage) === true;
+    const isDropped = sayings?.delete(reporter) === true;
     if (sayings?.size === 0) this.byMember.delete(id);
     return isDropped;
   }
@@ -250,7 +250,9 @@ export class Claims {
         id,
         name: nameOf(id),
         addresses: [...new Set([addressOf(id), ...lasting.map(([, { address }]) => address)])].sort(),
-        evidence: lasting.slice(0, 3).map(([vantage, { address }]) => msg`${vantage} lists it at ${address}`),
+        evidence: lasting
+          .slice(0, 3)
+          .map(([reporter, { address }]) => msg`${reporter} lists it at ${address}`),
         sinceMs: first[1].sinceMs,
       });
     }
@@ -338,7 +340,7 @@ interface Dropped {
 }
 
 /** The state and incarnation that a vantage gives for each member. */
-export interface VantageStates {
+export interface ReporterStates {
   readonly states: Uint8Array;
   readonly incarnations: Uint32Array;
 }
@@ -355,18 +357,18 @@ export class Returns {
    * True if a name came back.
    */
   answered(
-    vantage: string,
-    before: VantageStates,
-    after: VantageStates,
+    reporter: string,
+    before: ReporterStates,
+    after: ReporterStates,
     nowMs: number,
     keepers: (id: MemberId) => readonly string[],
   ): boolean {
     let isNews = false;
     for (let id = 0; id < Math.max(before.states.length, after.states.length); id += 1) {
       const [was, is] = [stateOf(before.states[id]), stateOf(after.states[id])];
-      if ((was === "failed" || was === "left") && is === "unknown") this.drop(id, vantage);
+      if ((was === "failed" || was === "left") && is === "unknown") this.drop(id, reporter);
       else if (was === "unknown" && is !== "unknown") {
-        isNews = this.takeBack(id, vantage, is === "alive", nowMs, keepers) || isNews;
+        isNews = this.takeBack(id, reporter, is === "alive", nowMs, keepers) || isNews;
       }
     }
     return isNews;
@@ -381,33 +383,33 @@ export class Returns {
     );
   }
 
-  private drop(id: MemberId, vantage: string): void {
+  private drop(id: MemberId, reporter: string): void {
     const known = this.dropped.get(id);
     if (known !== undefined) {
-      known.by.add(vantage);
+      known.by.add(reporter);
       return;
     }
     const [oldest] = this.dropped.keys();
     if (this.dropped.size >= NAMES_MAX && oldest !== undefined) this.dropped.delete(oldest);
-    this.dropped.set(id, { by: new Set([vantage]), times: 0, atMs: 0, readdedBy: "", keptBy: [] });
+    this.dropped.set(id, { by: new Set([reporter]), times: 0, atMs: 0, readdedBy: "", keptBy: [] });
   }
 
   /** A vantage lists a dropped name again. If the member is alive, it is no dead name, and its record is deleted. */
   private takeBack(
     id: MemberId,
-    vantage: string,
+    reporter: string,
     isAlive: boolean,
     nowMs: number,
     keepers: (id: MemberId) => readonly string[],
   ): boolean {
     const known = this.dropped.get(id);
-    if (known?.by.has(vantage) !== true) return false;
+    if (known?.by.has(reporter) !== true) return false;
     if (isAlive) {
       this.dropped.delete(id);
       return true;
     }
-    const keptBy = keepers(id).filter((keeper) => keeper !== vantage && !known.by.has(keeper));
-    known.by.delete(vantage);
+    const keptBy = keepers(id).filter((keeper) => keeper !== reporter && !known.by.has(keeper));
+    known.by.delete(reporter);
     known.times += 1;
     known.atMs = nowMs;
     known.keptBy = keptBy;

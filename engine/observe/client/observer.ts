@@ -23,7 +23,7 @@ import { ViewBuilder } from "./viewBuilder.ts";
 import { LiveFindings } from "./liveFindings.ts";
 import { Origins } from "./origins.ts";
 import type { RingSummary } from "./ringSummary.ts";
-import { Silence, Vantages } from "./vantages.ts";
+import { Silence, Reporters } from "./reporters.ts";
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
 
@@ -41,8 +41,8 @@ const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
 
 export class Observer {
   readonly ledger: ViewBuilder;
-  private readonly vantages = new Vantages();
-  private readonly cutOff = new CutOff(this.vantages);
+  private readonly reporters = new Reporters();
+  private readonly cutOff = new CutOff(this.reporters);
   private readonly accusations: Accusations;
   private readonly silence: Silence;
   private readonly mixes: LiveFindings;
@@ -58,24 +58,24 @@ export class Observer {
     this.accusations = new Accusations(this.ledger);
     this.mixes = new LiveFindings(this.ledger);
     this.origins = new Origins(this.ledger);
-    this.silence = new Silence(this.ledger, this.vantages);
+    this.silence = new Silence(this.ledger, this.reporters);
     this.limit = new MemberLimit(this.ledger.table, membersMax);
   }
 
   /** Takes the full state that the member at `vantage` (`ip:port`) gave. */
   handleState(
     nowMs: number,
-    vantage: string,
+    reporter: string,
     rows: PushPullColumns,
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
-    this.vantages.hasRings(vantage, rings);
-    if (this.cutOff.isAcross(vantage, (id) => stateIn(this.ledger, id, rows, serf))) {
-      this.rememberAnswer(nowMs, vantage, answerOfKnown(this.ledger, rows, serf));
+    this.reporters.hasRings(reporter, rings);
+    if (this.cutOff.isAcross(reporter, (id) => stateIn(this.ledger, id, rows, serf))) {
+      this.rememberAnswer(nowMs, reporter, answerOfKnown(this.ledger, rows, serf));
       return this.mixes.judge(nowMs);
     }
-    if (this.cutOff.isHome(vantage)) this.restore(nowMs, vantage, answerOfKnown(this.ledger, rows, serf));
+    if (this.cutOff.isHome(reporter)) this.restore(nowMs, reporter, answerOfKnown(this.ledger, rows, serf));
     const answer = new ListedStates(this.ledger.table.count + rows.count + (serf?.known.size ?? 0));
     this.limit.begin();
     for (let row = 0; row < rows.count; row += 1) {
@@ -85,32 +85,32 @@ export class Observer {
       const incarnation = rows.incarnations[row] ?? 0;
       const state = stateOfRow(rows, row, name, serf);
       const isSame = this.identities.isSame(id, rows, row);
-      if (!isSame || !this.mixes.claims.isEmpty) this.compareAddress(id, rows, row, state, nowMs, vantage);
-      if (!isSame) this.handleIdentity(id, rows, row, incarnation, nowMs, vantage);
+      if (!isSame || !this.mixes.claims.isEmpty) this.compareAddress(id, rows, row, state, nowMs, reporter);
+      if (!isSame) this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
       if (!this.ledger.isBelieved(id, state, incarnation))
-        this.handleRow(nowMs, vantage, id, state, incarnation);
+        this.handleRow(nowMs, reporter, id, state, incarnation);
       answer.says(id, state, incarnation);
     }
     for (const { id, state } of this.onlyRemembered(nowMs, answer, serf)) {
       const incarnation = this.ledger.incarnation(id);
-      this.handleRow(nowMs, vantage, id, state, incarnation);
+      this.handleRow(nowMs, reporter, id, state, incarnation);
       answer.says(id, state, incarnation);
     }
-    if (serf !== undefined && this.origins.handleAnswer(nowMs, vantage, serf)) this.mixes.touch();
+    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.mixes.touch();
     if (rings !== undefined) this.mixes.handleRings(nowMs, rings);
-    this.rememberAnswer(nowMs, vantage, answer);
+    this.rememberAnswer(nowMs, reporter, answer);
     this.mixes.judge(nowMs);
   }
 
   /** Before the cut was noticed, the other side's reports marked members here as failed. Restores them. */
-  private restore(nowMs: number, vantage: string, told: ListedStates): void {
+  private restore(nowMs: number, reporter: string, told: ListedStates): void {
     const own = this.ledger.get("accusations").filter(({ accuser }) => !isGone(told.state(accuser)));
     const accused = new Set(own.map((accusation) => accusation.accused));
     for (let id = 0; id < this.ledger.table.count; id += 1) {
       const held = this.ledger.state(id);
       const isTheirWord = held === "failed" || (held === "suspect" && !accused.has(id));
       if (isTheirWord && told.state(id) === "alive")
-        this.change(nowMs, id, "alive", this.ledger.incarnation(id), vantage, "");
+        this.change(nowMs, id, "alive", this.ledger.incarnation(id), reporter, "");
     }
   }
 
@@ -156,18 +156,18 @@ export class Observer {
   }
 
   /** Takes what an agent's API told. Only one agent is asked, so its answer replaces what we had. */
-  handleReading(nowMs: number, { vantage, self, members, partial, problems, ...rest }: AgentReading): void {
-    this.mixes.answered(nowMs, this.vantages.answeredAtMs);
-    const wasPartial = this.vantages.lastOf(vantage).partial;
-    if (members !== undefined) this.handleList(nowMs, vantage, members, partial !== undefined);
-    else this.vantages.answeredAgain(vantage, nowMs);
+  handleReading(nowMs: number, { reporter, self, members, partial, problems, ...rest }: AgentReading): void {
+    this.mixes.answered(nowMs, this.reporters.answeredAtMs);
+    const wasPartial = this.reporters.lastOf(reporter).partial;
+    if (members !== undefined) this.handleList(nowMs, reporter, members, partial !== undefined);
+    else this.reporters.answeredAgain(reporter, nowMs);
     const selfId = self === undefined ? undefined : this.ledger.table.find(self);
-    if (selfId !== undefined) this.vantages.isMember(vantage, selfId);
-    this.vantages.mayLack(vantage, partial?.message);
+    if (selfId !== undefined) this.reporters.isMember(reporter, selfId);
+    this.reporters.mayLack(reporter, partial?.message);
     const info = this.ledger.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.ledger.set("info", { ...info, encrypted: rest.isEncrypted });
-    this.handleRaft(nowMs, vantage, rest.raft);
+    this.handleRaft(nowMs, reporter, rest.raft);
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.ledger.table.find(name);
       if (id !== undefined) this.ledger.setCoordinate(id, coordinate);
@@ -175,30 +175,30 @@ export class Observer {
     this.setPoolProblems(partial === undefined ? problems : [partial, ...problems]);
     if (this.origins.handleClock(nowMs, rest.clock) || (partial === undefined) !== (wasPartial === undefined))
       this.mixes.touch();
-    this.silence.answered(nowMs, vantage);
+    this.silence.answered(nowMs, reporter);
     this.mixes.judge(nowMs);
   }
 
   /** If Raft's peers cannot be read for `RAFT_KNOWN_MS`, they count as unknown. */
-  private handleRaft(nowMs: number, vantage: string, peers: readonly RaftPeer[] | undefined): void {
+  private handleRaft(nowMs: number, reporter: string, peers: readonly RaftPeer[] | undefined): void {
     const [held] = this.ledger.get("raft") ?? [];
     if (peers === undefined && (held === undefined || nowMs - held.readAtMs < RAFT_KNOWN_MS)) return;
     if (JSON.stringify(held?.peers) !== JSON.stringify(peers)) this.mixes.touch();
-    this.ledger.set("raft", peers === undefined ? [] : [{ vantage, readAtMs: nowMs, peers }]);
+    this.ledger.set("raft", peers === undefined ? [] : [{ reporter, readAtMs: nowMs, peers }]);
   }
 
   /** The member at `vantage` did not answer. After two failures in a row its claims no longer count. */
-  vantageFailed(nowMs: number, vantage: string, problem: PoolProblem): void {
-    if (!this.vantages.isAnswering(vantage)) this.mixes.forget(vantage);
-    this.vantages.failed(vantage, problem);
-    this.silence.failed(nowMs, vantage, problem);
-    this.publishVantages();
+  reporterFailed(nowMs: number, reporter: string, problem: PoolProblem): void {
+    if (!this.reporters.isAnswering(reporter)) this.mixes.forget(reporter);
+    this.reporters.failed(reporter, problem);
+    this.silence.failed(nowMs, reporter, problem);
+    this.publishReporters();
   }
 
   /** Problems of the pool as a whole, such as UDP that does not pass. */
   setPoolProblems(problems: readonly PoolProblem[]): void {
     this.poolProblems = problems;
-    this.publishVantages();
+    this.publishReporters();
   }
 
   /** Notes which address a vantage lists for a member: two addresses under one name are a conflict if that lasts. */
@@ -208,19 +208,19 @@ export class Observer {
     row: number,
     state: MemberState,
     nowMs: number,
-    vantage: string,
+    reporter: string,
   ): void {
     const said = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const isSame = this.ledger.isAt(id, said);
     if (state !== "alive" || (isSame && this.mixes.claims.isEmpty)) return;
     const held = this.ledger.address(id);
-    if (held !== UNKNOWN_ADDRESS) this.mixes.claims.handle(id, vantage, formatAddress(said), held, nowMs);
+    if (held !== UNKNOWN_ADDRESS) this.mixes.claims.handle(id, reporter, formatAddress(said), held, nowMs);
   }
 
   /** A member that is missing from a complete list was reaped. One missing from a partial list may only be hidden. */
   private handleList(
     nowMs: number,
-    vantage: string,
+    reporter: string,
     members: readonly ListedMember[],
     isPartial: boolean,
   ): void {
@@ -230,16 +230,16 @@ export class Observer {
       if (!this.limit.takesIn(name)) continue;
       const id = this.ledger.table.idOf(name, nowMs);
       const state = STATE_OF_STATUS[status];
-      this.setIdentity(nowMs, id, ip, port, tags, vantage);
+      this.setIdentity(nowMs, id, ip, port, tags, reporter);
       this.ledger.setVersions(id, versions);
-      if (this.ledger.state(id) !== state) this.change(nowMs, id, state, 0, vantage, "");
+      if (this.ledger.state(id) !== state) this.change(nowMs, id, state, 0, reporter, "");
       answer.says(id, state, 0);
     }
     const { states, incarnations } = answer.cut(this.ledger.table.count);
-    this.vantages.answered(vantage, nowMs, states, incarnations);
+    this.reporters.answered(reporter, nowMs, states, incarnations);
     if (isPartial) return;
     states.forEach((code, id) => {
-      if (code === 0 && this.ledger.state(id) !== "reaped") this.change(nowMs, id, "reaped", 0, vantage, "");
+      if (code === 0 && this.ledger.state(id) !== "reaped") this.change(nowMs, id, "reaped", 0, reporter, "");
     });
   }
 
@@ -249,12 +249,12 @@ export class Observer {
     row: number,
     incarnation: number,
     nowMs: number,
-    vantage: string,
+    reporter: string,
   ): void {
     if (incarnation < this.ledger.incarnation(id)) return;
     this.identities.remember(id, rows, row);
     const tags = decodeTags(rows.meta(row));
-    this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], vantage);
+    this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], reporter);
     this.ledger.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
   }
 
@@ -272,18 +272,18 @@ export class Observer {
   /** Takes a row of a push/pull. A member that was gone is alive again if a vantage newly, or alone, says so. */
   private handleRow(
     nowMs: number,
-    vantage: string,
+    reporter: string,
     id: MemberId,
     state: MemberState,
     incarnation: number,
   ): void {
     const held = this.ledger.state(id);
-    const isUnlisted = held === "reaped" && !this.vantages.isMentioned(id, nowMs);
-    const isNews = isUnlisted || this.vantages.said(vantage, id) !== "alive";
+    const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
+    const isNews = isUnlisted || this.reporters.said(reporter, id) !== "alive";
     const isReturn = isGone(held) && state === "alive" && isNews;
     const heldMs = nowMs - (this.ledger.table.columns.stateSinceMs[id] ?? 0);
-    if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, vantage, "");
-    else this.believe(nowMs, id, state, incarnation, vantage);
+    if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
+    else this.believe(nowMs, id, state, incarnation, reporter);
   }
 
   private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: string): void {
@@ -305,7 +305,7 @@ export class Observer {
       this.notify(nowMs, "memberSuspected", id, by, msg`not seen, but it must have come before the failure`);
     }
     // The first answer does not say since when a state has lasted. Only `suspect` and `leaving` have surely just begun.
-    const isOld = held === "unknown" && LASTING.has(state) && this.vantages.answeredAtMs === 0;
+    const isOld = held === "unknown" && LASTING.has(state) && this.reporters.answeredAtMs === 0;
     this.ledger.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
     if (state !== "suspect") this.accusations.drop(id);
     if (held === state) return;
@@ -350,41 +350,41 @@ export class Observer {
     }
   }
 
-  private rememberAnswer(nowMs: number, vantage: string, answer: ListedStates): void {
+  private rememberAnswer(nowMs: number, reporter: string, answer: ListedStates): void {
     const after = answer.cut(this.ledger.table.count);
-    const before = this.vantages.lastOf(vantage);
-    const self = memberAt(this.ledger, vantage, after.states);
-    if (self !== undefined) this.vantages.isMember(vantage, self);
-    const isReturned = this.mixes.returns.answered(vantage, before, after, nowMs, (id) =>
-      this.vantages.namersOf(id),
+    const before = this.reporters.lastOf(reporter);
+    const self = memberAt(this.ledger, reporter, after.states);
+    if (self !== undefined) this.reporters.isMember(reporter, self);
+    const isReturned = this.mixes.returns.answered(reporter, before, after, nowMs, (id) =>
+      this.reporters.namersOf(id),
     );
     const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
     // Who lists whom is evidence, and so is how long a claim lasts.
     if (isReturned || !this.mixes.claims.isEmpty || isListNew) this.mixes.touch();
-    this.mixes.answered(nowMs, this.vantages.answeredAtMs);
-    this.vantages.answered(vantage, nowMs, after.states, after.incarnations);
-    this.silence.answered(nowMs, vantage);
+    this.mixes.answered(nowMs, this.reporters.answeredAtMs);
+    this.reporters.answered(reporter, nowMs, after.states, after.incarnations);
+    this.silence.answered(nowMs, reporter);
     for (let id = 0; id < this.ledger.table.count; id += 1) {
-      if (this.ledger.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, vantage);
+      if (this.ledger.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, reporter);
     }
-    this.publishVantages();
+    this.publishReporters();
   }
 
   /** A member that no list names any more was reaped. Unless it was gone already, that must last for some time. */
-  private forget(nowMs: number, id: MemberId, isNamedNow: boolean, vantage: string): void {
-    const isNamed = isNamedNow || this.vantages.isMentioned(id, nowMs);
+  private forget(nowMs: number, id: MemberId, isNamedNow: boolean, reporter: string): void {
+    const isNamed = isNamedNow || this.reporters.isMentioned(id, nowMs);
     const isLost = this.absences.isForgotten(id, isNamed, nowMs);
     if (isNamed || !(isLost || isGone(this.ledger.state(id)))) return;
     const detail = isLost ? msg`no member that was asked lists it anymore` : "";
-    this.change(nowMs, id, "reaped", this.ledger.incarnation(id), vantage, detail);
+    this.change(nowMs, id, "reaped", this.ledger.incarnation(id), reporter, detail);
   }
 
-  private publishVantages(): void {
-    this.ledger.set("vantages", this.vantages.list());
+  private publishReporters(): void {
+    this.ledger.set("reporters", this.reporters.list());
     this.ledger.set("problems", [
       ...this.poolProblems,
       ...this.limit.problems(),
-      ...this.vantages.problems(),
+      ...this.reporters.problems(),
     ]);
   }
 
@@ -409,7 +409,7 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "pong":
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
     case "unanswered":
-      return observer.vantageFailed(nowMs, event.address, event.problem);
+      return observer.reporterFailed(nowMs, event.address, event.problem);
     case "poolProblems":
       return observer.setPoolProblems(event.problems);
     case "unasked":

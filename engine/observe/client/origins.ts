@@ -162,10 +162,10 @@ export class Origins {
   }
 
   /** Takes an answer whose members are in the ledger already. Returns whether a member's origin became known. */
-  handleAnswer(nowMs: number, vantage: string, serf: SerfState): boolean {
+  handleAnswer(nowMs: number, reporter: string, serf: SerfState): boolean {
     const { time, known } = serf;
-    const before = this.clocks.get(vantage);
-    this.clocks.set(vantage, time);
+    const before = this.clocks.get(reporter);
+    this.clocks.set(reporter, time);
     const isNewLife = before !== undefined && time < before && time < (this.clockAt(nowMs - BURST_MS) ?? 0);
     if (this.readings.length === 0 || isNewLife)
       return this.begin({ atMs: nowMs, clock: time, untilMs: nowMs }, known);
@@ -178,7 +178,7 @@ export class Origins {
     this.answeredAtMs = nowMs;
     this.findAnnouncedAgain(nowMs, known);
     const joins = new Joins(known);
-    const sender = this.senderAt(vantage, known);
+    const sender = this.senderAt(reporter, known);
     for (const [id, newcomer] of this.newcomers) {
       const told = known.get(this.ledger.table.name(id));
       if (told === undefined || newcomer.joined === "elsewhere") continue;
@@ -192,8 +192,8 @@ export class Origins {
       } else if (sender.knowsUs || id === sender.id) {
         // The sender has not heard it yet; a member that never joined anybody stays so.
         newcomer.silentMs ??= nowMs;
-        newcomer.silentTo ??= vantage;
-        newcomer.isSilent ||= vantage !== newcomer.silentTo || id === sender.id;
+        newcomer.silentTo ??= reporter;
+        newcomer.isSilent ||= reporter !== newcomer.silentTo || id === sender.id;
         if (sender.id === undefined) newcomer.silentAt = time;
       }
     }
@@ -208,9 +208,9 @@ export class Origins {
    * Who gives this answer; `id` only if it is a newcomer. Whoever joins us is told at once when each of us did: a stranger has
    * joined somebody, and knows none of these times.
    */
-  private senderAt(vantage: string, known: SerfState["known"]): Sender {
+  private senderAt(reporter: string, known: SerfState["known"]): Sender {
     const heard = (each: MemberId): number => known.get(this.ledger.table.name(each)) ?? -1;
-    const id = [...this.newcomers.keys()].find((each) => this.ledger.address(each) === vantage);
+    const id = [...this.newcomers.keys()].find((each) => this.ledger.address(each) === reporter);
     if (id === undefined) return { id, knowsUs: true, isStranger: false };
     const ours = [...this.announced].filter(([each, told]) => told > 0 && !this.again.has(each));
     const knowsUs = ours.some(([each, told]) => heard(each) === told);

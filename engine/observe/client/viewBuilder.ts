@@ -22,7 +22,7 @@ import { ViewTable } from "./table.ts";
 
 type Lists = Pick<
   PoolView,
-  "accusations" | "vantages" | "edges" | "findings" | "problems" | "traffic" | "info"
+  "accusations" | "reporters" | "edges" | "findings" | "problems" | "traffic" | "info"
 > & { readonly raft?: NonNullable<PoolView["raft"]>; readonly vitals?: Vitals };
 
 export class ViewBuilder {
@@ -43,7 +43,7 @@ export class ViewBuilder {
   private lists: Lists;
 
   constructor(info: PoolInfo) {
-    const none = { accusations: [], vantages: [], edges: [], findings: [], problems: [] };
+    const none = { accusations: [], reporters: [], edges: [], findings: [], problems: [] };
     this.lists = { info, traffic: NO_TRAFFIC, ...none };
   }
 

@@ -125,11 +125,11 @@ function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
       "lanekeeper_vantages",
       "gauge",
       "Members that Lanekeeper asks, by whether the last request was answered.",
-      seen.flatMap(({ labels, view: { vantages } }) => {
-        const answering = vantages.filter(({ problem }) => problem === undefined).length;
+      seen.flatMap(({ labels, view: { reporters } }) => {
+        const answering = reporters.filter(({ problem }) => problem === undefined).length;
         return [
           gauge({ ...labels, answers: "yes" }, answering),
-          gauge({ ...labels, answers: "no" }, vantages.length - answering),
+          gauge({ ...labels, answers: "no" }, reporters.length - answering),
         ];
       }),
     ),
@@ -306,12 +306,12 @@ function infoLabels(labels: Labels, { kind, poolType, attach, environment }: Poo
 }
 
 /** Whether any asked member answers. A source that asks nobody, such as a test cluster, is always up to date. */
-function isAnswering({ vantages }: PoolView): boolean {
-  return vantages.length === 0 || vantages.some(({ problem }) => problem === undefined);
+function isAnswering({ reporters }: PoolView): boolean {
+  return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
 }
 
-function answeredAtMs({ vantages, atMs }: PoolView): number {
-  return vantages.length === 0 ? atMs : Math.max(...vantages.map((vantage) => vantage.answeredAtMs));
+function answeredAtMs({ reporters, atMs }: PoolView): number {
+  return reporters.length === 0 ? atMs : Math.max(...reporters.map((reporter) => reporter.answeredAtMs));
 }
 
 function poolLabel({ name, id }: PoolReading, all: readonly PoolReading[]): string {

@@ -4,13 +4,13 @@ import { t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import { NO_TRAFFIC, type PoolInfo, type PoolView, type Vantage } from "../../view/view.ts";
+import { NO_TRAFFIC, type PoolInfo, type PoolView, type Reporter } from "../../view/view.ts";
 import {
   savedName,
   type DeltaLine,
   type EventLine,
   type LineColumns,
-  type LineVantage,
+  type LineReporter,
   type ViewLine,
 } from "./line.ts";
 import { fromPublicFields } from "../../view/publicNames.ts";
@@ -21,7 +21,7 @@ export class LineDecoder {
   private count = 0;
   private texts = 0;
   private tagSets = 0;
-  private answers = new Map<string, Pick<Vantage, "states" | "incarnations">>();
+  private answers = new Map<string, Pick<Reporter, "states" | "incarnations">>();
 
   /** A decoder that continues from the same place independently. */
   copy(): LineDecoder {
@@ -37,7 +37,7 @@ export class LineDecoder {
   }
 
   view(line: ViewLine): Result<PoolView, string> {
-    const { columns, vantages, coordinates, info, raft, atMs, count, strings, tagSets } = line;
+    const { columns, vantages: reporters, coordinates, info, raft, atMs, count, strings, tagSets } = line;
     this.answers = new Map();
     [this.count, this.texts, this.tagSets] = [line.count, line.strings.length, line.tagSets.length];
     const wrong =
@@ -55,19 +55,29 @@ export class LineDecoder {
       info: poolInfo(info),
       columns: memberColumns(columns, line.count, line.atMs),
       coordinates: new Map(coordinates),
-      vantages: this.vantages(vantages ?? []),
+      reporters: this.reporters(reporters ?? []),
       accusations: line.accusations ?? [],
       edges: line.edges?.map(fromPublicFields) ?? [],
       findings: line.findings ?? [],
       problems: line.problems ?? [],
       traffic: line.traffic ?? NO_TRAFFIC,
-      ...(raft === undefined ? {} : { raft }),
+      ...(raft === undefined ? {} : { raft: raft.map(fromPublicFields) }),
     });
   }
 
   delta(line: DeltaLine): Result<ViewDelta, string> {
     if (this.revision === 0) return fail(t`a change before the first view`);
-    const { ids, columns, strings = [], tagSets = [], vantages, info, edges, ...lists } = line;
+    const {
+      ids,
+      columns,
+      strings = [],
+      tagSets = [],
+      vantages: reporters,
+      info,
+      edges,
+      raft,
+      ...lists
+    } = line;
     const added = line.count - this.count;
     if (added < 0 || added > ids.length) return fail(t`${line.count} members after ${this.count}`);
     [this.count, this.texts] = [line.count, this.texts + strings.length];
@@ -80,7 +90,13 @@ export class LineDecoder {
     if (wrong !== undefined) return fail(wrong);
     this.revision += 1;
     return ok({
-      ...defined({ ...lists, edges: edges?.map(fromPublicFields), kind: undefined, sentences: undefined }),
+      ...defined({
+        ...lists,
+        edges: edges?.map(fromPublicFields),
+        raft: raft?.map(fromPublicFields),
+        kind: undefined,
+        sentences: undefined,
+      }),
       revision: this.revision,
       atMs: line.atMs,
       count: line.count,
@@ -88,7 +104,7 @@ export class LineDecoder {
       tagSets,
       rows: { ids: Uint32Array.from(ids), columns: memberColumns(columns, ids.length, line.atMs) },
       ...(info === undefined ? {} : { info: poolInfo(info) }),
-      ...(vantages === undefined ? {} : { vantages: this.vantages(vantages) }),
+      ...(reporters === undefined ? {} : { reporters: this.reporters(reporters) }),
     });
   }
 
@@ -130,8 +146,8 @@ export class LineDecoder {
     return named.every((id) => id < this.count) ? undefined : t`a member that is not there`;
   }
 
-  private vantages(lines: readonly LineVantage[]): Vantage[] {
-    const vantages = lines.map(
+  private reporters(lines: readonly LineReporter[]): Reporter[] {
+    const reporters = lines.map(
       ({ member, address, answeredAtMs, problem, partial, states, incarnations }) => {
         const before = this.answers.get(address) ?? NOTHING_SAID;
         const id = member !== undefined && member < this.count ? member : undefined;
@@ -146,8 +162,8 @@ export class LineDecoder {
         };
       },
     );
-    this.answers = new Map(vantages.map((vantage) => [vantage.address, vantage]));
-    return vantages;
+    this.answers = new Map(reporters.map((reporter) => [reporter.address, reporter]));
+    return reporters;
   }
 }
 

@@ -6,7 +6,7 @@ import { assert } from "../../base/assert.ts";
 import { allocateColumns } from "../../view/columns.ts";
 import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { Accusation, FindingRow, PoolView, Vantage } from "../../view/view.ts";
+import type { Accusation, FindingRow, PoolView, Reporter } from "../../view/view.ts";
 import { timeOf, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 /** A whole view and the deltas that follow it. */
@@ -166,9 +166,9 @@ export class SizeMeter {
     );
   }
 
-  private lists({ accusations = [], findings = [], vantages = [] }: Lists): number {
+  private lists({ accusations = [], findings = [], reporters = [] }: Lists): number {
     let answers = 0;
-    for (const { states } of vantages) {
+    for (const { states } of reporters) {
       answers += 120;
       if (this.counted.has(states)) continue;
       this.counted.add(states);
@@ -181,5 +181,5 @@ export class SizeMeter {
 interface Lists {
   readonly accusations?: readonly Accusation[];
   readonly findings?: readonly FindingRow[];
-  readonly vantages?: readonly Vantage[];
+  readonly reporters?: readonly Reporter[];
 }

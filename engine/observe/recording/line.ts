@@ -91,7 +91,7 @@ const info = v.object({
 });
 
 /** Without `states` and `incarnations`, they are the same as for this address in the line before. */
-const vantage = v.object({
+const reporter = v.object({
   member: v.optional(member),
   address: text,
   answeredAtMs: time,
@@ -100,7 +100,7 @@ const vantage = v.object({
   states: v.optional(states),
   incarnations: v.optional(counts),
 });
-export type LineVantage = v.InferOutput<typeof vantage>;
+export type LineReporter = v.InferOutput<typeof reporter>;
 
 const coordinate = v.object({
   vec: v.pipe(v.array(number), v.maxLength(64)),
@@ -113,7 +113,7 @@ const lists = {
   accusations: v.optional(
     v.array(v.object({ accused: member, accuser: member, sinceMs: time, incarnation: count })),
   ),
-  vantages: v.optional(v.array(vantage)),
+  vantages: v.optional(v.array(reporter)),
   edges: v.optional(
     v.array(
       v.object({

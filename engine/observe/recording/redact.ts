@@ -70,13 +70,13 @@ export class Redactor {
     );
   }
 
-  private lists({ info, vantages, edges, findings, raft }: Lists): Lists {
+  private lists({ info, reporters, edges, findings, raft }: Lists): Lists {
     const idOf = (id: string): string => redactText(id, this.names, isOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
-      ...(vantages === undefined
+      ...(reporters === undefined
         ? {}
-        : { vantages: vantages.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
+        : { reporters: reporters.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
       ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
       ...(edges === undefined
         ? {}
@@ -109,9 +109,9 @@ export class Redactor {
     };
   }
 
-  private raft({ vantage, readAtMs, peers }: ReportedRaft): ReportedRaft {
+  private raft({ reporter, readAtMs, peers }: ReportedRaft): ReportedRaft {
     return {
-      vantage: this.names.ofAddress(vantage),
+      reporter: this.names.ofAddress(reporter),
       readAtMs,
       peers: peers.map((peer) => ({
         ...peer,

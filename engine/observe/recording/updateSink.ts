@@ -4,7 +4,7 @@ import type { PoolSource } from "../client/source.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { FindingRow, PoolProblem, PoolView, Vantage } from "../../view/view.ts";
+import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/view.ts";
 
 export type RecordedUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
@@ -80,10 +80,10 @@ export function withWords(entry: RecordedUpdate, change: (words: Message) => Mes
     message: change(problem.message),
     advice: change(problem.advice),
   });
-  const vantageOf = (vantage: Vantage): Vantage => ({
-    ...vantage,
-    problem: vantage.problem && problemOf(vantage.problem),
-    ...(vantage.partial === undefined ? {} : { partial: change(vantage.partial) }),
+  const reporterOf = (reporter: Reporter): Reporter => ({
+    ...reporter,
+    problem: reporter.problem && problemOf(reporter.problem),
+    ...(reporter.partial === undefined ? {} : { partial: change(reporter.partial) }),
   });
   const findingOf = (finding: FindingRow): FindingRow => ({
     ...finding,
@@ -92,8 +92,8 @@ export function withWords(entry: RecordedUpdate, change: (words: Message) => Mes
     toBeCertain: change(finding.toBeCertain),
     firstStep: change(finding.firstStep),
   });
-  const listsOf = ({ vantages, findings, problems }: PoolView | ViewDelta) => ({
-    ...(vantages && { vantages: vantages.map(vantageOf) }),
+  const listsOf = ({ reporters, findings, problems }: PoolView | ViewDelta) => ({
+    ...(reporters && { reporters: reporters.map(reporterOf) }),
     ...(findings && { findings: findings.map(findingOf) }),
     ...(problems && { problems: problems.map(problemOf) }),
   });

@@ -3,7 +3,7 @@ import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { PoolView, Vantage } from "../../view/view.ts";
+import type { PoolView, Reporter } from "../../view/view.ts";
 import {
   RECORDING_VERSION,
   savedName,
@@ -12,7 +12,7 @@ import {
   type EventLine,
   type HeaderLine,
   type LineColumns,
-  type LineVantage,
+  type LineReporter,
   type ViewLine,
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
@@ -116,7 +116,7 @@ export class LineEncoder {
     });
   }
 
-  private view({ atMs, count, columns, vantages, coordinates, ...rest }: PoolView): ViewLine {
+  private view({ atMs, count, columns, reporters, coordinates, ...rest }: PoolView): ViewLine {
     this.answers = new Map();
     // The reader counts revisions itself; undefined fields are not printed.
     const lists = editable({
@@ -124,6 +124,7 @@ export class LineEncoder {
       revision: undefined,
       info: toPublicFields(rest.info),
       edges: rest.edges.map(toPublicFields),
+      raft: rest.raft?.map(toPublicFields),
       coordinates: [...coordinates],
     });
     return {
@@ -132,11 +133,11 @@ export class LineEncoder {
       count,
       ...lists,
       columns: lineColumns(columns, count, atMs),
-      vantages: this.vantages(vantages),
+      vantages: this.reporters(reporters),
     };
   }
 
-  private delta({ atMs, count, rows, vantages, strings, tagSets, ...rest }: ViewDelta): DeltaLine {
+  private delta({ atMs, count, rows, reporters, strings, tagSets, ...rest }: ViewDelta): DeltaLine {
     const { ids, columns } = rows;
     return {
       kind: "delta",
@@ -151,19 +152,20 @@ export class LineEncoder {
         revision: undefined,
         info: rest.info && toPublicFields(rest.info),
         edges: rest.edges?.map(toPublicFields),
+        raft: rest.raft?.map(toPublicFields),
       }),
-      ...(vantages === undefined ? {} : { vantages: this.vantages(vantages) }),
+      ...(reporters === undefined ? {} : { vantages: this.reporters(reporters) }),
     };
   }
 
-  private vantages(vantages: readonly Vantage[]): LineVantage[] {
-    const lines = vantages.map((vantage) => {
-      const { states, incarnations, address, ...rest } = vantage;
+  private reporters(reporters: readonly Reporter[]): LineReporter[] {
+    const lines = reporters.map((reporter) => {
+      const { states, incarnations, address, ...rest } = reporter;
       const isSame = this.answers.get(address) === states;
       const answer = isSame ? {} : { states: digits(states), incarnations: [...incarnations] };
       return { address, ...editable({ ...rest, strays: undefined, partitions: undefined }), ...answer };
     });
-    this.answers = new Map(vantages.map(({ address, states }) => [address, states]));
+    this.answers = new Map(reporters.map(({ address, states }) => [address, states]));
     return lines;
   }
 }

@@ -71,7 +71,7 @@ export type ReportedRaft = Pick<RaftConfiguration, "from" | "peers">;
 /** The states that one agent's list shows for the members of a roster. */
 export interface ReportedList {
   /** Name of the agent, "" when not known. */
-  readonly teller: string;
+  readonly reporter: string;
   /** undefined if the list does not name the member. */
   readonly stateOf: (id: number) => MemberState | undefined;
 }
@@ -92,7 +92,7 @@ export function rosterOfView(view: PoolView): Roster {
     .map((member) => memberOf(member, member.id ?? 0))
     .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member) : member))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
-  const raft = (view.raft ?? []).map(({ vantage, peers }) => ({ from: t`Raft (${vantage})`, peers }));
+  const raft = (view.raft ?? []).map(({ reporter, peers }) => ({ from: t`Raft (${reporter})`, peers }));
   return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
 }
 
@@ -179,7 +179,7 @@ function reportedList(
     if (known === undefined) members.set(key, memberOf(seen, id));
     else if (seen.state === "alive") members.set(key, { ...known, state: "alive" });
   }
-  return { teller: pool.teller, stateOf: (id) => states.get(id) };
+  return { reporter: pool.reporter, stateOf: (id) => states.get(id) };
 }
 
 function memberOf(seen: SeenMember, id: number): RosterMember {

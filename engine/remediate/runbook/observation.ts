@@ -6,7 +6,7 @@ import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { saidOf } from "../../view/remediation.ts";
-import type { MemberState, PoolView, RaftPeer, Vantage } from "../../view/view.ts";
+import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
 import { addressesOf, secondNames, type CaseMember, type RunbookCase } from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
 import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
@@ -90,15 +90,15 @@ export function observeView(
   view: PoolView,
   runbookCase: RunbookCase,
   aheadMs = 0,
-  vantages: readonly Vantage[] = view.vantages,
+  reporters: readonly Reporter[] = view.reporters,
 ): Observation {
   if (runbookCase.poolKind === "ring")
     return {
       ...NOTHING_SEEN,
       atMs: view.atMs - aheadMs,
-      rings: ringListsOfView(view, runbookCase, aheadMs, vantages),
+      rings: ringListsOfView(view, runbookCase, aheadMs, reporters),
     };
-  const isNamed = (id = 0): boolean => vantages.some(({ states }) => (states[id] ?? 0) !== 0);
+  const isNamed = (id = 0): boolean => reporters.some(({ states }) => (states[id] ?? 0) !== 0);
   const reader = new ViewReader();
   const rows = reader.list(view).members;
   const caseIds = idsOf(runbookCase);
@@ -110,20 +110,20 @@ export function observeView(
     toCase.set(id, found);
     toRow.set(found, id);
   }
-  const lists = vantages.flatMap((vantage): ListReading[] => {
-    const { member, answeredAtMs, problem, partial } = vantage;
+  const lists = reporters.flatMap((reporter): ListReading[] => {
+    const { member, answeredAtMs, problem, partial } = reporter;
     const agent = member === undefined ? undefined : toCase.get(member);
     if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
-    const read = (id: number): MemberState | undefined => saidOf(view, vantage, toRow.get(id) ?? -1);
+    const read = (id: number): MemberState | undefined => saidOf(view, reporter, toRow.get(id) ?? -1);
     const atMs = answeredAtMs - aheadMs;
     return [{ agent, atMs, stateOf: read, ...(partial === undefined ? {} : { isPartial: true }) }];
   });
-  const byAddress = new Map(vantages.map(({ address, member }) => [address, member]));
+  const byAddress = new Map(reporters.map(({ address, member }) => [address, member]));
   return {
     atMs: view.atMs - aheadMs,
     lists,
-    raft: (view.raft ?? []).map(({ vantage, readAtMs, peers }) => ({
-      server: toCase.get(byAddress.get(vantage) ?? -1),
+    raft: (view.raft ?? []).map(({ reporter, readAtMs, peers }) => ({
+      server: toCase.get(byAddress.get(reporter) ?? -1),
       atMs: readAtMs - aheadMs,
       peers: raftMembers(runbookCase, peers),
     })),
@@ -137,7 +137,7 @@ export function observeView(
 /** Pasted output. `teller` is the agent that printed it, if the text itself does not say so; "" if not known. */
 export interface ToldEvidence {
   readonly evidence: Evidence;
-  readonly teller: string;
+  readonly reporter: string;
 }
 
 /** The observation of pasted output, all of it read at `nowMs`. Lists of an unknown agent do not count. */
@@ -153,8 +153,8 @@ export function observeEvidence(
 
 function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase, nowMs: number): Observation {
   const caseIds = idsOf(runbookCase);
-  const agentOf = (teller: string): number | undefined => {
-    const found = runbookCase.members.filter(({ name }) => name === teller);
+  const agentOf = (reporter: string): number | undefined => {
+    const found = runbookCase.members.filter(({ name }) => name === reporter);
     return found.length === 1 ? found[0]?.id : undefined;
   };
   const second = secondNames(runbookCase);
@@ -163,12 +163,12 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
     const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
     return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
   };
-  const told = parts.flatMap(({ evidence, teller }) => {
+  const told = parts.flatMap(({ evidence, reporter }) => {
     const { pools: all } = poolsOf(evidence, []);
     const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
     const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isLanWanMerged)).map((pool) => ({
       ...pool,
-      agent: agentOf(pool.teller === "" ? teller : pool.teller),
+      agent: agentOf(pool.reporter === "" ? reporter : pool.reporter),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
     }));
     // Two lists of one agent are a table that was torn apart: each half would show the members of the other as gone.
@@ -189,11 +189,11 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
   return {
     atMs: nowMs,
     lists,
-    raft: parts.flatMap(({ evidence, teller }) =>
+    raft: parts.flatMap(({ evidence, reporter }) =>
       evidence.raft
         .filter(({ coverage }) => coverage.unread.length === 0)
         .map(({ peers }) => ({
-          server: agentOf(teller),
+          server: agentOf(reporter),
           atMs: nowMs,
           peers: raftMembers(runbookCase, peers),
         })),
@@ -295,10 +295,10 @@ export interface SidedList {
 
 /** The lists in a view, of those members that answered. Ids are rows of the view. */
 export function readLists(view: PoolView): SidedList[] {
-  return view.vantages.flatMap((vantage) => {
-    const { member, answeredAtMs, problem } = vantage;
+  return view.reporters.flatMap((reporter) => {
+    const { member, answeredAtMs, problem } = reporter;
     if (member === undefined || answeredAtMs === 0 || problem !== undefined) return [];
-    return [{ agent: member, atMs: answeredAtMs, stateOf: (id: number) => saidOf(view, vantage, id) }];
+    return [{ agent: member, atMs: answeredAtMs, stateOf: (id: number) => saidOf(view, reporter, id) }];
   });
 }
 
@@ -314,7 +314,7 @@ export function agentLists(view: PoolView, split: Split): AgentList[] {
 /** The same for pasted lists. If a list does not say whose it is, its side is undefined. */
 export function reportedLists(lists: readonly ReportedList[], split: Split): AgentList[] {
   const sides = sidesBy(split, ({ name }) => name);
-  return lists.map((list) => ({ side: sides.get(list.teller), stateOf: (id) => list.stateOf(id) }));
+  return lists.map((list) => ({ side: sides.get(list.reporter), stateOf: (id) => list.stateOf(id) }));
 }
 
 function sidesBy<Key>(split: Split, key: (member: Split["a"][number]) => Key): Map<Key, SideKey> {

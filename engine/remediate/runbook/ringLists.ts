@@ -11,7 +11,7 @@ import {
   type OwnedPartition,
   type PoolView,
   type StrayInstance,
-  type Vantage,
+  type Reporter,
 } from "../../view/view.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 
@@ -65,14 +65,14 @@ export function ringListsOfView(
   view: PoolView,
   runbookCase: RunbookCase,
   aheadMs: number,
-  vantages: readonly Vantage[],
+  reporters: readonly Reporter[],
 ): RingList[] {
   const reader = new ViewReader();
   const rows = sided(
     Array.from({ length: view.count }, (_, id) => reader.member(view, id)),
     runbookCase,
   );
-  return vantages
+  return reporters
     .filter(({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined)
     .map(({ address, answeredAtMs, states, strays, partitions = [] }) => ({
       from: address,

@@ -8,7 +8,7 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { lineText } from "../firewall/plainText.ts";
 
 import { isRingView } from "../../view/ring.ts";
-import type { PoolView, Vantage } from "../../view/view.ts";
+import type { PoolView, Reporter } from "../../view/view.ts";
 import type { RunbookCase } from "./case.ts";
 import { combined, idsOf, observeView, type Observation } from "./observation.ts";
 import { sideFinder } from "./ringLists.ts";
@@ -45,12 +45,12 @@ export function observePools(
   const [read, alike]: [string[], string[]] = [[], []];
   for (const { view, aheadMs } of pools) {
     if (view.info.poolType !== runbookCase.poolType) continue;
-    const vantages = isSameWorld(view, own, ownView) ? knownVantages(view, own, runbookCase) : [];
-    const seen = observeView(view, runbookCase, aheadMs, vantages);
+    const reporters = isSameWorld(view, own, ownView) ? knownReporters(view, own, runbookCase) : [];
+    const seen = observeView(view, runbookCase, aheadMs, reporters);
     const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;
-    if (isRead || (view === ownView && vantages.length > 0)) parts.push(seen);
+    if (isRead || (view === ownView && reporters.length > 0)) parts.push(seen);
     if (isRead) read.push(nameOf(view));
-    else if (vantages.length === 0 && observeView(view, runbookCase).lists.length > 0)
+    else if (reporters.length === 0 && observeView(view, runbookCase).lists.length > 0)
       alike.push(nameOf(view));
   }
   const through = [
@@ -95,11 +95,11 @@ function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined
  * the case has for them. Through a tunnel, an address says nothing. The runbook's own pool needs no such proof, unless all
  * its agents have other node ids.
  */
-function knownVantages(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Vantage[] {
+function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
   if (runbookCase.poolKind === "ring" && view.info.id !== own.id) {
     const sideOf = sideFinder(runbookCase);
-    return view.vantages.filter(
+    return view.reporters.filter(
       ({ member }) =>
         isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,
     );
@@ -113,9 +113,9 @@ function knownVantages(view: PoolView, own: OwnPool, runbookCase: RunbookCase): 
   });
   const compared = agents.filter(({ isSameId }) => isSameId !== undefined);
   if (compared.length > 0 && compared.every(({ isSameId }) => isSameId === false)) return [];
-  if (view.info.id === own.id || testClusterOf(view) !== undefined) return view.vantages;
+  if (view.info.id === own.id || testClusterOf(view) !== undefined) return view.reporters;
   const byRow = new Map(agents.map((agent) => [agent.id, agent]));
-  return view.vantages.filter(({ member = -1, address }) => {
+  return view.reporters.filter(({ member = -1, address }) => {
     const agent = byRow.get(member);
     if (agent === undefined) return false;
     // An API has a port of its own.
@@ -134,7 +134,7 @@ function hostOf(address: string): string {
 }
 
 /** `dc1 LAN (10.1.0.4:8301)`: the first vantage is the one that was named. */
-function nameOf({ info, vantages }: PoolView): string {
-  const [first] = vantages;
+function nameOf({ info, reporters }: PoolView): string {
+  const [first] = reporters;
   return `${lineText(info.name, 60)}${first === undefined ? "" : ` (${lineText(first.address, 100)})`}`;
 }

@@ -22,8 +22,8 @@ import type { FaultNote } from "../../view/event.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 
 /** Members whose own view is kept beside the others', and rows of all these views together. */
-const VANTAGES_MAX = 48;
-const VANTAGE_ROWS_MAX = 20_000;
+const REPORTERS_MAX = 48;
+const REPORTER_ROWS_MAX = 20_000;
 /** A ping whose helper is paused never ends by itself, ms of the runtime. */
 const PING_MS_MAX = 5_000;
 /** Changes within this time, ms of the runtime, are read at once. */
@@ -84,7 +84,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   joined(member: RunningNode): void {
-    this.members.set(vantageOf(member), member);
+    this.members.set(reporterOf(member), member);
     if (this.isTapped) this.listenTo(member);
     this.readSoon(member);
   }
@@ -92,11 +92,11 @@ export class ClusterPool extends FedPool implements PoolSource {
   /** It runs no more, and what it believed last is no view any more. */
   stopped(member: RunningNode, why: string): void {
     this.stale.delete(member);
-    if (!this.members.delete(vantageOf(member))) return;
+    if (!this.members.delete(reporterOf(member))) return;
     this.gone.add(member.node.swim.tally);
     addTraffic(this.goneTraffic, member.traffic);
     const message = `${member.node.name} ${why}.`;
-    this.observer.vantageFailed(this.runtime.wallMs, vantageOf(member), {
+    this.observer.reporterFailed(this.runtime.wallMs, reporterOf(member), {
       kind: "unreachable",
       message,
       advice: t`Undo the fault to see its view again.`,
@@ -173,7 +173,7 @@ export class ClusterPool extends FedPool implements PoolSource {
 
   /** Reads the members of a small pool although nothing changed: a runbook counts only lists that are recent. */
   renew(): void {
-    if (this.members.size <= VANTAGES_MAX) for (const member of this.members.values()) this.readSoon(member);
+    if (this.members.size <= REPORTERS_MAX) for (const member of this.members.values()) this.readSoon(member);
   }
 
   /** Reads what is stale now, whatever its time. */
@@ -225,15 +225,15 @@ export class ClusterPool extends FedPool implements PoolSource {
 
   private readSoon(member: RunningNode): void {
     if (this.isSettling) return;
-    if (this.stale.has(member) || !this.isVantage(member)) return;
+    if (this.stale.has(member) || !this.isReporter(member)) return;
     this.stale.add(member);
     this.plan();
   }
 
-  private isVantage(member: RunningNode): boolean {
+  private isReporter(member: RunningNode): boolean {
     const { size } = this.members;
-    if (size <= VANTAGES_MAX) return true;
-    let left = Math.max(1, Math.min(VANTAGES_MAX, Math.floor(VANTAGE_ROWS_MAX / size)));
+    if (size <= REPORTERS_MAX) return true;
+    let left = Math.max(1, Math.min(REPORTERS_MAX, Math.floor(REPORTER_ROWS_MAX / size)));
     for (const each of this.members.values()) {
       if (each === member) return true;
       left -= 1;
@@ -254,7 +254,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   private readOne(member: RunningNode): number {
     const table = ownTable(member.node);
     if (table === undefined) return 0;
-    this.observer.handleState(this.runtime.wallMs, vantageOf(member), table.rows, table.serf);
+    this.observer.handleState(this.runtime.wallMs, reporterOf(member), table.rows, table.serf);
     return table.rows.count;
   }
 
@@ -289,6 +289,6 @@ function addTraffic(total: NodeTraffic, more: NodeTraffic): void {
   total.streamsOut += more.streamsOut;
 }
 
-function vantageOf({ node }: RunningNode): string {
+function reporterOf({ node }: RunningNode): string {
   return formatAddress(node.options.address);
 }

@@ -14,7 +14,7 @@ const MEMBERS = 10_000;
 const ROUNDS = 15;
 /** Rounds before measuring: a real observer runs for hours, so its code is fully compiled. */
 const WARM_ROUNDS = 40;
-const VANTAGE = "10.1.0.0:8301";
+const REPORTER = "10.1.0.0:8301";
 const INFO: PoolInfo = {
   id: "bench",
   name: "dc1 LAN",
@@ -40,7 +40,7 @@ function gossipRow(parseMs: number): void {
   const fold = (message: Uint8Array): void => {
     const rows = decodePushPullColumns(message);
     if (!rows.ok) throw new Error("not decoded");
-    observer.handleState((atMs += 5_000), VANTAGE, rows.value, undefined);
+    observer.handleState((atMs += 5_000), REPORTER, rows.value, undefined);
     observer.ledger.takeDelta(atMs);
     observer.ledger.takeEvents();
   };
@@ -64,7 +64,7 @@ function apiRows(parseMs: number): void {
   const observer = new Observer({ ...INFO, attach: "api" });
   let atMs = 1_790_000_000_000;
   const aside = {
-    vantage: "http://10.1.0.0:8500",
+    reporter: "http://10.1.0.0:8500",
     self: "node-00000",
     partial: undefined,
     isEncrypted: true,
@@ -117,7 +117,7 @@ function restRow(): void {
   let atMs = 1_790_000_000_000;
   const hear = (message: Uint8Array): void => {
     const rows = decodePushPullColumns(message);
-    if (rows.ok) observer.handleState(atMs, VANTAGE, rows.value, undefined);
+    if (rows.ok) observer.handleState(atMs, REPORTER, rows.value, undefined);
   };
   hear(pushPull(new Set(), 1));
   const messages = Array.from({ length: 12 }, (_, round) => pushPull(some(round, 50), round + 2));
@@ -127,7 +127,7 @@ function restRow(): void {
     if (tick % 20 === 0) hear(messages[tick / 20] ?? EMPTY_BYTES);
     if (tick % 4 === 0) observer.handlePong(atMs, nameOf(tick), 1 + tick / 100, undefined);
     for (let i = 0; i < 2; i += 1)
-      observer.handleGossip(atMs, VANTAGE, {
+      observer.handleGossip(atMs, REPORTER, {
         kind: "suspect",
         incarnation: 100,
         node: nameOf(7 * tick + i),

@@ -64,8 +64,8 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
   expect(verdictLines(pool).join("")).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
-  const vantages = pool.vantages.map((vantage) => ({ ...vantage, partial: "ACLs hide members" }));
-  expect(verdictLines({ ...pool, vantages }).join("")).toMatch(/^Can't tell/);
+  const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
+  expect(verdictLines({ ...pool, reporters }).join("")).toMatch(/^Can't tell/);
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
   expect(verdictLines({ ...pool, problems }).join("")).toMatch(/^Can't tell/);
 });

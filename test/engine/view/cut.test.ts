@@ -11,7 +11,7 @@ const finding = (change: Partial<FindingRow> = {}): FindingRow => {
 };
 const servers = [0, 1];
 const peer = { id: "a", node: "srv-1", address: "10.1.0.0:8300", voter: true, leader: true };
-const withRaft: PoolView = { ...view, raft: [{ vantage: "x", readAtMs: 1, peers: [peer] }] };
+const withRaft: PoolView = { ...view, raft: [{ reporter: "x", readAtMs: 1, peers: [peer] }] };
 
 it("cuts plain pools apart", () => {
   expect(isCutNext(view, finding())).toBe(true);
@@ -36,8 +36,8 @@ it.each(["R", "M"])("offers none while kind %s is among the findings, however un
 });
 
 it("offers none from a list that ACLs filtered", () => {
-  const vantages = view.vantages.map((vantage) => ({ ...vantage, partial: "lists 12 of 40" }));
-  expect(isCutNext({ ...view, vantages }, finding())).toBe(false);
+  const reporters = view.reporters.map((reporter) => ({ ...reporter, partial: "lists 12 of 40" }));
+  expect(isCutNext({ ...view, reporters }, finding())).toBe(false);
 });
 
 it("finds the edge that a finding is about", () => {

@@ -80,7 +80,7 @@ it("finds Raft's peers by address, not by a name that a server of the other pool
     ...view,
     strings: [...view.strings, "port", "8300"],
     tagSets: view.tagSets.map((tags) => [...tags, ...port]),
-    raft: [{ vantage: "", readAtMs: 0, peers }],
+    raft: [{ reporter: "", readAtMs: 0, peers }],
   };
   const ids = (text: string): number[] => [0, 1, 2, 3].filter((id) => parseFilter(text).matches(led, id));
   expect([ids("is:leader"), ids("is:peer"), names("is:peer")]).toEqual([[1], [1, 2], []]);

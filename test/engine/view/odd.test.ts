@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
 import { isDisputed, isForeign } from "../../../engine/view/role.ts";
-import { stateCode, type MemberState, type PoolView, type Vantage } from "../../../engine/view/view.ts";
+import { stateCode, type MemberState, type PoolView, type Reporter } from "../../../engine/view/view.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 const view = samplePool(12);
 
 /** Two members were asked about the first one. */
-function told(first: MemberState, second: MemberState, change: Partial<Vantage> = {}): PoolView {
-  const [vantage] = view.vantages;
-  if (vantage === undefined) throw new Error("nobody was asked");
-  const says = (state: MemberState): Vantage => ({ ...vantage, states: Uint8Array.of(stateCode(state)) });
-  return { ...view, vantages: [says(first), { ...says(second), ...change }] };
+function told(first: MemberState, second: MemberState, change: Partial<Reporter> = {}): PoolView {
+  const [reporter] = view.reporters;
+  if (reporter === undefined) throw new Error("nobody was asked");
+  const says = (state: MemberState): Reporter => ({ ...reporter, states: Uint8Array.of(stateCode(state)) });
+  return { ...view, reporters: [says(first), { ...says(second), ...change }] };
 }
 
 it("calls members of another datacenter foreign", () => {

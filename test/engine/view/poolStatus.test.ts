@@ -7,7 +7,7 @@ import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 const view = samplePool(500);
 const quiet: PoolView = { ...view, findings: [], edges: [] };
 const problem = { kind: "noListener", message: "", advice: "" } as const;
-const dead: PoolView = { ...quiet, vantages: view.vantages.map((each) => ({ ...each, problem })) };
+const dead: PoolView = { ...quiet, reporters: view.reporters.map((each) => ({ ...each, problem })) };
 
 function statusOf(
   of: PoolView | undefined,
@@ -57,7 +57,7 @@ it("says for how long no member has answered, and not after one lost answer", ()
 });
 
 it("says that a pool is split if two members answer and hold each other failed, not if one of them died", () => {
-  const vantage = (member: number, failed: number, answeredAtMs: number) => ({
+  const reporter = (member: number, failed: number, answeredAtMs: number) => ({
     member,
     address: `10.1.0.${member}:8301`,
     answeredAtMs,
@@ -69,13 +69,13 @@ it("says that a pool is split if two members answer and hold each other failed, 
     ...view.columns,
     stateSinceMs: view.columns.stateSinceMs.slice().fill(SAMPLE_MS - 9_000),
   };
-  const text = (...vantages: PoolView["vantages"]): string =>
-    statusText(statusOf({ ...quiet, columns, vantages }), SAMPLE_MS);
-  const home = vantage(0, 1, SAMPLE_MS);
-  expect(text(home, vantage(1, 0, SAMPLE_MS))).toBe("split in two");
-  expect(text(home, vantage(1, -1, SAMPLE_MS))).toBe("");
-  expect(text(home, vantage(1, 0, SAMPLE_MS - 20_000))).toBe("");
-  expect(text(home, { ...vantage(1, 0, SAMPLE_MS), problem })).toBe("");
+  const text = (...reporters: PoolView["reporters"]): string =>
+    statusText(statusOf({ ...quiet, columns, reporters }), SAMPLE_MS);
+  const home = reporter(0, 1, SAMPLE_MS);
+  expect(text(home, reporter(1, 0, SAMPLE_MS))).toBe("split in two");
+  expect(text(home, reporter(1, -1, SAMPLE_MS))).toBe("");
+  expect(text(home, reporter(1, 0, SAMPLE_MS - 20_000))).toBe("");
+  expect(text(home, { ...reporter(1, 0, SAMPLE_MS), problem })).toBe("");
 });
 
 it("puts the worst pool first, test clusters last, and counts in names as people do", () => {

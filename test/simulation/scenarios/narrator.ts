@@ -3,7 +3,7 @@ import type { Fate } from "../../../engine/simulate/world/network.ts";
 import { wordsOfPacket } from "./transcript.ts";
 
 /** What the transcript needs to know of a member. */
-interface Teller {
+interface Reporter {
   readonly name: string;
   readonly isRunning: boolean;
 }
@@ -26,7 +26,7 @@ export class Narrator {
   }
 
   /** Whether the transcript shows this kind of news about this node; `show … n1` shows only what concerns n1. */
-  shows(what: string, node: Teller): boolean {
+  shows(what: string, node: Reporter): boolean {
     return this.shown.has(what) && this.concerns(node);
   }
 
@@ -39,11 +39,11 @@ export class Narrator {
     this.lines.push(line);
   }
 
-  sayOf(now: number, node: Teller, words: string): void {
+  sayOf(now: number, node: Reporter, words: string): void {
     this.lines.push(`${this.at(now)}  ${node.name}  ${words}`);
   }
 
-  packet(now: number, from: Teller, to: Teller | undefined, bytes: Uint8Array, fate: Fate): void {
+  packet(now: number, from: Reporter, to: Reporter | undefined, bytes: Uint8Array, fate: Fate): void {
     if (!this.shown.has("packets")) return;
     if (!this.concerns(from) && (to === undefined || !this.concerns(to))) return;
     const words = wordsOfPacket(bytes);
@@ -61,7 +61,7 @@ export class Narrator {
     return ((instant - this.startedAt) / 1_000).toFixed(3);
   }
 
-  private concerns({ name }: Teller): boolean {
+  private concerns({ name }: Reporter): boolean {
     return this.shown.has(name) || !this.names().some((each) => this.shown.has(each));
   }
 }

@@ -18,7 +18,7 @@ it("leads from each pool to the page that helps next", () => {
 
 it("calls no pool well that has not answered, or that hides members", () => {
   expect(looksOf(status(undefined)).level).toBe("waiting");
-  const hidden = { ...small, vantages: small.vantages.map((each) => ({ ...each, partial: "ACLs" })) };
+  const hidden = { ...small, reporters: small.reporters.map((each) => ({ ...each, partial: "ACLs" })) };
   expect(looksOf(status(hidden))).toMatchObject({
     level: "waiting",
     word: "no findings, but some members are hidden",

@@ -117,7 +117,7 @@ async function readOf(journal: Journal, agent: string, file: string): Promise<Re
 async function readPasted(
   journal: Journal,
   file: string,
-  teller: string,
+  reporter: string,
 ): Promise<Result<Observation, string>> {
   try {
     const text = await readWhole(file);
@@ -129,7 +129,7 @@ async function readPasted(
       return ok(NOTHING_SEEN);
     }
     for (const line of unreadLines(evidence)) warn(`note: ${line}`);
-    const seen = observeEvidence([{ evidence, teller }], journal.case, atMs);
+    const seen = observeEvidence([{ evidence, reporter }], journal.case, atMs);
     if (seen.lists.length + seen.raft.length + (seen.rings?.length ?? 0) === 0)
       warn(
         `note: ${name} was not used: ${journal.case.poolKind === "ring" ? WHAT_COUNTS_IN_RINGS : WHAT_COUNTS}`,

@@ -1,9 +1,9 @@
 /** With which words a printed command reaches the pool that is watched. */
 import { expect, it } from "vitest";
 import { PoolWords } from "../../../../engine/cli/input/accessArguments.ts";
-import type { PoolView, Vantage } from "../../../../engine/view/view.ts";
+import type { PoolView, Reporter } from "../../../../engine/view/view.ts";
 
-const listing = (address: string, names: number, isDown = false): Vantage => ({
+const listing = (address: string, names: number, isDown = false): Reporter => ({
   address,
   member: undefined,
   answeredAtMs: 1,
@@ -11,7 +11,7 @@ const listing = (address: string, names: number, isDown = false): Vantage => ({
   states: new Uint8Array(8).fill(1, 0, names),
   incarnations: new Uint32Array(8),
 });
-const viewOf = (...vantages: Vantage[]): PoolView => ({ vantages }) as unknown as PoolView;
+const viewOf = (...reporters: Reporter[]): PoolView => ({ reporters }) as unknown as PoolView;
 const access = { poolType: "lan", cidr: [], keyFile: "my key.txt" } as const;
 
 it("names the place that the user gave, unless another member lists more of two pools that have just met", () => {

@@ -195,7 +195,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
             });
             const lines = print(product, seen);
             const text = agent === damagedAgent ? damaged(lines, seen, all, width) : lines.join("\n");
-            return { evidence: readPaste(text, "x").evidence, teller: name };
+            return { evidence: readPaste(text, "x").evidence, reporter: name };
           });
           const context = {
             journal,

@@ -31,7 +31,7 @@ describe("a joined member is seen", () => {
 it("keeps the logs of hosts apart whose lines alternate", () => {
   const text = ["elm-1", "oak-1", "elm-1"].map((host) => `${host}  | ${SAID}`).join("\n");
   const { logs } = readPaste(text, "x").evidence;
-  expect(logs.map(({ teller, facts }) => [teller, facts.length])).toEqual([
+  expect(logs.map(({ reporter, facts }) => [reporter, facts.length])).toEqual([
     ["elm-1", 2],
     ["oak-1", 1],
   ]);

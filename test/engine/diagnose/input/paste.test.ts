@@ -140,7 +140,9 @@ describe("lists", () => {
   it("get their pool, their host and whether they are filtered from the command", () => {
     const text = `root@s1:~# consul members -wan\n${WAN}\n[ops@c7 ~]$ sudo consul members | grep alive\n${CONSUL}$ curl -s http://10.0.0.9:8500/v1/agent/members?wan=1\n${CONSUL_JSON}root@c7:~# exit`;
     const { evidence, unreadCount } = readPaste(text, "x");
-    expect(evidence.lists.map(({ teller, poolType, isPartial }) => [teller, poolType, isPartial])).toEqual([
+    expect(
+      evidence.lists.map(({ reporter, poolType, isPartial }) => [reporter, poolType, isPartial]),
+    ).toEqual([
       ["s1", "wan", false],
       ["c7", "lan", true],
       ["10.0.0.9", "wan", false],
@@ -166,7 +168,7 @@ describe("lists", () => {
     (options) => {
       const text = `ops@desk:~$ ssh ${options} root@s1 'consul members -wan'\n${WAN}`;
       const [list] = readPaste(text, "x").evidence.lists;
-      expect([list?.teller, list?.poolType]).toEqual(["s1", "wan"]);
+      expect([list?.reporter, list?.poolType]).toEqual(["s1", "wan"]);
     },
   );
 
@@ -352,7 +354,7 @@ describe("logs", () => {
       "==> Starting Serf agent...\n==> Serf agent running!\n              Node name: 'a1'\n              Bind addr: '10.77.1.11:7946'\n";
     const text = `${line("h1")}\n${line("h2")}\n# host c\n2026/11/23 01:36:34 [INFO] ${joined}\n${banner}\n2026/11/23 01:36:34 [INFO] ${joined}\n`;
     const { logs } = readPaste(text, "x").evidence;
-    expect(logs.map(({ teller, ip }) => [teller, ip])).toEqual([
+    expect(logs.map(({ reporter, ip }) => [reporter, ip])).toEqual([
       ["h1", ""],
       ["h2", ""],
       ["", ""],
@@ -575,7 +577,7 @@ it("takes the time of a syslog line from syslog, where the agent writes none", (
   const text =
     "2026-11-23T01:54:36Z web-1 consul[812]: [INFO]  agent.server.serf.lan: serf: EventMemberJoin: web-3 10.1.0.3\n";
   const [log] = readPaste(text, "x").evidence.logs;
-  expect(log).toMatchObject({ teller: "web-1", product: "consul" });
+  expect(log).toMatchObject({ reporter: "web-1", product: "consul" });
   expect(log?.facts).toEqual([
     {
       kind: "memberJoined",

@@ -58,7 +58,7 @@ export function member(name: string, ip: string, options: MemberOptions = {}): S
 export function list(members: readonly SeenMember[], rest: Partial<MemberList> = {}): MemberList {
   return {
     from: "the list",
-    teller: "",
+    reporter: "",
     poolType: undefined,
     isPartial: false,
     isLoose: false,

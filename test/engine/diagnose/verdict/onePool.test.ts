@@ -21,7 +21,7 @@ function listOf(self: string, ...members: ListedMember[]): NamedPool {
     encrypted: false,
   });
   observer.handleReading(1_000, {
-    vantage: name,
+    reporter: name,
     self,
     members,
     partial: undefined,

@@ -110,8 +110,8 @@ describe("a peer that lies in its list", () => {
     );
     const { pool, answered } = await watch(await peer(listing(forged)));
     expect(await answered).toBeUndefined();
-    const { traffic, vantages } = pool.snapshot();
-    expect(vantages.map(({ address }) => address.startsWith(IP))).toEqual([true]);
+    const { traffic, reporters } = pool.snapshot();
+    expect(reporters.map(({ address }) => address.startsWith(IP))).toEqual([true]);
     expect(traffic.streamsOut).toBe(1);
   });
 });

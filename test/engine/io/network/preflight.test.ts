@@ -9,8 +9,8 @@ it.each(["dc1", "dc2"])(
     const asked = Array.from({ length: view.count }, (_, id) => id).find(
       (id) => view.strings[view.columns.datacenter[id] ?? 0] === own,
     );
-    const vantages = view.vantages.map((vantage) => ({ ...vantage, member: asked }));
-    const { datacenters } = preflightReport({ ...view, vantages });
+    const reporters = view.reporters.map((reporter) => ({ ...reporter, member: asked }));
+    const { datacenters } = preflightReport({ ...view, reporters });
     expect(datacenters.map(({ name }) => name)).toEqual([own, own === "dc1" ? "dc2" : "dc1"]);
   },
 );

@@ -6,7 +6,7 @@ import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/
 import { memberRow, type PoolInfo, type PoolProblem } from "../../../../engine/view/view.ts";
 import { worded } from "../../../support/worded.ts";
 
-const VANTAGE = "http://10.0.0.1:8500";
+const REPORTER = "http://10.0.0.1:8500";
 const info: PoolInfo = {
   id: "api",
   name: "dc1 LAN",
@@ -27,7 +27,7 @@ function reading(
   rest: Partial<AgentReading> = {},
 ): AgentReading {
   return {
-    vantage: VANTAGE,
+    reporter: REPORTER,
     self: "a",
     members,
     partial: undefined,
@@ -68,7 +68,7 @@ it("leaves a member as it was if it is missing from a partial list, and says tha
   observer.handleReading(2, reading([member("a")], { partial }));
   expect(states(observer)).toEqual({ a: "alive", b: "failed" });
   const view = observer.ledger.snapshot(0);
-  expect(worded(view.vantages[0]?.partial)).toBe("ACLs hide some");
+  expect(worded(view.reporters[0]?.partial)).toBe("ACLs hide some");
   expect(worded(view.problems)).toEqual(worded([partial]));
   observer.handleReading(3, reading([member("a"), member("b")]));
   expect(observer.ledger.snapshot(0).problems).toEqual([]);
@@ -79,9 +79,9 @@ it("changes only the time of the answer if it is the same as before", () => {
   observer.handleReading(1, reading([member("a"), member("b", "failed")]));
   observer.ledger.takeEvents();
   observer.handleReading(7, reading(undefined));
-  const [vantage] = observer.ledger.snapshot(0).vantages;
-  expect(vantage).toMatchObject({ answeredAtMs: 7, member: 0 });
-  expect(vantage?.states).toEqual(Uint8Array.of(1, 3));
+  const [reporter] = observer.ledger.snapshot(0).reporters;
+  expect(reporter).toMatchObject({ answeredAtMs: 7, member: 0 });
+  expect(reporter?.states).toEqual(Uint8Array.of(1, 3));
   expect(observer.ledger.takeEvents()).toEqual([]);
 });
 
@@ -89,7 +89,7 @@ it("keeps Raft's peers and who named them as evidence, until they can't be read 
   const observer = new Observer(info);
   const peer = { id: "eb5f", node: "a", address: "10.0.0.1:8300", voter: true, leader: true };
   observer.handleReading(5, reading([member("a")], { raft: [peer] }));
-  const held = [{ vantage: VANTAGE, readAtMs: 5, peers: [peer] }];
+  const held = [{ reporter: REPORTER, readAtMs: 5, peers: [peer] }];
   expect(observer.ledger.snapshot(0).raft).toEqual(held);
   observer.handleReading(60_000, reading(undefined));
   expect(observer.ledger.snapshot(0).raft).toEqual(held);
@@ -106,7 +106,7 @@ it("shows whether the pool is encrypted once the agent has said so", () => {
 it("shows a failure of the agent as the pool's problem, and forgets it with the next answer", () => {
   const observer = new Observer(info);
   observer.handleReading(1, reading([member("a")]));
-  observer.vantageFailed(2, VANTAGE, { kind: "timeout", message: "no answer", advice: "" });
+  observer.reporterFailed(2, REPORTER, { kind: "timeout", message: "no answer", advice: "" });
   expect(observer.ledger.snapshot(0).problems).toMatchObject([{ kind: "timeout" }]);
   observer.handleReading(2, reading(undefined));
   expect(observer.ledger.snapshot(0).problems).toEqual([]);
@@ -117,14 +117,14 @@ it("reports once that nobody answers and how old the view is, and once that some
   const problem = { kind: "noListener", message: "Nothing listens.", advice: "" } as const;
   const told = (): unknown[] =>
     observer.ledger.takeEvents().map(({ atMs, kind, detail }) => [atMs, kind, detail]);
-  observer.vantageFailed(500, VANTAGE, problem);
+  observer.reporterFailed(500, REPORTER, problem);
   observer.handleReading(1_000, reading([member("a")]));
   observer.ledger.takeEvents();
-  observer.vantageFailed(6_000, VANTAGE, problem);
-  observer.vantageFailed(11_000, VANTAGE, problem);
-  const detail = `${VANTAGE} no longer gives its list; what you see is from 1970-01-01 00:00:01Z. Nothing listens.`;
+  observer.reporterFailed(6_000, REPORTER, problem);
+  observer.reporterFailed(11_000, REPORTER, problem);
+  const detail = `${REPORTER} no longer gives its list; what you see is from 1970-01-01 00:00:01Z. Nothing listens.`;
   expect(worded(told())).toEqual([[6_000, "poolSilent", detail]]);
   observer.handleReading(16_000, reading(undefined));
   observer.handleReading(21_000, reading(undefined));
-  expect(worded(told())).toEqual([[16_000, "poolAnswers", `${VANTAGE} answers.`]]);
+  expect(worded(told())).toEqual([[16_000, "poolAnswers", `${REPORTER} answers.`]]);
 });

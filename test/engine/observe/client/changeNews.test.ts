@@ -20,7 +20,7 @@ function news(observer: Observer, atMs: number, members: Readonly<Record<string,
     return { name, ip: "10.0.0.1", port: 7946, status, tags: [], versions: [1, 5, 2, 2, 5, 4] };
   });
   observer.handleReading(atMs, {
-    vantage: "10.0.0.1:7373",
+    reporter: "10.0.0.1:7373",
     self: "a",
     members: listed,
     partial: undefined,

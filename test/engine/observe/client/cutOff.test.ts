@@ -48,8 +48,8 @@ class Pool {
   /** What one member's own list says about another member. */
   said(by: string, of: string): string {
     const view = this.observer.ledger.snapshot(this.nowMs);
-    const vantage = view.vantages.find(({ address }) => address === `${addressOf(by)}:7946`);
-    return stateOf(vantage?.states[NAMES.indexOf(of)]);
+    const reporter = view.reporters.find(({ address }) => address === `${addressOf(by)}:7946`);
+    return stateOf(reporter?.states[NAMES.indexOf(of)]);
   }
 }
 
@@ -94,6 +94,6 @@ it("takes back a suspicion too, but not one of its own side", () => {
 it("goes on with another member's view when the first one no longer answers", () => {
   const pool = new Pool().answers("a1", []).answers("a2", []);
   const problem = { kind: "noListener", message: "gone", advice: "" } as const;
-  pool.observer.vantageFailed(1, `${addressOf("a1")}:7946`, problem);
+  pool.observer.reporterFailed(1, `${addressOf("a1")}:7946`, problem);
   expect(pool.answers("a2", ["a1"]).shown).toBe("a1 failed, a2 alive, b1 alive, b2 alive");
 });

@@ -57,10 +57,10 @@ it("a name is claimed twice only while the members that say so answer", () => {
     answer(observer, atMs + 5_000, B, member("web", "10.2.0.9"));
   }
   expect(kinds()).toEqual(["nameConflict"]);
-  observer.vantageFailed(105_000, B, SILENT);
+  observer.reporterFailed(105_000, B, SILENT);
   answer(observer, 110_000, A, member("web", "10.1.0.9"));
   expect(kinds()).toEqual(["nameConflict"]);
-  observer.vantageFailed(115_000, B, SILENT);
+  observer.reporterFailed(115_000, B, SILENT);
   answer(observer, 120_000, A, member("web", "10.1.0.9"));
   expect(kinds()).toEqual([]);
 });
@@ -72,7 +72,7 @@ it("a failed member is reaped when all members that answer have dropped it", () 
   answer(observer, 1_000, B, gone, stays);
   answer(observer, 2_000, A, stays);
   expect(stateOfFirst(observer)).toBe("failed");
-  observer.vantageFailed(2_500, B, SILENT);
+  observer.reporterFailed(2_500, B, SILENT);
   answer(observer, 3_000, A, stays);
   expect(stateOfFirst(observer)).toBe("reaped");
 });
@@ -96,12 +96,12 @@ it("members that only one vantage lists are back when it answers again", () => {
   const [far, near] = [member("far", "10.1.0.2"), member("near", "10.1.0.1")];
   answer(observer, 0, B, far);
   answer(observer, 1_000, A, near);
-  observer.vantageFailed(5_000, B, SILENT);
+  observer.reporterFailed(5_000, B, SILENT);
   for (let atMs = 10_000; atMs <= 110_000; atMs += 10_000) answer(observer, atMs, A, near);
   expect(stateOfFirst(observer)).toBe("reaped");
   answer(observer, 120_000, B, far);
   expect(stateOfFirst(observer)).toBe("alive");
-  observer.vantageFailed(125_000, B, SILENT);
+  observer.reporterFailed(125_000, B, SILENT);
   answer(observer, 130_000, A, near);
   expect(stateOfFirst(observer)).toBe("alive");
 });
@@ -115,10 +115,10 @@ it("a member that was reaped and returns must be absent for as long again", () =
 it("a vantage that has long been gone is forgotten", () => {
   const observer = new Observer(INFO);
   const web = member("web", "10.1.0.9");
-  const asked = (): string[] => observer.ledger.get("vantages").map(({ address }) => address);
+  const asked = (): string[] => observer.ledger.get("reporters").map(({ address }) => address);
   answer(observer, 0, A, web);
   answer(observer, 5_000, B, web);
-  observer.vantageFailed(10_000, B, SILENT);
+  observer.reporterFailed(10_000, B, SILENT);
   answer(observer, 600_000, A, web);
   expect(asked()).toEqual([A, B]);
   answer(observer, 3_600_000, A, web);
@@ -131,9 +131,9 @@ it("a pool has not fallen silent while another member answers", () => {
   answer(observer, 0, A, member("web", "10.1.0.9"));
   answer(observer, 5_000, B, member("web", "10.1.0.9"));
   kinds();
-  observer.vantageFailed(10_000, A, SILENT);
+  observer.reporterFailed(10_000, A, SILENT);
   expect(kinds()).toEqual([]);
-  observer.vantageFailed(15_000, B, SILENT);
+  observer.reporterFailed(15_000, B, SILENT);
   expect(kinds()).toEqual(["poolSilent"]);
   answer(observer, 20_000, A, member("web", "10.1.0.9"));
   expect(kinds()).toEqual(["poolAnswers"]);
@@ -143,7 +143,7 @@ it("a large pool counts as silent before all of its members were asked", () => {
   const observer = new Observer(INFO);
   for (let i = 1; i <= 9; i += 1) answer(observer, i * 5_000, `10.1.0.${i}:7946`, member("web", "10.1.0.9"));
   observer.ledger.takeEvents();
-  for (let i = 1; i <= 9; i += 1) observer.vantageFailed(45_000 + i * 5_000, `10.1.0.${i}:7946`, SILENT);
+  for (let i = 1; i <= 9; i += 1) observer.reporterFailed(45_000 + i * 5_000, `10.1.0.${i}:7946`, SILENT);
   expect(worded(observer.ledger.takeEvents())).toMatchObject([
     {
       atMs: 60_000,

@@ -32,7 +32,7 @@ function mergesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): 
   });
   lists.forEach((members, i) => {
     observer.handleReading(1_800_000_000_000 + i * 30_000, {
-      vantage: "10.1.1.1:7373",
+      reporter: "10.1.1.1:7373",
       self: members[0]?.name,
       members,
       partial: undefined,

@@ -15,7 +15,7 @@ const INFO: PoolInfo = {
   environment: "unknown",
   encrypted: false,
 };
-const VANTAGE = "10.1.0.1:7946";
+const REPORTER = "10.1.0.1:7946";
 
 interface Said {
   readonly dc?: string;
@@ -50,7 +50,7 @@ function hear(observer: Observer, atMs: number, { dc = "dc1", port = 7946, incar
   });
   const rows = decodePushPullColumns(message);
   if (!rows.ok) throw new Error("not decoded");
-  observer.handleState(atMs, VANTAGE, rows.value, undefined);
+  observer.handleState(atMs, REPORTER, rows.value, undefined);
 }
 
 function watched(): Observer {
@@ -92,7 +92,7 @@ it("reads a row again after gossip has changed the member", () => {
   const versions = [1, 5, 2, 2, 5, 4] as const;
   const other = encodeTags([["dc", "dc9"]]);
   if (!other.ok) throw new Error(other.error);
-  observer.handleGossip(7_000, VANTAGE, {
+  observer.handleGossip(7_000, REPORTER, {
     kind: "alive",
     incarnation: 2,
     node: "web-1",
@@ -107,8 +107,8 @@ it("reads a row again after gossip has changed the member", () => {
 });
 
 it("knows which member answers at the address that it asks", () => {
-  const { vantages } = watched().ledger.snapshot(7_000);
-  expect(vantages.map(({ member, address }) => [member, address])).toEqual([[0, VANTAGE]]);
+  const { reporters } = watched().ledger.snapshot(7_000);
+  expect(reporters.map(({ member, address }) => [member, address])).toEqual([[0, REPORTER]]);
 });
 
 it("if two members have the address that it asks, takes the one that is alive", () => {
@@ -125,8 +125,8 @@ it("if two members have the address that it asks, takes the one that is alive", 
     encodePushPull({ kind: "pushPull", join: false, userState: new Uint8Array(0), nodes }),
   );
   if (!rows.ok) throw new Error("not decoded");
-  observer.handleState(1_000, VANTAGE, rows.value, undefined);
-  expect(observer.ledger.snapshot(1_000).vantages.map(({ member }) => member)).toEqual([0]);
+  observer.handleState(1_000, REPORTER, rows.value, undefined);
+  expect(observer.ledger.snapshot(1_000).reporters.map(({ member }) => member)).toEqual([0]);
 });
 
 it("remembers more members than fit into its first array", () => {
@@ -147,7 +147,7 @@ it("remembers more members than fit into its first array", () => {
     const rows = decodePushPullColumns(
       encodePushPull({ kind: "pushPull", join: false, userState: new Uint8Array(0), nodes }),
     );
-    if (rows.ok) observer.handleState(atMs, VANTAGE, rows.value, undefined);
+    if (rows.ok) observer.handleState(atMs, REPORTER, rows.value, undefined);
   };
   for (const [round, dc] of ["dc1", "dc1", "dc2", "dc2", "dc3"].entries()) {
     hearMany(5_000 * round, dc);

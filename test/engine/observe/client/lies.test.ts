@@ -109,9 +109,9 @@ it("what thousands of asked members said is not kept for ever", () => {
   const observer = new Observer(INFO);
   const nodes = Array.from({ length: 5_000 }, (_, i) => node(i));
   for (let i = 0; i < 110; i += 1) tell(observer, i * 5_000, `10.1.0.${i}:7946`, nodes);
-  const { vantages } = observer.ledger.snapshot(1_000_000);
-  expect(vantages.length).toBeLessThanOrEqual(101);
-  expect(vantages.at(-1)?.address).toBe("10.1.0.109:7946");
+  const { reporters } = observer.ledger.snapshot(1_000_000);
+  expect(reporters.length).toBeLessThanOrEqual(101);
+  expect(reporters.at(-1)?.address).toBe("10.1.0.109:7946");
 });
 
 it("in a flood, no more packets are opened than our questions could ever bring back", () => {

@@ -35,7 +35,7 @@ function server(name: string, ip: string, dc: string): ListedMember {
 
 function reading(members: readonly ListedMember[], raft?: readonly RaftPeer[]): AgentReading {
   return {
-    vantage: "10.1.0.1:8500",
+    reporter: "10.1.0.1:8500",
     self: members[0]?.name,
     members,
     partial: undefined,

@@ -32,7 +32,7 @@ it("lists members that Serf still remembers and memberlist has forgotten, from t
       ({ name, state }) => `${name} ${state}`,
     );
     expect(states).toEqual(["a alive", "dead-1 failed", "dead-2 failed", "gone left"]);
-    expect(Array.from(view.vantages[0]?.states ?? [], stateOf)).toEqual([
+    expect(Array.from(view.reporters[0]?.states ?? [], stateOf)).toEqual([
       "alive",
       "failed",
       "failed",

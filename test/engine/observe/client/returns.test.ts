@@ -9,16 +9,16 @@ class Story {
   private readonly last = new Map<string, MemberState>();
   private now = 0;
 
-  says(vantage: string, state: MemberState): this {
-    const before = this.last.get(vantage) ?? "unknown";
+  says(reporter: string, state: MemberState): this {
+    const before = this.last.get(reporter) ?? "unknown";
     const answer = (said: MemberState): { states: Uint8Array; incarnations: Uint32Array } => ({
       states: Uint8Array.of(stateCode(said)),
       incarnations: Uint32Array.of(1),
     });
-    this.returns.answered(vantage, answer(before), answer(state), (this.now += 1_000), () =>
+    this.returns.answered(reporter, answer(before), answer(state), (this.now += 1_000), () =>
       [...this.last].flatMap(([keeper, said]) => (said === "unknown" ? [] : [keeper])),
     );
-    this.last.set(vantage, state);
+    this.last.set(reporter, state);
     return this;
   }
 

@@ -74,8 +74,8 @@ it.each([
 });
 
 it("knows which running member owns a partition", () => {
-  const [vantage] = viewOf(captured("healthy-tempo-live-store-0")).vantages;
-  expect(vantage?.partitions).toEqual([
+  const [reporter] = viewOf(captured("healthy-tempo-live-store-0")).reporters;
+  expect(reporter?.partitions).toEqual([
     {
       key: "collectors/livestore-partitions",
       number: 0,
@@ -106,10 +106,10 @@ it("gives two named pools that are one the first step for rings", () => {
 
 it("keeps instances out of recordings, where they would get no pseudonyms", () => {
   const view = viewOf(captured("two-lokis-cured-prod-0"));
-  expect(JSON.stringify(view.vantages)).toContain("loki-dev-0");
+  expect(JSON.stringify(view.reporters)).toContain("loki-dev-0");
   expect(
     JSON.stringify(
-      new LineEncoder().lines({ kind: "view", view }).map((line) => line.kind === "view" && line.vantages),
+      new LineEncoder().lines({ kind: "view", view }).map((line) => line.kind === "view" && line.reporters),
     ),
   ).not.toContain("loki-dev-0");
 });

@@ -80,7 +80,7 @@ describe("OpenMetrics of a pool", () => {
   it("reports no members and no findings while nobody answers", () => {
     const pool = samplePool(500);
     const problem = { kind: "timeout", message: "", advice: "" } as const;
-    const view = { ...pool, vantages: pool.vantages.map((vantage) => ({ ...vantage, problem })) };
+    const view = { ...pool, reporters: pool.reporters.map((reporter) => ({ ...reporter, problem })) };
     const families = read([reading(view)], true);
     expect(value(families.get("lanekeeper_up")?.samples)).toBe(0);
     const told = [...families].filter(([, { samples }]) => samples.length > 0).map(([name]) => name);

@@ -80,7 +80,7 @@ describe("a recording", () => {
           finding: undefined,
         }));
     expect(events(entries)).toEqual(events(tape));
-    expect(lastView(entries)?.vantages).toEqual(lastView(tape)?.vantages);
+    expect(lastView(entries)?.reporters).toEqual(lastView(tape)?.reporters);
     expect(lastView(entries)?.findings).toEqual(lastView(tape)?.findings);
   });
 

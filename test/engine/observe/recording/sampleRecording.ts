@@ -59,7 +59,7 @@ export class SampleRecording {
       status,
     }));
     this.observer.handleReading(START_MS + afterMs, {
-      vantage: "http://consul-1.internal.example:8500",
+      reporter: "http://consul-1.internal.example:8500",
       self: "ledger-db-1",
       members,
       partial: undefined,

@@ -62,7 +62,7 @@ describe("a roster", () => {
       kind: "serf",
       members: ["a1|10.1.0.1 7946|alive|dc1||", "b1|10.2.0.1 7946|alive|dc2||"],
     });
-    expect(found?.lists.map(({ teller, stateOf }) => [teller, stateOf(0), stateOf(1)])).toEqual([
+    expect(found?.lists.map(({ reporter, stateOf }) => [reporter, stateOf(0), stateOf(1)])).toEqual([
       ["a1", "alive", "failed"],
       ["b1", "failed", "alive"],
     ]);
@@ -136,7 +136,7 @@ it("knows by its name where a server of another region was, of which gossip has 
     versions: [1, 5, 2, 2, 5, 4],
   });
   observer.handleReading(1, {
-    vantage: "10.1.0.1:4648",
+    reporter: "10.1.0.1:4648",
     self: "a.b.global",
     members: [server("a.b.global", "10.1.0.1", "global", "alive"), server("c.d.eu", "", "", "failed")],
     partial: undefined,

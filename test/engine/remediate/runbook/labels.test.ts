@@ -48,7 +48,7 @@ function after(
 ): Journal {
   const nowMs = journal.stepSinceMs + 1_000;
   const seen = observeEvidence(
-    pages.map((evidence) => ({ evidence, teller: "" })),
+    pages.map((evidence) => ({ evidence, reporter: "" })),
     journal.case,
     nowMs,
   );

@@ -76,7 +76,7 @@ function play({ stopMs, startMs, forgotten = [] }: Pace) {
     return up.map((name) => {
       const doubled = isMixed ? SERVERS.filter((each) => up.includes(each)) : [];
       const raft = SERVERS.includes(name) ? `\n\n${raftText(up)}` : "";
-      return { evidence: readPaste(membersText(up, doubled) + raft, name).evidence, teller: name };
+      return { evidence: readPaste(membersText(up, doubled) + raft, name).evidence, reporter: name };
     });
   };
   let journal: Journal = openJournal(lanWanMergedCase(), START_MS);
@@ -139,7 +139,7 @@ it("waits for an agent that stops slowly, lets nobody delete files meanwhile, an
   const journal = { ...openJournal(lanWanMergedCase(), START_MS), verified };
   const after = (ms: number): RunbookStatus => {
     const text = membersText(AGENTS, SERVERS);
-    const told = [{ evidence: readPaste(text, "web-1").evidence, teller: "web-1" }];
+    const told = [{ evidence: readPaste(text, "web-1").evidence, reporter: "web-1" }];
     const seen = observeEvidence(told, journal.case, START_MS + ms);
     return runbookStatus(observe(journal, seen, START_MS + ms), seen, START_MS + ms);
   };

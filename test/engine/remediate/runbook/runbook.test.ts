@@ -104,8 +104,8 @@ describe("what was read", () => {
   const { evidence } = readPaste(table, "a.txt");
 
   it("counts only when it is known whose list it is", () => {
-    expect(observeEvidence([{ evidence, teller: "" }], opened, NOW).lists).toEqual([]);
-    const [list] = observeEvidence([{ evidence, teller: "web-1" }], opened, NOW).lists;
+    expect(observeEvidence([{ evidence, reporter: "" }], opened, NOW).lists).toEqual([]);
+    const [list] = observeEvidence([{ evidence, reporter: "web-1" }], opened, NOW).lists;
     expect([list?.agent, list?.stateOf(0), list?.stateOf(4), list?.stateOf(5)]).toEqual([
       1,
       "alive",
@@ -130,7 +130,7 @@ describe("what was read", () => {
   });
 
   const listsOf = (text: string) =>
-    observeEvidence([{ evidence: readPaste(text, "a.txt").evidence, teller: "web-1" }], opened, NOW).lists;
+    observeEvidence([{ evidence: readPaste(text, "a.txt").evidence, reporter: "web-1" }], opened, NOW).lists;
 
   it("has no list that proves somebody gone if a row was not understood, or a name was replaced", () => {
     const [gone, unread] = [table.replace(/.*srv-9.*\n/, ""), table.replace(/srv-9.*/, "srv-9   10.2")];
@@ -151,7 +151,7 @@ describe("what was read", () => {
   });
 
   it("names who is on no side", () => {
-    expect(observeEvidence([{ evidence, teller: "web-1" }], opened, NOW).newcomers).toEqual(["late-1"]);
+    expect(observeEvidence([{ evidence, reporter: "web-1" }], opened, NOW).newcomers).toEqual(["late-1"]);
   });
 
   it("has the lists of all members of a watched pool that were asked", () => {
@@ -160,7 +160,7 @@ describe("what was read", () => {
     const seen = observeView(view, some);
     expect(seen.lists.length).toBeGreaterThan(0);
     expect(seen.newcomers).toEqual([]);
-    const [asked] = view.vantages;
+    const [asked] = view.reporters;
     if (asked === undefined) throw new Error("nobody was asked");
     const without = new Uint8Array(asked.states.length);
     const stateIn = (partial: object): unknown =>

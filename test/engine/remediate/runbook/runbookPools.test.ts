@@ -36,14 +36,17 @@ function viewOf({ cluster: { pools } }: SimulatedCluster, datacenter: string): P
 /** The same pool as a guest sees it, who was given the address of its first member. */
 function observed(made: SimulatedCluster, datacenter: string): PoolView {
   const view = viewOf(made, datacenter);
-  const id = `lan/${view.vantages[0]?.address ?? ""}`;
+  const id = `lan/${view.reporters[0]?.address ?? ""}`;
   return { ...view, info: { ...view.info, id, name: `${datacenter} LAN`, attach: "shadow" } };
 }
 
 /** The same, but forwarded from a port of this machine. */
 function tunnelled(view: PoolView): PoolView {
-  const vantages = view.vantages.map((each, index) => ({ ...each, address: `127.0.0.1:${18_301 + index}` }));
-  return { ...view, info: { ...view.info, id: "lan/127.0.0.1:18301", name: "other site" }, vantages };
+  const reporters = view.reporters.map((each, index) => ({
+    ...each,
+    address: `127.0.0.1:${18_301 + index}`,
+  }));
+  return { ...view, info: { ...view.info, id: "lan/127.0.0.1:18301", name: "other site" }, reporters };
 }
 
 function join(made: SimulatedCluster): void {
@@ -164,8 +167,8 @@ it("agents with node ids are known through a tunnel too, and others not even at 
     if (!made.ok) throw new Error(made.error);
     const view = observed(made.value, "dc1");
     const half = (from: number, to: number): PoolView => {
-      const vantages = view.vantages.slice(from, to);
-      return { ...view, info: { ...view.info, id: `lan/${vantages[0]?.address ?? ""}` }, vantages };
+      const reporters = view.reporters.slice(from, to);
+      return { ...view, info: { ...view.info, id: `lan/${reporters[0]?.address ?? ""}` }, reporters };
     };
     return [half(0, 3), half(3, 6)];
   };

@@ -6,7 +6,7 @@ import {
   type MemberId,
   type MemberState,
   type PoolProblem,
-  type Vantage,
+  type Reporter,
 } from "../../view/view.ts";
 import { waitsForUser } from "./problems.ts";
 import { utcText } from "../../base/time.ts";
@@ -21,18 +21,18 @@ const LATELY_MS = 1_800_000;
 
 const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0), partial: undefined };
 
-class OneVantage {
+class OneReporter {
   member: MemberId | undefined = undefined;
   answeredAtMs = 0;
   problem: PoolProblem | undefined = undefined;
   states: Uint8Array = new Uint8Array(0);
   incarnations: Uint32Array = new Uint32Array(0);
   partial: Message | undefined = undefined;
-  rings: Pick<Vantage, "strays" | "partitions"> = {};
+  rings: Pick<Reporter, "strays" | "partitions"> = {};
 
   constructor(readonly address: string) {}
 
-  get plain(): Vantage {
+  get plain(): Reporter {
     const { member, address, answeredAtMs, problem, states, incarnations, partial, rings } = this;
     return {
       member,
@@ -48,8 +48,8 @@ class OneVantage {
   }
 }
 
-export class Vantages {
-  private readonly byAddress = new Map<string, OneVantage>();
+export class Reporters {
+  private readonly byAddress = new Map<string, OneReporter>();
 
   /** What the vantage at `address` last said about a member. */
   said(address: string, id: MemberId): MemberState {
@@ -58,20 +58,20 @@ export class Vantages {
 
   /** Replaces all that a vantage said. `states` and `incarnations` have one entry per member. */
   answered(address: string, atMs: number, states: Uint8Array, incarnations: Uint32Array): void {
-    const vantage = this.at(address);
-    vantage.answeredAtMs = atMs;
-    vantage.problem = undefined;
-    vantage.states = states;
-    vantage.incarnations = incarnations;
+    const reporter = this.at(address);
+    reporter.answeredAtMs = atMs;
+    reporter.problem = undefined;
+    reporter.states = states;
+    reporter.incarnations = incarnations;
     this.forgetGone(atMs);
     if (this.byAddress.size * states.length > SAYINGS_MAX) this.forgetOldest();
   }
 
   /** The vantage gave the same answer as before. */
   answeredAgain(address: string, atMs: number): void {
-    const vantage = this.at(address);
-    vantage.answeredAtMs = atMs;
-    vantage.problem = undefined;
+    const reporter = this.at(address);
+    reporter.answeredAtMs = atMs;
+    reporter.problem = undefined;
   }
 
   /** Why its list may lack members; undefined if it is complete. */
@@ -102,7 +102,7 @@ export class Vantages {
   }
 
   /** All that a vantage said last; empty before its first answer. */
-  lastOf(address: string): Pick<OneVantage, "states" | "incarnations" | "partial"> {
+  lastOf(address: string): Pick<OneReporter, "states" | "incarnations" | "partial"> {
     return this.byAddress.get(address) ?? NOTHING_SAID;
   }
 
@@ -115,8 +115,8 @@ export class Vantages {
 
   /** Whether the vantage answered its last question. */
   isAnswering(address: string): boolean {
-    const vantage = this.byAddress.get(address);
-    return vantage !== undefined && vantage.answeredAtMs > 0 && vantage.problem === undefined;
+    const reporter = this.byAddress.get(address);
+    return reporter !== undefined && reporter.answeredAtMs > 0 && reporter.problem === undefined;
   }
 
   memberAt(address: string): MemberId | undefined {
@@ -144,12 +144,12 @@ export class Vantages {
     );
   }
 
-  list(): Vantage[] {
-    return [...this.byAddress.values()].map((vantage) => vantage.plain);
+  list(): Reporter[] {
+    return [...this.byAddress.values()].map((reporter) => reporter.plain);
   }
 
   /** All but the first, which the user named. */
-  private get others(): OneVantage[] {
+  private get others(): OneReporter[] {
     return [...this.byAddress.values()].slice(1);
   }
 
@@ -166,12 +166,12 @@ export class Vantages {
     if (oldest !== undefined && rest.length > 0) this.byAddress.delete(oldest.address);
   }
 
-  private at(address: string): OneVantage {
+  private at(address: string): OneReporter {
     const known = this.byAddress.get(address);
     if (known !== undefined) return known;
-    const vantage = new OneVantage(address);
-    this.byAddress.set(address, vantage);
-    return vantage;
+    const reporter = new OneReporter(address);
+    this.byAddress.set(address, reporter);
+    return reporter;
   }
 }
 
@@ -189,12 +189,12 @@ export class Silence {
 
   constructor(
     private readonly ledger: ViewBuilder,
-    private readonly vantages: Vantages,
+    private readonly reporters: Reporters,
   ) {}
 
   /** The member at `by` did not answer. Adds an event if the others do not seem to answer either. */
   failed(atMs: number, by: string, problem: PoolProblem): void {
-    const { isAnyAnswering, answeredAtMs } = this.vantages;
+    const { isAnyAnswering, answeredAtMs } = this.reporters;
     this.unanswered += 1;
     // A pool that has never answered has not fallen silent.
     if (answeredAtMs === 0 || (isAnyAnswering && this.unanswered < UNANSWERED_MAX)) return;
