@@ -74,7 +74,7 @@ function mergeText({ certainty, isOver, sides }: PoolMerge): string {
 /** What would make a finding certain; "" if nothing. The engine asks for lanes in the words of the command line. */
 export function toBeCertainText(view: PoolView, finding: FindingRow): string {
   if (finding.toBeCertain === "") return "";
-  const edge = finding.kind === "P" ? edgeOfFinding(view, finding) : undefined;
+  const edge = finding.kind === "pools" ? edgeOfFinding(view, finding) : undefined;
   if (view.info.kind === "serf" && edge !== undefined && edge.from !== edge.to)
     return t`Serf allows several datacenters in one pool. If ${edge.from} and ${edge.to} are meant to be separate, they are merged.`;
   return finding.needsLanes === true

@@ -22,7 +22,7 @@ import {
   type PoolView,
 } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
-import { toPublicFields } from "../view/publicNames.ts";
+import { toPublicKind, toPublicFields } from "../view/publicNames.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
@@ -76,7 +76,17 @@ export function poolJson(view: PoolView): unknown {
 export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
   const { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
   const members = namesOf(view, finding.members);
-  const named = { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, members, sinceMs };
+  const named = {
+    id,
+    kind: toPublicKind(kind),
+    certainty,
+    sentence,
+    evidence,
+    toBeCertain,
+    firstStep,
+    members,
+    sinceMs,
+  };
   const met = sidesByOrigin(rosterOfView(view).members);
   const names = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name);
   return met?.came.some(({ id }) => finding.members.includes(id)) === true

@@ -116,13 +116,13 @@ export function isTest({ info }: PoolView): boolean {
 
 /** Whether a finding means that pools are merged. A federation that only began while it was watched may be wanted. */
 export function isAlarm(finding: FindingRow): boolean {
-  return isMerge(finding) && !(finding.kind === "W" && finding.certainty === "possible");
+  return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
 }
 
 /** Whether all that is left of a mix are members that no longer answer the other side. One Raft is never over by that. */
 export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
   const isGone = (id: MemberId): boolean => ["failed", "left", "reaped"].includes(stateOf(columns.state[id]));
-  return kind === "P" && members.length > 0 && members.every(isGone);
+  return kind === "pools" && members.length > 0 && members.every(isGone);
 }
 
 /** Whether the pool's owners can settle a merge by saying that its two sides are meant to be one pool. Never a certain one. */
@@ -131,7 +131,7 @@ export function mayBeOnePool({
   certainty,
   needsLanes,
 }: Pick<FindingRow, "kind" | "certainty" | "needsLanes">): boolean {
-  return kind === "P" && certainty !== "certain" && needsLanes === true;
+  return kind === "pools" && certainty !== "certain" && needsLanes === true;
 }
 
 /** The view's findings and edges without the merges of these ids that are meant. */

@@ -2,6 +2,7 @@
  * The names that JSON output, metrics, settings and stored files use where the code uses others. They are
  * released and never change. Whatever writes or reads such data translates with the functions here.
  */
+import { MERGE_KINDS, type MergeKind } from "./view.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -33,4 +34,27 @@ export function fromPublicFields<Value extends object>(value: Value): Renamed<Va
 
 function renameFields(value: object, names: ReadonlyMap<string, string>): object {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [names.get(key) ?? key, field]));
+}
+
+/** The kinds of merge as finding ids, JSON, metrics and stored files have them. */
+export const KIND_LETTERS = {
+  pools: "P",
+  raft: "R",
+  federation: "W",
+  "lan-wan": "M",
+  "one-sided": "H",
+  bridge: "B",
+} as const satisfies Record<MergeKind, string>;
+
+export type KindLetter = (typeof KIND_LETTERS)[MergeKind];
+
+/** The letter of a kind of merge. Other kinds of finding have only one name. */
+export function toPublicKind(kind: string): string {
+  return Object.hasOwn(KIND_LETTERS, kind) ? KIND_LETTERS[kind as MergeKind] : kind;
+}
+
+export function fromPublicKind(kind: KindLetter): MergeKind;
+export function fromPublicKind(kind: string): string;
+export function fromPublicKind(kind: string): string {
+  return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
 }

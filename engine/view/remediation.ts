@@ -228,15 +228,15 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
 // harm.
 
 /** Kinds of mix that a cut makes worse: servers in one Raft (R), and LAN and WAN of one datacenter in one pool (M). */
-const FORBIDDING: readonly string[] = ["R", "M"];
+const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
 
 /**
- * Only plain mixes (kind P) are cut. If foreign servers are in the pool, Raft must have been read first, because a
+ * Only plain mixes (kind `pools`) are cut. If foreign servers are in the pool, Raft must have been read first, because a
  * merged Raft loses its quorum by a cut. A filtered list is not enough: it may hide members that keep the pools
  * together. Half-mixed pools, bridges and rings need no cut. Source: the first steps in `lanes/steps.ts`.
  */
 export function isCutNext(view: PoolView, finding: FindingRow): boolean {
-  if (finding.kind !== "P" || finding.certainty === "possible") return false;
+  if (finding.kind !== "pools" || finding.certainty === "possible") return false;
   if (isPartialView(view) || isRingView(view)) return false;
   if (view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
   const hasServers = finding.members.some((id) => roleOf(view, id) === "server");
@@ -285,7 +285,7 @@ export function mergeStart(
 export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[]): string {
   const chosen = new Set(members);
   // Isolated members still report each other as alive, so only the lists of the others count.
-  const lists = view.vantages.filter(
+  const lists = view.reporters.filter(
     ({ member = -1, answeredAtMs, problem }) =>
       !chosen.has(member) && answeredAtMs > 0 && problem === undefined,
   );

@@ -169,22 +169,23 @@ export interface PoolProblem {
 }
 
 /**
- * The kinds of mix, each with its own runbook: plain pools (P), Raft merged (R), federation that should not be (W),
- * LAN and WAN of one datacenter mingled (M), half-mixed (H), a bridge that belongs to neither (B).
+ * The kinds of merge, each with its own runbook: two pools whose Rafts are separate, two with one Raft, an
+ * unwanted federation, the LAN and WAN pool of one datacenter, a merge that only one side sees, and an agent
+ * that bridges two pools.
  */
-export const MERGE_KINDS = ["P", "R", "W", "M", "H", "B"] as const;
+export const MERGE_KINDS = ["pools", "raft", "federation", "lan-wan", "one-sided", "bridge"] as const;
 export type MergeKind = (typeof MERGE_KINDS)[number];
 
 export function isMerge<Found extends { readonly kind: string }>(
   finding: Found,
 ): finding is Found & { readonly kind: MergeKind } {
-  return MERGE_KINDS.some((mix) => mix === finding.kind);
+  return MERGE_KINDS.some((kind) => kind === finding.kind);
 }
 
 /** A finding about the pool, and how certain it is. Made by `lanes/` and `observer/`. */
 export interface FindingRow {
   readonly id: string;
-  /** Kind of mix (P R W M H B) or another finding's id. */
+  /** A `MergeKind` or another finding's id. */
   readonly kind: string;
   readonly certainty: "certain" | "likely" | "possible";
   readonly sentence: Message;

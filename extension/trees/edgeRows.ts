@@ -12,6 +12,7 @@ import {
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, countText, datacenterText, toBeCertainText } from "../../webview/words.ts";
 import type { TreeRow } from "./treeRow.ts";
+import { toPublicKind } from "../../engine/view/publicNames.ts";
 
 /** At most this many findings are listed; the dashboard has all of them. */
 export const FINDING_ROWS_MAX = 5;
@@ -24,7 +25,7 @@ export function findingItem(poolId: string, view: PoolView, finding: FindingRow)
     label: textOf(sentence),
     description: sure,
     icon: certainty === "certain" ? "mix" : "finding",
-    contextValue: `finding.${kind}`,
+    contextValue: `finding.${toPublicKind(kind)}`,
     poolId,
     page: "overview",
     tooltip: plain(
@@ -73,10 +74,10 @@ export function edgeItems(poolId: string, view: PoolView): TreeRow[] {
 }
 
 function edgeItem(poolId: string, view: PoolView, edge: EdgeRow): TreeRow {
-  const { from, to, plane, members, firstSeenMs, expected } = edge;
+  const { from, to, poolType, members, firstSeenMs, expected } = edge;
   const label = `${datacenterText(from)} ↔ ${datacenterText(to)}`;
   const count = countText(members.length, "member");
-  const size = `${count} · ${plane.toUpperCase()}`;
+  const size = `${count} · ${poolType.toUpperCase()}`;
   const start = mergeStart(view, edge);
   const since =
     start === undefined

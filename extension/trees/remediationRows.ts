@@ -37,7 +37,7 @@ export function runbookRow({ journal, board, isAttached }: RunbookRowFacts): Rem
           t`${at} of ${steps.length}: ${current.title}`,
           ...(isAttached ? [] : [t`pool not observed`]),
         ].join(" · ");
-  const label = kind === "M" ? pool : `${names.a} | ${names.b}`;
+  const label = kind === "lan-wan" ? pool : `${names.a} | ${names.b}`;
   return {
     id,
     runbookId: id,

@@ -28,7 +28,7 @@ import { loadTools } from "../tools.ts";
 import { parseClick, type Click, type Clicked } from "./click.ts";
 import { chooseSides, onClick, withAllAssigned } from "./sides.ts";
 
-/** Global state entry with the dialect that was used last. */
+/** Global state entry with the format that was used last. */
 const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
 const README = "README.md";
 
@@ -50,7 +50,7 @@ export function registerFirewall(services: Services): void {
 }
 
 interface FirewallFormatChoice extends vscode.QuickPickItem {
-  /** Undefined for the row that leads to the other dialects. */
+  /** Undefined for the row that leads to the other formats. */
   readonly format: FirewallFormat | undefined;
 }
 
@@ -63,7 +63,7 @@ export async function usualFirewallFormat(memento: vscode.Memento): Promise<Fire
   );
 }
 
-/** Offers the usual dialect and the tested ones; the others are one step further. Remembers the choice. */
+/** Offers the usual format and the tested ones; the others are one step further. Remembers the choice. */
 export async function chooseFirewallFormat(
   memento: vscode.Memento,
   pick: (items: readonly FirewallFormatChoice[]) => PromiseLike<FirewallFormatChoice | undefined>,

@@ -14,7 +14,7 @@ const SETS_MAX = 30;
 const KEPT_MAX = 1_000_000;
 
 export interface RuleSetRecord {
-  /** Made of pool, policy and dialect; a newer set with the same id replaces it. */
+  /** Made of pool, policy and format; a newer set with the same id replaces it. */
   readonly id: string;
   readonly poolId: string;
   readonly pool: string;

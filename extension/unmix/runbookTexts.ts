@@ -59,7 +59,7 @@ export function backTurn({ journal, board }: TurnFacts): Turn {
 }
 
 function whoseOf({ case: { names, pool, kind } }: Journal): string {
-  return kind === "M" ? pool : `${names.a} | ${names.b}`;
+  return kind === "lan-wan" ? pool : `${names.a} | ${names.b}`;
 }
 
 /** What a person should know now; undefined while the runbook waits for the pool. */
@@ -84,27 +84,27 @@ export interface KindChoice extends vscode.QuickPickItem {
 
 /** What users read instead of the letters. */
 export const KIND_LABELS: Readonly<Record<MergeKind, string>> = {
-  P: t`Merged pools, Raft separate`,
-  R: t`Merged pools and Raft`,
-  W: t`Unwanted federation`,
-  M: t`LAN and WAN pools merged`,
-  H: t`One-sided merge`,
-  B: t`Bridging agent`,
+  pools: t`Merged pools, Raft separate`,
+  raft: t`Merged pools and Raft`,
+  federation: t`Unwanted federation`,
+  "lan-wan": t`LAN and WAN pools merged`,
+  "one-sided": t`One-sided merge`,
+  bridge: t`Bridging agent`,
 };
 
 const DETAILS: Readonly<Record<MergeKind, string>> = {
-  P: t`Two pools have become one. Each side still has its own Raft cluster.`,
-  R: t`Servers of both sides use one datacenter name and share one Raft cluster.`,
-  W: t`Datacenters that should be separate have joined over the WAN pool.`,
-  M: t`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
-  H: t`Some members list the other side, but most don't.`,
-  B: t`One agent is in both pools.`,
+  pools: t`Two pools have become one. Each side still has its own Raft cluster.`,
+  raft: t`Servers of both sides use one datacenter name and share one Raft cluster.`,
+  federation: t`Datacenters that should be separate have joined over the WAN pool.`,
+  "lan-wan": t`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
+  "one-sided": t`Some members list the other side, but most don't.`,
+  bridge: t`One agent is in both pools.`,
 };
 
-const KINDS: readonly MergeKind[] = ["P", "R", "W", "M", "H", "B"];
+const KINDS: readonly MergeKind[] = ["pools", "raft", "federation", "lan-wan", "one-sided", "bridge"];
 
 /** The kinds that are possible in pools without Raft, which have no WAN pool either. */
-const WITHOUT_RAFT: ReadonlySet<MergeKind> = new Set(["P", "H", "B"]);
+const WITHOUT_RAFT: ReadonlySet<MergeKind> = new Set(["pools", "one-sided", "bridge"]);
 
 /** The possible kinds, the likeliest first. */
 export function kindChoices(likeliest: MergeKind, hasRaft: boolean): readonly KindChoice[] {

@@ -117,7 +117,7 @@ const askKind: Step = async (frame, draft) => {
     description: textOf(draft.firewallFormat.title),
     mix: undefined,
   };
-  const kinds = kindChoices(told?.ok === true ? told.value.kind : "P", hasRaft);
+  const kinds = kindChoices(told?.ok === true ? told.value.kind : "pools", hasRaft);
   const result = await pickStep(frame, placeHolder, [...kinds, format]);
   if (result.kind !== "next") return result;
   draft.kind = result.value.mix;
@@ -136,8 +136,8 @@ function isKindInDoubt(draft: Draft): boolean {
   const told = caseOf({ ...draft, kind: undefined });
   if (told?.ok !== true || told.value.certainty === "certain") return false;
   const { view } = draft;
-  const isPlain = told.value.kind === "P" && told.value.certainty === "likely";
-  return !isPlain || !view.findings.every((finding) => finding.kind !== "P" || isCutNext(view, finding));
+  const isPlain = told.value.kind === "pools" && told.value.certainty === "likely";
+  return !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isCutNext(view, finding));
 }
 
 /** Undefined while the sides are not known. */

@@ -67,7 +67,7 @@ it("leaves no English word of ours in a diagnosis or an explanation", () => {
 
 it("leads through a runbook in the same way", () => {
   const outcomes = () =>
-    (["P", "R"] as const).flatMap((kind) => [1, 2, 3].map((seed) => new Play(seed, kind).run(150)));
+    (["pools", "raft"] as const).flatMap((kind) => [1, 2, 3].map((seed) => new Play(seed, kind).run(150)));
   expect(inForeign(outcomes)).toEqual(outcomes());
 });
 
@@ -90,7 +90,7 @@ it.each(FIREWALL_FORMAT_IDS)(
       const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
         firewallFormat,
         findings: [],
-        kind: "R",
+        kind: "raft",
         nowMs: 1,
       });
       if (!opened.ok) throw new Error(opened.error);

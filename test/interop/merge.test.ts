@@ -39,7 +39,7 @@ describe("two plain Serf pools that one join made one", () => {
     expect(watch.view.findings).toEqual([]);
     const joinedAt = performance.now();
     await a1.command("join", `${LOOPBACK}.2.1`);
-    const finding = await watch.finding("P");
+    const finding = await watch.finding("pools");
     noteTime("P: from join to finding", performance.now() - joinedAt);
     noteTime("P: from first sight to finding", watch.delayMs(finding));
     expect(finding).toMatchObject({ id: "mix/P/dc1/dc2", certainty: "certain" });
@@ -52,7 +52,9 @@ describe("two plain Serf pools that one join made one", () => {
       [a2, "members"],
       [b1, "members", "-format=json"],
     ]);
-    expect(diagnose([{ name: "P-serf", text }]).findings).toMatchObject([{ kind: "P", certainty: "likely" }]);
+    expect(diagnose([{ name: "P-serf", text }]).findings).toMatchObject([
+      { kind: "pools", certainty: "likely" },
+    ]);
     logOf("P-serf-a1", a1);
     await lists(b1, "a1");
     const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
@@ -118,7 +120,7 @@ describe("Consul datacenters", () => {
     expect(diagnose([{ name: "W", text }]).findings).toEqual([]);
     const lanes = ["dc1", "dc2"].map((dc) => ({ name: dc, ranges: [], datacenters: [dc], names: [] }));
     expect(diagnose([{ name: "W", text }], lanes).findings).toMatchObject([
-      { kind: "W", certainty: "certain" },
+      { kind: "federation", certainty: "certain" },
     ]);
   });
 
@@ -126,9 +128,9 @@ describe("Consul datacenters", () => {
     const watch = await lab.watch(`${LOOPBACK}.11.1`, 8301, "lan");
     const plain = await lab.agent(startSerf({ name: "plain", ip: `${LOOPBACK}.13.1` }));
     await plain.command("join", `${LOOPBACK}.11.1:8301`);
-    const finding = await watch.finding("B");
+    const finding = await watch.finding("bridge");
     noteTime("B: from first sight to finding", watch.delayMs(finding));
-    expect(finding).toMatchObject({ kind: "B", certainty: "certain" });
+    expect(finding).toMatchObject({ kind: "bridge", certainty: "certain" });
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     await tryCommand(plain, "join", `${LOOPBACK}.12.1:8301`);
     const text = await outputsOf("B", [
@@ -138,8 +140,8 @@ describe("Consul datacenters", () => {
       [s1, "operator", "raft", "list-peers"],
     ]);
     const [first, ...others] = diagnose([{ name: "B", text }]).findings;
-    expect(first).toMatchObject({ kind: "B", certainty: "certain" });
-    expect(others.filter(({ kind }) => kind !== "B")).toEqual([]);
+    expect(first).toMatchObject({ kind: "bridge", certainty: "certain" });
+    expect(others.filter(({ kind }) => kind !== "bridge")).toEqual([]);
   });
 
   it.skipIf(isSkipped)(
@@ -154,7 +156,7 @@ describe("Consul datacenters", () => {
       );
       await lists(t1, "c2");
       await s1.command("join", `${LOOPBACK}.14.1`);
-      const finding = await watch.finding("R");
+      const finding = await watch.finding("raft");
       noteTime("R: from first sight to finding", watch.delayMs(finding));
       expect(finding.certainty).not.toBe("certain");
       expect(worded(finding.evidence).join()).toContain("may be merged too");
@@ -167,16 +169,16 @@ describe("Consul datacenters", () => {
         [t1, "operator", "raft", "list-peers", "-stale"],
       ]);
       expect(diagnose([{ name: "members", text: members }]).findings).toMatchObject([
-        { kind: "B" },
-        { kind: "R" },
+        { kind: "bridge" },
+        { kind: "raft" },
       ]);
       const both = diagnose([
         { name: "members", text: members },
         { name: "raft", text: raft },
       ]);
       expect(both.findings.map(({ kind, certainty }) => `${kind} ${certainty}`).sort()).toEqual([
-        "B certain",
-        "P certain",
+        "bridge certain",
+        "pools certain",
       ]);
       logOf("R-bootstrap-s1", s1);
     },

@@ -35,11 +35,11 @@ describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacen
       [s11, "members", "-wan"],
     ]);
     expect(diagnose([{ name: "M", text: outputs }]).findings).toMatchObject([
-      { kind: "M", certainty: "likely" },
+      { kind: "lan-wan", certainty: "likely" },
     ]);
     const logs = [logOf("M-s11", s11), logOf("M-s12", s12)];
     for (const text of logs)
-      expect(diagnose([{ name: "log", text }]).findings[0]).toMatchObject({ kind: "M" });
+      expect(diagnose([{ name: "log", text }]).findings[0]).toMatchObject({ kind: "lan-wan" });
   });
 
   it("does the same from a server of a servers-only datacenter, although the command fails", async () => {
@@ -55,7 +55,9 @@ describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacen
       (await s32.members(true)).some(({ name }) => name === "s31"),
     );
     const text = await outputsOf("M-servers-only", [[s32, "members", "-wan", "-detailed"]]);
-    expect(diagnose([{ name: "M", text }]).findings).toMatchObject([{ kind: "M", certainty: "certain" }]);
+    expect(diagnose([{ name: "M", text }]).findings).toMatchObject([
+      { kind: "lan-wan", certainty: "certain" },
+    ]);
   });
 });
 
@@ -98,7 +100,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
     await eventually("a settled view", () => Promise.resolve(watch.ageMs() > 21_000), 40_000);
     expect(watch.view.findings).toEqual([]);
     await as1.command("join", `${LOOPBACK}.33.11`);
-    const finding = await watch.finding("R");
+    const finding = await watch.finding("raft");
     noteTime("R: from first sight to finding", watch.delayMs(finding));
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     expect(worded(finding.firstStep)).toMatch(/^Don't apply firewall rules .* raft list-peers/);
@@ -107,7 +109,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
       async () => (await peers(as1)).includes("bs1") || (await peers(bs1)).includes("as1"),
     );
     const api = await lab.watchApi(`${LOOPBACK}.23.11`, `http://${LOOPBACK}.23.11:8500`);
-    expect(worded(await api.finding("R"))).toMatchObject({
+    expect(worded(await api.finding("raft"))).toMatchObject({
       sentence: "Two server sets are in the LAN pool of dc1. One Raft configuration names servers of both.",
     });
     const text = await outputsOf("R-merged", [
@@ -115,7 +117,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
       [as1, "operator", "raft", "list-peers", "-stale"],
       [bs1, "operator", "raft", "list-peers", "-stale"],
     ]);
-    expect(diagnose([{ name: "R", text }]).findings).toMatchObject([{ kind: "R", certainty: "possible" }]);
+    expect(diagnose([{ name: "R", text }]).findings).toMatchObject([{ kind: "raft", certainty: "possible" }]);
     const lanes = [`${LOOPBACK}.23.0`, `${LOOPBACK}.33.0`].map((base) => ({
       name: base,
       ranges: [{ base, prefixBits: 24 }],
@@ -123,7 +125,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
       names: [],
     }));
     const told = diagnose([{ name: "R", text }], lanes);
-    expect(told.findings[0]).toMatchObject({ kind: "R", certainty: "certain" });
+    expect(told.findings[0]).toMatchObject({ kind: "raft", certainty: "certain" });
     for (const agent of [...a, ...b].slice(0, 6)) {
       for (const { kind, certainty } of diagnose([{ name: "log", text: logOf(`R-${agent.name}`, agent) }])
         .findings) {
@@ -154,17 +156,17 @@ describe.skipIf(isSkipped)("pools in which only one side lists the other", () =>
     ]);
     const log = logOf("H-cidrs-closed", closed);
     expect(diagnose([{ name: "r1", text: log }]).findings).toMatchObject([
-      { kind: "H", certainty: "likely" },
+      { kind: "one-sided", certainty: "likely" },
     ]);
     const both = diagnose([
       { name: "outputs", text },
       { name: "r1", text: log },
     ]);
-    expect(both.findings[0]).toMatchObject({ kind: "H", certainty: "certain" });
+    expect(both.findings[0]).toMatchObject({ kind: "one-sided", certainty: "certain" });
     const watch = await lab.watch(`${LOOPBACK}.25.1`, 8301, "lan", {
       cidrs: [`${LOOPBACK}.25.0/24`, `${LOOPBACK}.26.0/24`],
     });
-    const finding = await watch.finding("H", 240_000);
+    const finding = await watch.finding("one-sided", 240_000);
     expect(worded(finding.evidence).join()).toContain("has not listed p1");
   }, 300_000);
 });

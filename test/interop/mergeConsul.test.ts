@@ -36,21 +36,23 @@ describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacen
     await lists(s11, "s12.dc1", true);
     const watch = await lab.watch(`${net}.11`, 8301, "lan");
     await c11.command("join", `${net}.11:8302`);
-    const finding = await watch.finding("M");
+    const finding = await watch.finding("lan-wan");
     noteTime("M: from first sight to finding", watch.delayMs(finding));
     expect(finding).toMatchObject({ id: "mix/M/dc1", certainty: "certain" });
     expect(worded(finding.firstStep)).toContain("Don't apply firewall rules");
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
-    expect(watch.view.findings.filter(({ kind }) => kind !== "M")).toEqual([]);
+    expect(watch.view.findings.filter(({ kind }) => kind !== "lan-wan")).toEqual([]);
     const outputs = await outputsOf("M", [[c11, "members"]]);
     expect(diagnose([{ name: "M", text: outputs }]).findings).toMatchObject([
-      { kind: "M", certainty: "likely" },
+      { kind: "lan-wan", certainty: "likely" },
     ]);
     const detailed = await outputsOf("M-detailed", [[c11, "members", "-detailed"]]);
     expect(diagnose([{ name: "M", text: detailed }]).findings).toMatchObject([
-      { kind: "M", certainty: "certain" },
+      { kind: "lan-wan", certainty: "certain" },
     ]);
-    expect(diagnose([{ name: "log", text: logOf("M-c11", c11) }]).findings[0]).toMatchObject({ kind: "M" });
+    expect(diagnose([{ name: "log", text: logOf("M-c11", c11) }]).findings[0]).toMatchObject({
+      kind: "lan-wan",
+    });
   });
 });
 
@@ -61,7 +63,7 @@ describe.skipIf(isSkipped)("pools in which only one side lists the other", () =>
     const watch = await lab.watch(`${LOOPBACK}.24.1`, 8302, "wan");
     await own.command("join", "-wan", `${LOOPBACK}.24.3:8301`);
     await lists(own, "h3", true);
-    const finding = await watch.finding("H");
+    const finding = await watch.finding("one-sided");
     noteTime("H: from first sight to finding", watch.delayMs(finding));
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     expect(watch.view.edges).toMatchObject([{ expected: false }]);
@@ -70,7 +72,7 @@ describe.skipIf(isSkipped)("pools in which only one side lists the other", () =>
       [other, "members", "-wan"],
       [other, "members"],
     ]);
-    expect(diagnose([{ name: "H", text }]).findings[0]).toMatchObject({ kind: "H" });
+    expect(diagnose([{ name: "H", text }]).findings[0]).toMatchObject({ kind: "one-sided" });
     logOf("H-wan-to-lan-there", other);
   });
 
@@ -97,7 +99,7 @@ describe.skipIf(isSkipped)("pools in which only one side lists the other", () =>
     ]);
     const log = logOf("H-encryption-client", client);
     expect(diagnose([{ name: "x1", text: log }]).findings).toMatchObject([
-      { kind: "H", certainty: "likely" },
+      { kind: "one-sided", certainty: "likely" },
     ]);
     expect(
       diagnose([{ name: "outputs", text }]).findings.filter(({ certainty }) => certainty === "certain"),
@@ -120,7 +122,7 @@ describe.skipIf(isSkipped || findAgent("serf") === undefined)(
       const watch = await lab.watch(`${LOOPBACK}.29.1`, 8301, "lan");
       await p1.command("join", `${LOOPBACK}.29.1:8301`);
       await p2.command("join", `${LOOPBACK}.29.2:8301`);
-      const finding = await watch.finding("B");
+      const finding = await watch.finding("bridge");
       expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
       await p1.command("join", `${LOOPBACK}.29.12:7946`);
       await Promise.all([lists(one, "p2"), lists(two, "p1")]);
@@ -129,8 +131,8 @@ describe.skipIf(isSkipped || findAgent("serf") === undefined)(
         [two, "members"],
       ]);
       expect(diagnose([{ name: "B", text }]).findings).toMatchObject([
-        { kind: "B", certainty: "certain" },
-        { kind: "B", certainty: "certain" },
+        { kind: "bridge", certainty: "certain" },
+        { kind: "bridge", certainty: "certain" },
       ]);
       expect((await one.members()).map(({ name }) => name)).not.toContain("b2");
     });

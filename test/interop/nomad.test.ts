@@ -102,14 +102,14 @@ describe.skipIf(isSkipped)("two Nomad clusters that both kept the region `global
     const members = await one.command("server", "members", "-verbose");
     const [finding] = diagnose([{ name: "a1", text: `${members}\n${peers}` }]).findings;
     expect(worded(finding)).toMatchObject({
-      kind: "R",
+      kind: "raft",
       sentence: expect.stringContaining("names servers of both"),
     });
     expect(finding?.step).toBe("saveNomadRaft");
     const logs = agents.map((agent) => ({ name: agent.name, text: agent.log() }));
     await eventually("a leader's log to show it", () =>
       Promise.resolve(
-        diagnose(logs).findings.some(({ kind, step }) => kind === "R" && step === "saveNomadRaft"),
+        diagnose(logs).findings.some(({ kind, step }) => kind === "raft" && step === "saveNomadRaft"),
       ),
     );
   });

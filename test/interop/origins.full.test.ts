@@ -83,7 +83,7 @@ describe.skipIf(lacksNomad)("in a Nomad region", () => {
     ]);
     const watch = await lab.watchFor(16_000, `${LOOPBACK}.10`, 4648);
     await others[1]?.command("server", "join", `${own[0]?.ip}`);
-    expect(await watch.finding("W")).toMatchObject({ certainty: "possible" });
+    expect(await watch.finding("federation")).toMatchObject({ certainty: "possible" });
     expect(watch.view.findings).toHaveLength(1);
   });
 });

@@ -45,7 +45,7 @@ async function openedJournal(agents: readonly RunningAgent[]): Promise<Journal> 
   const found = rosterOfEvidence(readPaste(text, "both").evidence, "both");
   if (found === undefined) throw new Error(`no list in: ${text}`);
   const nowMs = Date.now();
-  const options = { firewallFormat: "nftables", findings: [], kind: "P", nowMs } as const;
+  const options = { firewallFormat: "nftables", findings: [], kind: "pools", nowMs } as const;
   const opened = openCase(found.roster, datacenterSides("dc1", "dc2"), options);
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, nowMs);

@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("two federated datacenters that should not be", () =>
         findings: [],
       },
     );
-    expect(drive.journal.case.kind).toBe("W");
+    expect(drive.journal.case.kind).toBe("federation");
     const leaders = new Leaderless(consul);
     await drive.run("watch", 600_000);
     const longest = await leaders.end();

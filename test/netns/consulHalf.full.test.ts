@@ -50,7 +50,7 @@ describe.skipIf(isSkipped)("two sites of one datacenter name, one of which takes
     const kinds = (evidence: Evidence): string[] => findMerges(evidence, []).map(({ kind }) => kind);
     expect([kinds(a), kinds(b)]).toEqual([[], []]);
     const findings = findMerges(joinEvidence([a, b]), []);
-    expect(findings.map(({ kind }) => kind)).toEqual(["H"]);
+    expect(findings.map(({ kind }) => kind)).toEqual(["one-sided"]);
     const found = rosterOfEvidence(a, "a1");
     if (found === undefined) throw new Error("no list");
     const driven = await consul.driven(HOSTS);
@@ -59,7 +59,7 @@ describe.skipIf(isSkipped)("two sites of one datacenter name, one of which takes
       [...(await driven.print(host)), (await consul.consul(host, "info")).stdout].join("\n"),
     ];
     drive = new Drive({ ...driven, print }, found.roster, SITES, { firewallFormat: "nftables", findings });
-    expect(drive.journal.case.kind).toBe("H");
+    expect(drive.journal.case.kind).toBe("one-sided");
   });
 
   it("list nobody of the other once the setting is on both sides (H1)", async () => {

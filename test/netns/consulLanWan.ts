@@ -54,7 +54,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
 
     it("is recognised from one list as kind M", async () => {
       const mixes = findMerges(readPaste(await list("a4"), "a4").evidence, []);
-      expect(mixes.map(({ kind }) => kind)).toEqual(["M"]);
+      expect(mixes.map(({ kind }) => kind)).toEqual(["lan-wan"]);
     });
 
     it.each([
@@ -83,7 +83,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
           findings: [],
         },
       );
-      expect(drive.journal.case.kind).toBe("M");
+      expect(drive.journal.case.kind).toBe("lan-wan");
       await drive.run(until);
       expect(drive.ran, drive.record()).toEqual([
         "freeze: saveSnapshots",

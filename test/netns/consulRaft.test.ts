@@ -46,7 +46,7 @@ describe.skipIf(isSkipped)("two sites of servers with one datacenter name, merge
     for (const host of ["a1", "b1"]) expect(await raft.put(host, "x", "y")).toBe(false);
     drive = new Drive(await raft.driven(SERVERS), roster, SITES, {
       firewallFormat: "nftables",
-      kind: "R",
+      kind: "raft",
       findings: [],
     });
     await drive.run("survivor");

@@ -30,7 +30,7 @@ export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): vo
       if (id === "R2") await raft.voters();
       drive = new Drive(await raft.driven(SERVERS, "lan", env), await raft.roster("a1"), SITES, {
         firewallFormat: "nftables",
-        kind: "R",
+        kind: "raft",
         findings: [],
       });
     }, 300_000);

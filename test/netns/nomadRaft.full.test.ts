@@ -34,7 +34,7 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
   it("are two Rafts, each with its own servers and its own state (R4)", async () => {
     const drive = new Drive(await nomad.driven(SERVERS), await nomad.roster("a1"), SITES, {
       firewallFormat: "nftables",
-      kind: "R",
+      kind: "raft",
       findings: [],
     });
     await drive.run("end", 540_000);

@@ -38,7 +38,7 @@ describe.skipIf(isSkipped)("two federated regions of Nomad that should not be", 
       datacenterSides("eu", "us"),
       { firewallFormat: "nftables", findings: [] },
     );
-    expect(drive.journal.case.kind).toBe("W");
+    expect(drive.journal.case.kind).toBe("federation");
     await drive.run("end", 540_000);
     for (const host of SERVERS) {
       const region = host === "b1" ? "us" : "eu";

@@ -9,6 +9,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
 import { listening, STORED, User } from "./user.ts";
+import { toStoredJournal } from "../../engine/remediate/runbook/journal.ts";
 
 const user = new User();
 /** A port of our own that answers nothing, for commands that must refuse before they ask anybody. */
@@ -36,7 +37,8 @@ describe("opens whole", () => {
     const { code, out } = await user.run("lanekeeper unmix status runbook");
     expect([code, out.split("\n")[0]]).toEqual([0, "Step 5 of 10: Wait until failed"]);
     const text = stored("runbook/journal.json");
-    expect(parseJournal(text)).toEqual({ ok: true, value: JSON.parse(text) });
+    const read = parseJournal(text);
+    expect(read.ok && toStoredJournal(read.value)).toEqual(JSON.parse(text));
   });
 
   it("lanekeeper.yaml, with every key that it may have", async () => {

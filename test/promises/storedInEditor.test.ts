@@ -56,7 +56,7 @@ it("remembers which pools were observed last", async () => {
   ear.close();
 });
 
-it("writes rules in the dialect that was chosen last", async () => {
+it("writes rules in the format that was chosen last", async () => {
   const editor = open(demo, { global });
   await generateRules(editor);
   expect(await editor.rows("lanekeeper.remediation")).toContainEqual(expect.stringContaining("iptables"));

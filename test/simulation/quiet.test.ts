@@ -127,7 +127,7 @@ describe("a foreign member of a watched pool", () => {
       watched.run(joinedAt + 2_000);
       const findings = watched.observer.ledger.get("findings");
       expect(findings, `seed ${seed}`).toMatchObject([
-        { kind: "P", certainty: "certain", id: "mix/P/dc1/dc2" },
+        { kind: "pools", certainty: "certain", id: "mix/P/dc1/dc2" },
       ]);
     }
   });

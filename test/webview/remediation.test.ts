@@ -29,7 +29,7 @@ const rows = casePlan(sampleJournal()).rounds.map(({ helper, target }, index): I
 }));
 
 it("has no isolation where nothing is cut", () => {
-  expect(viewOf(sampleJournal("M")).isolation).toBeUndefined();
+  expect(viewOf(sampleJournal("lan-wan")).isolation).toBeUndefined();
 });
 
 it("shows before anything is asked who would be asked, and how much that sends", () => {

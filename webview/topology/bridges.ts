@@ -73,9 +73,9 @@ export function bridgesOf(view: PoolView): Bridge[] {
 export function bridgeSentence(bridge: Bridge): string {
   const { edge, start, finding } = bridge;
   if (bridge.isOver && finding !== undefined) return textOf(finding.sentence);
-  const { members, from, to, plane, expected } = edge;
+  const { members, from, to, poolType, expected } = edge;
   const [count, other, own] = [members.length, datacenterText(to), datacenterText(from)];
-  const pool = plane.toUpperCase();
+  const pool = poolType.toUpperCase();
   if (expected)
     return count === 1
       ? t`1 member of ${other} is in the ${pool} pool of ${own}, as expected of servers.`

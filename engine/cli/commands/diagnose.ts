@@ -26,6 +26,7 @@ import { openText, UnreadableText } from "../../io/files/readText.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
 
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
@@ -164,6 +165,7 @@ function diagnosisJson(diagnosis: Diagnosis): object {
     verdict,
     findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
       ...rest,
+      kind: toPublicKind(rest.kind),
       toBeCertain: checksText(checks),
       firstStep: FIRST[rest.step],
       members: members.map(({ name, ip, port, state, agent }) => ({

@@ -17,6 +17,7 @@ import { FIRST } from "../../diagnose/verdict/steps.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
 
 export interface ExplainStreams {
   readonly stdin: Readable;
@@ -130,7 +131,7 @@ function explainJson(
     version: 1,
     /** What the lines show together, as `diagnose` says it. */
     together: findings.map(({ kind, certainty, sentence, step }) => ({
-      kind,
+      kind: toPublicKind(kind),
       certainty,
       sentence,
       firstStep: FIRST[step],

@@ -103,7 +103,7 @@ export async function firewall(options: FirewallOptions): Promise<number> {
     process.stdout.write(files[0]?.text ?? "");
     return 0;
   }
-  const readme = { name: "README.md", text: setReadme(policy.value, dialect) };
+  const readme = { name: "README.md", text: setReadme(policy.value, format) };
   const outputs = generatedFilesIn(options.output, [...files, readme]);
   const written = writeFiles(outputs, { createFolders: true });
   if (!written.ok) return exitWith(2, written.error.message);

@@ -11,6 +11,7 @@ import { namedAll, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../ver
 import { plainMembersOf } from "./plainMember.ts";
 import { ipOf, isCutSafe } from "./raftState.ts";
 import { stepOfLog } from "./ringSystems.ts";
+import { KIND_LETTERS } from "../../view/publicNames.ts";
 
 export function* declaredLanes(pools: Pools): Generator<Finding> {
   for (const pool of pools.pools) {
@@ -37,17 +38,21 @@ function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
   );
   const couldMerge = hasServers && shareRaftName(pool, own, other);
   const isFederation = pool.poolType === "wan" && !(pool.product === "nomad" && couldMerge);
-  const kind = isFederation ? "W" : raft === "merged" || (couldMerge && raft !== "apart") ? "R" : "P";
-  const isUnread = kind === "R" && raft !== "merged";
+  const kind = isFederation
+    ? "federation"
+    : raft === "merged" || (couldMerge && raft !== "apart")
+      ? "raft"
+      : "pools";
+  const isUnread = kind === "raft" && raft !== "merged";
   const sides = pools.lanes.map((lane) => pool.members.filter((member) => isInLane(lane, member)));
   const isRaftOpen = raft === "unread" && !isCutSafe(sides, pools.evidence.raft);
   const readRaft = pool.product === "nomad" ? "nomadRaftBothSides" : "raftBothSides";
   return {
-    id: `mix/${kind}/${[own.lane.name, other.lane.name].sort().join("/")}`,
+    id: `mix/${KIND_LETTERS[kind]}/${[own.lane.name, other.lane.name].sort().join("/")}`,
     kind,
     ...sureness(pool, isUnread ? "likely" : "certain", [readRaft]),
     sentence:
-      kind === "R" && !isUnread
+      kind === "raft" && !isUnread
         ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool, and one Raft cluster has servers of both.`
         : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool.`,
     evidence: [
@@ -77,15 +82,15 @@ function shareRaftName({ product, poolType }: Pool, own: Side, other: Side): boo
   return other.members.some((member) => names.has(nameOf(member)));
 }
 
-function firstStepOf(kind: "P" | "R" | "W", mustReadRaft: boolean): FirstStep {
-  if (kind === "W") return "removeWanJoins";
+function firstStepOf(kind: "pools" | "raft" | "federation", mustReadRaft: boolean): FirstStep {
+  if (kind === "federation") return "removeWanJoins";
   if (mustReadRaft) return "readRaft";
-  return kind === "R" ? "saveRaft" : "cut";
+  return kind === "raft" ? "saveRaft" : "cut";
 }
 
-function nomadFirstStep(kind: "P" | "R" | "W"): FirstStep {
-  if (kind === "W") return "removeNomadJoins";
-  return kind === "R" ? "saveNomadRaft" : "cut";
+function nomadFirstStep(kind: "pools" | "raft" | "federation"): FirstStep {
+  if (kind === "federation") return "removeNomadJoins";
+  return kind === "raft" ? "saveNomadRaft" : "cut";
 }
 
 /** Whether the two lanes share a Raft, judged by the peers' addresses in the Raft configurations. */
@@ -149,7 +154,7 @@ function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, poolTyp
   const certainty = isThere ? "certain" : "likely";
   return {
     id: `mix/${isFederation ? "W" : "P"}/${[own.lane.name, other.lane.name].sort().join("/")}`,
-    kind: isFederation ? "W" : "P",
+    kind: isFederation ? "federation" : "pools",
     certainty,
     sentence: isThere
       ? msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
@@ -185,7 +190,7 @@ function* inRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Finding> {
   if (own === undefined || other === undefined || first === undefined) return;
   yield {
     id: `mix/R/${[own.lane.name, other.lane.name].sort().join("/")}`,
-    kind: "R",
+    kind: "raft",
     certainty: "certain",
     sentence: msg`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
     evidence: [msg`${log.from}, line ${first.line}: ${first.address}`],

@@ -1,5 +1,5 @@
 /**
- * Kind P by names: one pool has members of several environments. Some pools are meant to, so this is never more than possible.
+ * Kind `pools` by names: one pool has members of several environments. Some pools are meant to, so this is never more than possible.
  * Declared lanes say what is meant, and an observed pool of Serf or Consul has its clock to tell.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -108,7 +108,7 @@ function findingOf(
   const names = [...sides].sort();
   return {
     id: `mix/P/${names.join("/")}`,
-    kind: "P",
+    kind: "pools",
     certainty: "possible",
     sentence: msg`Members of ${listed(names)} are in one pool.`,
     evidence,

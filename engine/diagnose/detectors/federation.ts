@@ -1,4 +1,4 @@
-/** Kind W: federated datacenters of Consul, or regions of Nomad. This is normal unless the user says otherwise. */
+/** Kind `federation`: federated datacenters of Consul, or regions of Nomad. This is normal unless the user says otherwise. */
 import { msg } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
@@ -28,7 +28,7 @@ export function* federation({ pools }: Pools): Generator<Finding> {
       if (datacenter === own || since === undefined || wasThere(members)) continue;
       yield {
         id: `mix/W/${[own, datacenter].sort().join("/")}`,
-        kind: "W",
+        kind: "federation",
         certainty: "possible",
         sentence: msg`${datacenter} was federated with ${own} while the pool was observed. If that was intended, nothing is wrong.`,
         evidence: [msg`${pool.from}: ${namedAll(members)}`],

@@ -1,4 +1,4 @@
-/** Kind P by tags: members of two datacenters in one LAN pool. */
+/** Kind `pools` by tags: members of two datacenters in one LAN pool. */
 import { msg } from "../../base/message.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Certainty, type Finding } from "../verdict/finding.ts";
@@ -20,7 +20,7 @@ export function* foreignDatacenter(pools: Pools): Generator<Finding> {
       if (datacenter === own) continue;
       if (pool.product === "serf" && isRenamed(groups.get(own) ?? [], members)) continue;
       const raft = stateBetween(groups.get(own) ?? [], members, pools.evidence.raft);
-      // `raftPeers` reports a Raft with servers of both: that is kind R.
+      // `raftPeers` reports a Raft with servers of both: that is kind `raft`.
       if (raft === "merged") continue;
       const isSafe = raft === "apart" || isCutSafe([...groups.values()], pools.evidence.raft);
       yield findingOf(pool, own, datacenter, members, isSafe);
@@ -54,7 +54,7 @@ function findingOf(
   const count = members.length;
   return {
     id: `mix/P/${[own, datacenter].sort().join("/")}`,
-    kind: "P",
+    kind: "pools",
     ...sureness(pool, certainty, isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"]),
     sentence:
       present.length === 0

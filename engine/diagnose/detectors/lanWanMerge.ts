@@ -1,4 +1,4 @@
-/** Kind M: a LAN or WAN pool has a server twice, as `node` and as `node.dc`, or a WAN pool has clients. */
+/** Kind `lan-wan`: a LAN or WAN pool has a server twice, as `node` and as `node.dc`, or a WAN pool has clients. */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/names.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
@@ -99,7 +99,7 @@ function strayFinding(pool: Pool, datacenter: string, members: readonly SeenMemb
 function lanNamesInWan(pool: Pool, own: string, datacenter: string, members: readonly SeenMember[]): Finding {
   return {
     id: `mix/H/${[own, datacenter].sort().join("/")}`,
-    kind: "H",
+    kind: "one-sided",
     certainty: "likely",
     sentence: msg`LAN names of ${datacenter} are in the WAN pool of ${own}: a WAN join went to ${datacenter}'s LAN port.`,
     evidence: [msg`${pool.from}: ${namedAll(members)}, which are not called node.${datacenter}`],
@@ -122,7 +122,7 @@ function wanNamesInLan(pool: Pool, own: string, datacenter: string, members: rea
   return { ...finding, step: "readWan" };
 }
 
-/** Makes a finding of kind M, from lists or from logs. */
+/** Makes a finding of kind `lan-wan`, from lists or from logs. */
 function lanWanFinding(
   datacenter: string,
   certainty: Certainty,
@@ -130,7 +130,7 @@ function lanWanFinding(
 ): Finding {
   return {
     id: `mix/M/${datacenter}`,
-    kind: "M",
+    kind: "lan-wan",
     certainty,
     sentence,
     evidence,
@@ -141,7 +141,7 @@ function lanWanFinding(
   };
 }
 
-// Kind M, from logs: names of one pool appear in the other. A name without a dot is a LAN name: WAN names have one.
+// Kind `lan-wan`, from logs: names of one pool appear in the other. A name without a dot is a LAN name: WAN names have one.
 
 /** A member event in a log: whatever happened, the member was in that pool. */
 interface Sighting {
@@ -184,7 +184,7 @@ function bareNameInWan(log: AgentLog): Finding | undefined {
 function onlyBareNames(log: AgentLog, bare: readonly Sighting[], place: Message): Finding {
   return {
     id: `mix/M?/${log.from}`,
-    kind: "M",
+    kind: "lan-wan",
     certainty: "possible",
     sentence: msg`LAN names (${listed(unique(bare))}) are in a WAN pool.`,
     evidence: [place],
@@ -247,7 +247,7 @@ function unique(found: readonly Sighting[]): string[] {
   return [...new Set(found.map(({ name }) => name))];
 }
 
-// Kind M: a client in a WAN pool. Consul admits only servers there, so LAN and WAN pool are connected somewhere.
+// Kind `lan-wan`: a client in a WAN pool. Consul admits only servers there, so LAN and WAN pool are connected somewhere.
 
 export function* clientInWan({ pools }: Pools): Generator<Finding> {
   for (const pool of pools) {
@@ -256,7 +256,7 @@ export function* clientInWan({ pools }: Pools): Generator<Finding> {
     for (const [datacenter, members] of byDatacenter(clients)) {
       yield {
         id: `mix/M/${datacenter}`,
-        kind: "M",
+        kind: "lan-wan",
         certainty: "likely",
         sentence: msg`${members.length}{One client|# clients} of ${datacenter} (${namedAll(members)}) ${members.length}{is|are} in a WAN pool, where only servers belong.`,
         evidence: [msg`${pool.from}: type client in a list with WAN names`],

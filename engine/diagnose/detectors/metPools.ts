@@ -7,6 +7,7 @@ import type { FirstStep } from "../verdict/steps.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 import { stateBetween, type RaftState } from "./raftState.ts";
 import { startQuestion, WAVE_MS } from "./waves.ts";
+import { KIND_LETTERS } from "../../view/publicNames.ts";
 
 export function* metPools({ pools, evidence }: Pools): Generator<Finding> {
   for (const pool of pools.map(withoutOtherPoolType)) {
@@ -53,7 +54,7 @@ function* broughtAlong(pool: Pool, raft: Pools["evidence"]["raft"]): Generator<F
   if (name === undefined || joiners.length === 0 || areOnlyClients(pool, own, came)) return;
   const { kind, step } = kindOf(pool, own, came, stateBetween(own, came, raft));
   yield {
-    id: `mix/${kind}/${name}`,
+    id: `mix/${KIND_LETTERS[kind]}/${name}`,
     kind,
     certainty: "possible",
     sentence: msg`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
@@ -86,7 +87,7 @@ function findingOf(
   // Of some newcomers the side is not known yet: a cut is right only if there is no server among them either.
   const { kind, step } = kindOf(pool, own, [...came, ...either], raft);
   return {
-    id: `mix/${kind}/${name}`,
+    id: `mix/${KIND_LETTERS[kind]}/${name}`,
     kind,
     // Over an API there is only the jump of the clock: agents that crash again and again move it too.
     ...(came.some(({ origin }) => origin === "ahead")
@@ -107,7 +108,7 @@ function findingOf(
         : [
             msg`${namedAll(either)} joined while the pools were merged, so only you know which side that belongs to`,
           ]),
-      ...(kind === "R" && raft !== "merged" ? [RAFT_UNREAD_ON_A_SIDE] : []),
+      ...(kind === "raft" && raft !== "merged" ? [RAFT_UNREAD_ON_A_SIDE] : []),
     ],
     step,
     members: came,
@@ -121,9 +122,9 @@ function kindOf(
   own: readonly SeenMember[],
   others: readonly SeenMember[],
   raft: RaftState,
-): { readonly kind: "P" | "R"; readonly step: FirstStep } {
+): { readonly kind: "pools" | "raft"; readonly step: FirstStep } {
   const hasServers = [own, others].every((side) => side.some(({ agent }) => agent.role === "server"));
-  if (!hasServers || raft === "apart") return { kind: "P", step: "cut" };
-  if (product === "nomad") return { kind: "R", step: "saveNomadRaft" };
-  return { kind: "R", step: raft === "merged" ? "saveRaft" : "readRaft" };
+  if (!hasServers || raft === "apart") return { kind: "pools", step: "cut" };
+  if (product === "nomad") return { kind: "raft", step: "saveNomadRaft" };
+  return { kind: "raft", step: raft === "merged" ? "saveRaft" : "readRaft" };
 }

@@ -1,4 +1,4 @@
-/** Kind H: one side lists the other, but not the reverse. Only the lists of both sides, or a log, can show it. */
+/** Kind `one-sided`: one side lists the other, but not the reverse. Only the lists of both sides, or a log, can show it. */
 import { ENGLISH, listed, msg, textOf, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
@@ -139,7 +139,7 @@ function half(
       .map((names) => textOf(names, ENGLISH))
       .sort()
       .join("/")}`,
-    kind: "H",
+    kind: "one-sided",
     certainty,
     sentence: msg`One-sided merge: the side of ${listers} lists ${unlisting}, but not the reverse.`,
     evidence,
@@ -158,7 +158,7 @@ function half(
 /** Gossip is repeated; a stray packet or a single failed join is not. */
 const TIMES_MIN = 3;
 
-/** Kind H, from one log: an agent that is refused here goes on gossiping, so it must list this one as a member. */
+/** Kind `one-sided`, from one log: an agent that is refused here goes on gossiping, so it must list this one as a member. */
 export function* oneSidedMergesInLogs({ evidence }: Pools): Generator<Finding> {
   for (const log of evidence.logs) yield* [...gossipOfRefused(log), ...foreignGossip(log)];
 }
@@ -217,7 +217,7 @@ function halfFinding(
 ): Finding {
   return {
     id: `mix/H/${log.reporter === "" ? log.from : log.reporter}/${whom}`,
-    kind: "H",
+    kind: "one-sided",
     certainty: rest.evidence.length > 1 ? "likely" : "possible",
     ...rest,
     step: "correctSetting",

@@ -1,4 +1,4 @@
-/** Kind B: a Consul or Nomad pool has members that are agents of another product. */
+/** Kind `bridge`: a Consul or Nomad pool has members that are agents of another product. */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import { firstSeen, type Finding } from "../verdict/finding.ts";
@@ -37,7 +37,7 @@ function findingOf(pool: Pool, strangers: readonly SeenMember[]): Finding {
 
   return {
     id: `mix/B/${datacenters.sort().join("/")}`,
-    kind: "B",
+    kind: "bridge",
     ...sureness(pool, "certain", []),
     sentence: isBridge ? bridgeSentence(strangers, datacenters) : strangersSentence(pool, strangers),
     evidence: [

@@ -197,7 +197,7 @@ function findingOf(log: AgentLog, wave: LogWave, raft: readonly RaftConfiguratio
     : RAFT_UNREAD;
   return {
     id: isSerf ? `mix/P/${subnets.join("/")}` : `mix/R/${log.from}`,
-    kind: isSerf ? "P" : "R",
+    kind: isSerf ? "pools" : "raft",
     certainty: isSerf && join === undefined ? "possible" : "likely",
     sentence: msg`${strangers.length} members of ${listed(subnets)} joined a pool of ${before} at once: two pools merged.`,
     evidence: [

@@ -1,5 +1,5 @@
 /**
- * Kind R, from an agent's log: Raft accepts peers that have a history of their own, a leader has to follow another one,
+ * Kind `raft`, from an agent's log: Raft accepts peers that have a history of their own, a leader has to follow another one,
  * or the quorum is lost while several members fail.
  */
 import { listed, msg } from "../../base/message.ts";
@@ -67,7 +67,7 @@ function bootstrapConflict(log: AgentLog): Finding | undefined {
   return {
     ...raftFinding(log, "likely", first),
     id: `mix/P/bootstrap/${[first.node, first.other].sort().join("/")}`,
-    kind: "P",
+    kind: "pools",
     sentence: msg`${first.node} and ${first.other} each elected themselves and are in one pool. Raft keeps them separate for now.`,
     evidence: [msg`${log.from}, line ${first.line}: two nodes are in bootstrap mode`, RAFT_UNREAD],
     step: log.product === "nomad" ? "saveNomadRaft" : "readRaft",
@@ -162,7 +162,7 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Finding> {
     yield {
       ...raftFinding(one.log, "likely", met),
       id: `mix/P/bootstrap/${[one.name, met.name].sort().join("/")}`,
-      kind: "P",
+      kind: "pools",
       sentence: msg`${one.name} and ${met.name} each elected themselves and are in one pool: two Raft clusters.`,
       evidence: [
         msg`${one.log.from}, line ${one.won.line}: ${one.name} was elected by its own vote`,
@@ -243,7 +243,7 @@ function raftFinding(
 ): Omit<Finding, "sentence" | "evidence" | "step"> {
   return {
     id: `mix/R/${from}`,
-    kind: "R",
+    kind: "raft",
     certainty,
     checks: [product === "nomad" ? "nomadRaftBothSides" : "raftBothSides", "lanes"],
     members: [],

@@ -1,4 +1,4 @@
-/** Kind R, by Raft's peers: one configuration names servers of two datacenters, two regions, or two declared lanes. */
+/** Kind `raft`, by Raft's peers: one configuration names servers of two datacenters, two regions, or two declared lanes. */
 import { parseIp } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
@@ -56,7 +56,7 @@ function* findingsOf({ from, peers }: RaftConfiguration, parts: readonly Part[])
   for (const { name, servers, members } of others) {
     yield {
       id: `mix/R/${[own.name, name].sort().join("/")}`,
-      kind: "R",
+      kind: "raft",
       certainty: "certain",
       sentence: msg`One Raft cluster has servers of ${own.name} and of ${name}.`,
       evidence: [msg`${from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
@@ -76,7 +76,7 @@ export function* namedInRaft({ pools, lanes, evidence }: Pools): Generator<Findi
     const words = named.sets.map(({ word }) => word);
     yield {
       id: `mix/R/${[...words].sort().join("/")}`,
-      kind: "R",
+      kind: "raft",
       certainty: named.areEnvironments ? "likely" : "possible",
       sentence: msg`One Raft cluster has servers of ${listed(words)}, by name. Each may be a whole set.`,
       evidence: named.sets.map(({ servers }) => msg`${from}: ${listed(servers.map(({ name }) => name))}`),

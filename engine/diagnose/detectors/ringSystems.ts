@@ -68,7 +68,7 @@ function twoProducts(pool: Pool): Finding[] {
     const isAllKnown = pool.present.every((member) => systemOf(member) !== "");
     return {
       id: mergeId([own, other]),
-      kind: "P",
+      kind: "pools",
       ...sureness(pool, isProven ? "certain" : "likely", ["lanes"]),
       sentence: productsSentence(members.length, capital(other), capital(own), { isProven, isAllKnown }),
       evidence: [msg`${pool.from}: ${namedAll(members)}`, ...proofs],
@@ -100,7 +100,7 @@ function* twoClusters(pool: Pool): Generator<Finding> {
   if (met !== undefined && met.own.length > 0) {
     yield {
       id: "mix/P/",
-      kind: "P",
+      kind: "pools",
       certainty: "likely",
       sentence: isAlertmanager(pool.members)
         ? msg`${met.came.length}{One member|# members} of another Alertmanager cluster joined this pool of ${met.own.length}: two pools merged.`
@@ -122,7 +122,7 @@ function* twoClusters(pool: Pool): Generator<Finding> {
   const members = twins.flatMap(([, same]) => same);
   yield {
     id: "mix/P/",
-    kind: "P",
+    kind: "pools",
     certainty: "possible",
     sentence: msg`${listed(twins.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
     evidence: [msg`${pool.from}: ${namedAll(members)}`],
@@ -143,7 +143,7 @@ function* morePeers(pools: readonly Pool[], { counts }: Evidence): Generator<Fin
   if (most === undefined || pool === undefined) return;
   yield {
     id: "mix/P/",
-    kind: "P",
+    kind: "pools",
     certainty: "possible",
     sentence: msg`This Alertmanager has ${pool.present.length} peers, more than the text shows to be running or configured.`,
     evidence: [
@@ -232,7 +232,7 @@ function joinFinding(sides: readonly string[], sentence: Message, starts: readon
   const hasNames = starts.some(({ join }) => join.addresses.some((address) => seedIp(address) === ""));
   return {
     id: mergeId(sides),
-    kind: "P",
+    kind: "pools",
     // A name may stand for many members, so the count doesn't show that each address was reached.
     certainty: hasNames ? "possible" : "likely",
     sentence,
@@ -260,7 +260,7 @@ function* namedInLogs({ logs }: Evidence): Generator<Finding> {
     if (last.size < 2 || writers.size > 1) continue;
     yield {
       id: mergeId([...last.keys()]),
-      kind: "P",
+      kind: "pools",
       certainty: "possible",
       sentence: msg`This log names members of ${listed([...last.keys()].sort().map(capital))}. If one member wrote it, they were in one pool.`,
       evidence: [...last.values()].map(({ line, member }) => msg`${from}, line ${line}: ${member}`),
@@ -280,7 +280,7 @@ function* amongAlertmanagers({ from, facts }: AgentLog): Generator<Finding> {
     if (system === ALERTMANAGER) continue;
     yield {
       id: mergeId([ALERTMANAGER, system]),
-      kind: "P",
+      kind: "pools",
       certainty: "likely",
       sentence: msg`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
       evidence: [msg`${from}, line ${own[0]?.line ?? 0}: ${listed(own.map(({ name }) => name))}`],
@@ -307,7 +307,7 @@ function* twoProductsKeys(
   if (systems.length < 2 || (!isLive && !named.has("") && systems.some((each) => named.has(each)))) return;
   yield {
     id: mergeId(systems),
-    kind: "P",
+    kind: "pools",
     certainty: isLive ? "likely" : "possible",
     sentence: isLive
       ? msg`${listed(systems.map(capital))} both have rings in this pool.`
@@ -359,7 +359,7 @@ function* otherSystem({ from, facts }: AgentLog): Generator<Finding> {
     const { name, certainty, sentence } = sign;
     yield {
       id: `mix/P/${name}`,
-      kind: "P",
+      kind: "pools",
       certainty,
       sentence,
       evidence: [msg`${from}, line ${fact.line}: the agent warns of it`],
@@ -437,7 +437,7 @@ export function forRings(
   const isRestart = isAlertmanager(pool.members) || hosts.size < members.length;
   if (kind === "deadNameReturns" || (kind === "sharedAddress" && isRestart)) return undefined;
   // Instances aren't members: they have other names and ports, and each ring has only some.
-  const isCompared = kind === "H" || kind === "nameConflict" || kind === "sharedAddress";
+  const isCompared = kind === "one-sided" || kind === "nameConflict" || kind === "sharedAddress";
   if (isCompared && rings.some(({ ring }) => ring === "instances")) return undefined;
   const steps: Partial<Record<FirstStep, FirstStep>> = {
     cut: labelStep(pool),

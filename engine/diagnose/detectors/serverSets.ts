@@ -1,6 +1,6 @@
 /**
- * Two server sets in one datacenter, or in one region of Nomad. It is kind R if both are in one Raft, else kind P. Only
- * Raft configurations show which one it is; without them, kind R is not excluded.
+ * Two server sets in one datacenter, or in one region of Nomad. It is kind `raft` if both are in one Raft, else kind `pools`. Only
+ * Raft configurations show which one it is; without them, kind `raft` is not excluded.
  */
 import { joinMessages, listed, msg, type Sentence, type Message } from "../../base/message.ts";
 import { isPresent, type SeenMember, type RaftConfiguration } from "../evidence/evidence.ts";
@@ -312,7 +312,7 @@ function findingOf(
   const [question = "lanes"] = startQuestion(pool.product, arrived);
   return {
     id: `mix/${isApart ? "P" : "R"}/${name}`,
-    kind: isApart ? "P" : "R",
+    kind: isApart ? "pools" : "raft",
     ...sureness(pool, certainty, isOpen ? [readRaft, question] : [question]),
     sentence: joinMessages([sets, STATE_WORDS[state]]),
     evidence: [

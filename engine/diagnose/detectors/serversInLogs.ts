@@ -1,6 +1,6 @@
 /**
- * From logs: servers of two datacenters in one LAN pool (kind P), servers named for two environments in one datacenter (kind R),
- * or a member that is no Consul agent (kind B).
+ * From logs: servers of two datacenters in one LAN pool (kind `pools`), servers named for two environments in one datacenter (kind `raft`),
+ * or a member that is no Consul agent (kind `bridge`).
  */
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
@@ -30,7 +30,7 @@ function* foreignServers(from: string, facts: readonly LogFact[]): Generator<Fin
   const [first] = seen.filter(({ datacenter }) => datacenter !== seen[0]?.datacenter);
   yield {
     id: `mix/P/${datacenters.join("/")}`,
-    kind: "P",
+    kind: "pools",
     certainty: "likely",
     sentence: msg`Servers of ${listed(datacenters)} are in one LAN pool.`,
     evidence: [
@@ -86,7 +86,7 @@ function* unlikeNames(log: AgentLog): Generator<Finding> {
   );
   yield {
     id: `mix/R/${place}`,
-    kind: "R",
+    kind: "raft",
     certainty: named.areEnvironments ? "likely" : "possible",
     sentence: isNomad
       ? msg`Two server sets are in region ${place} of one Nomad pool.`
@@ -119,7 +119,7 @@ function* setCame(log: AgentLog): Generator<Finding> {
   if (!isLed || servers.size < 3 || servers.size === names.size) return;
   yield {
     id: `mix/R/${from}`,
-    kind: "R",
+    kind: "raft",
     certainty: "likely",
     sentence: msg`${servers.size} servers and their clients joined a pool that had a leader, all at once: two pools merged.`,
     evidence: [
@@ -144,7 +144,7 @@ function* unplaced(from: string, facts: readonly LogFact[]): Generator<Finding> 
     if (["consul", "node", "observer"].includes(fact.role)) continue;
     yield {
       id: `mix/B/${fact.name}`,
-      kind: "B",
+      kind: "bridge",
       certainty: "certain",
       sentence: msg`${fact.name} (${fact.ip}) in this Consul pool isn't a Consul agent.`,
       evidence: [
@@ -170,7 +170,7 @@ function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> 
       yield {
         ...known,
         id: `mix/P/${from}/${fact.datacenter}`,
-        kind: "P",
+        kind: "pools",
         sentence: msg`${fact.server}, a server of ${fact.datacenter}, is in the LAN pool of another datacenter.`,
         checks: ["membersBothSides"],
         step: "readRaft",
@@ -179,7 +179,7 @@ function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> 
       yield {
         ...known,
         id: `mix/M/${from}`,
-        kind: "M",
+        kind: "lan-wan",
         sentence: msg`${fact.member} isn't a server, but is in a WAN pool, where only servers belong.`,
         checks: ["membersDetailed"],
         step: "readWan",
@@ -188,7 +188,7 @@ function* warnedOf(from: string, facts: readonly LogFact[]): Generator<Finding> 
       yield {
         ...known,
         id: `mix/B/${fact.member}`,
-        kind: "B",
+        kind: "bridge",
         sentence: msg`${fact.member} in this Nomad pool isn't a Nomad server.`,
         checks: ["nomadBothSides"],
         step: "stopBridge",

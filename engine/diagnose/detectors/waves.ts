@@ -79,7 +79,7 @@ export function largestWave(
   return { newcomers: best, earlier, isElsewhere: best.every(({ ip }) => !subnets.has(subnetOf(ip))) };
 }
 
-// Kind P in pools without tags: many members of another network appeared at once in a pool that was already known.
+// Kind `pools` in pools without tags: many members of another network appeared at once in a pool that was already known.
 
 /** Fewer newcomers than this share of the pool are normal growth. */
 const WAVE_SHARE_MIN = 0.25;
@@ -106,7 +106,7 @@ function* inPool(pool: Pool): Generator<Finding> {
   const subnets = [...new Set(newcomers.map(({ ip }) => subnetOf(ip)))];
   yield {
     id: `mix/P/${subnets.sort().join("/")}`,
-    kind: "P",
+    kind: "pools",
     certainty: "possible",
     sentence: msg`${newcomers.length} members of ${listed(subnets)} joined the pool at once. Two pools may have merged.`,
     evidence: [

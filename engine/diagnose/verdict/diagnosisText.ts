@@ -52,12 +52,12 @@ const MARKDOWN: Marks = {
 
 /** Headline of each kind. */
 const KIND_WORDS: Readonly<Record<Finding["kind"], Sentence>> = {
-  P: msg`Merged pools`,
-  R: msg`Merged pools, with Raft merged or at risk`,
-  W: msg`Federation`,
-  M: msg`LAN and WAN pools merged`,
-  H: msg`One-sided merge`,
-  B: msg`A member that doesn't belong here`,
+  pools: msg`Merged pools`,
+  raft: msg`Merged pools, with Raft merged or at risk`,
+  federation: msg`Federation`,
+  "lan-wan": msg`LAN and WAN pools merged`,
+  "one-sided": msg`One-sided merge`,
+  bridge: msg`A member that doesn't belong here`,
   nameConflict: msg`One name, two agents`,
   deadNameReturns: msg`A removed name comes back`,
   splitRaft: msg`One cluster, several Raft clusters`,
@@ -72,7 +72,7 @@ export function findingTitle({
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.P };
+  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.pools };
   return msg`${words[kind] ?? kind} (${CERTAINTY_WORDS[certainty]}): ${sentence}`;
 }
 

@@ -99,7 +99,7 @@ function harmless(finding: Finding): Finding {
 
 /** Where one Raft is seen to hold both sides, no other finding beside it begins with a cut. */
 function withoutCuts(findings: readonly Finding[]): Finding[] {
-  const merged = findings.find(({ kind, certainty }) => kind === "R" && certainty !== "possible");
+  const merged = findings.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
   return findings.map((finding) =>
     merged !== undefined && finding.step === "cut" ? { ...finding, step: merged.step } : finding,
   );
@@ -107,21 +107,23 @@ function withoutCuts(findings: readonly Finding[]): Finding[] {
 
 /**
  * Removes findings that a more certain one explains: stray names and possible half-mixes if the mingle itself is seen,
- * and uncertain findings of kind P, R or M if there is a certain one. Kind P never hides kind R.
+ * and uncertain findings of kind `pools`, R or M if there is a certain one. Kind `pools` never hides kind `raft`.
  */
 function withoutShadows(findings: readonly Finding[]): Finding[] {
   const isMixed = findings.some(isMerge);
-  const isLanWanMerged = findings.some(({ kind, certainty }) => kind === "M" && certainty !== "possible");
-  const isOneRaft = findings.some(({ kind, certainty }) => kind === "R" && certainty !== "possible");
+  const isLanWanMerged = findings.some(
+    ({ kind, certainty }) => kind === "lan-wan" && certainty !== "possible",
+  );
+  const isOneRaft = findings.some(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
   const certain = new Set(findings.flatMap(({ kind, certainty }) => (certainty === "certain" ? [kind] : [])));
   return findings.filter(({ kind, certainty, id }) => {
     if (isMixed && (kind === "foreignJoin" || kind === "raftStranger")) return false;
     if (certainty === "certain") return true;
     if (isLanWanMerged && id.startsWith("mix/M?/")) return false;
-    if ((isLanWanMerged || isOneRaft) && kind === "H" && certainty === "possible") return false;
-    if (isOneRaft && kind === "R" && certainty === "possible") return false;
-    if (kind === "P") return !certain.has("P") && !certain.has("R");
-    return !((kind === "R" || kind === "M") && certain.has(kind));
+    if ((isLanWanMerged || isOneRaft) && kind === "one-sided" && certainty === "possible") return false;
+    if (isOneRaft && kind === "raft" && certainty === "possible") return false;
+    if (kind === "pools") return !certain.has("pools") && !certain.has("raft");
+    return !((kind === "raft" || kind === "lan-wan") && certain.has(kind));
   });
 }
 

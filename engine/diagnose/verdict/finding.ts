@@ -1,7 +1,7 @@
 /** What a detection returns: a sentence, how certain it is and why, and the first safe step. */
 import type { Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
-import { MERGE_KINDS, type MergeKind } from "../../view/view.ts";
+import { MERGE_KINDS } from "../../view/view.ts";
 import type { Confirmation, FirstStep } from "./steps.ts";
 
 export { isMerge, type MergeKind } from "../../view/view.ts";
@@ -21,16 +21,6 @@ export const FINDING_KINDS = [
   /** An unhealthy instance that a ring still sends requests to. */
   "strayInstance",
 ] as const;
-
-/** As people type them. JSON, metrics and stored runbooks have the letters. */
-export const KIND_NAMES: Readonly<Record<MergeKind, string>> = {
-  P: "pools",
-  R: "raft",
-  W: "federation",
-  M: "lan-wan",
-  H: "one-sided",
-  B: "bridge",
-};
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;

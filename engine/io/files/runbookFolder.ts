@@ -15,6 +15,7 @@ import {
   type Journal,
 } from "../../remediate/runbook/journal.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
+import { KIND_LETTERS } from "../../view/publicNames.ts";
 
 export const JOURNAL_FILE = "journal.json";
 export const DOCUMENT_FILE = "runbook.md";
@@ -68,7 +69,7 @@ const member = v.object({
 const runbookCase = v.object({
   // It becomes part of a file's name.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
-  kind: v.picklist(["P", "R", "W", "M", "H", "B"]),
+  kind: v.picklist(Object.values(KIND_LETTERS)),
   certainty: v.picklist(["certain", "likely", "possible"]),
   pool: v.string(),
   poolKind: v.picklist(POOL_KINDS),

@@ -198,7 +198,7 @@ export function wholenessUnknown(url: string, count: number): PoolProblem {
 }
 
 /**
- * Without Raft's peers a mix of kind R cannot be excluded. Any token may read `leader`; it is "" if there is none. `advice`
+ * Without Raft's peers a mix of kind `raft` cannot be excluded. Any token may read `leader`; it is "" if there is none. `advice`
  * is for a question that was not refused. Source: nomad operator_endpoint.go, RaftGetConfiguration: management only.
  */
 export function raftUnknown(

@@ -9,6 +9,7 @@ import { EVENT_KINDS } from "../../view/event.ts";
 import { MEMBER_STATES, memberRow, stateOf, type FindingRow, type PoolView } from "../../view/view.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
 
 /** One pool at one moment. */
 export interface PoolReading {
@@ -287,14 +288,17 @@ function findingCounts({ labels, view }: Seen): Sample[] {
   for (const { kind, certainty } of view.findings) {
     const key = `${kind} ${certainty}`;
     if (counts.size >= FINDINGS_MAX && !counts.has(key)) continue;
-    counts.set(key, gauge({ ...labels, kind, certainty }, (counts.get(key)?.value ?? 0) + 1));
+    counts.set(
+      key,
+      gauge({ ...labels, kind: toPublicKind(kind), certainty }, (counts.get(key)?.value ?? 0) + 1),
+    );
   }
   return [...counts.values()];
 }
 
-/** Kind W, while only possible, does not count: most federations are intended, and endless alerts are turned off. */
+/** Kind `federation`, while only possible, does not count: most federations are intended, and endless alerts are turned off. */
 function isAccident(finding: FindingRow): boolean {
-  return isMerge(finding) && !(finding.kind === "W" && finding.certainty === "possible");
+  return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
 }
 
 function crossing({ edges }: PoolView): number {

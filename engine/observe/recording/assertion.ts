@@ -9,6 +9,7 @@ import { CERTAINTIES, FINDING_KINDS } from "../../diagnose/verdict/finding.ts";
 import { parseFilter } from "../../view/filter.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
 import type { PoolView } from "../../view/view.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
 
 const OPERATORS = {
   "=": (a: number, b: number): boolean => a === b,
@@ -76,7 +77,8 @@ export function parseAssertion(text: string): Result<Assertion, string> {
     ok(new Assertion(text.trim(), when as When, count, (event) => kind === "" || event.kind === kind, holds));
   if (word === "events" || word === "findings") {
     // A misspelt kind would count nothing, and then "= 0" would always hold.
-    const kinds: readonly string[] = word === "events" ? EVENT_KINDS : [...FINDING_KINDS, ...CERTAINTIES];
+    const kinds: readonly string[] =
+      word === "events" ? EVENT_KINDS : [...FINDING_KINDS.map(toPublicKind), ...CERTAINTIES];
     if (rest.length > 0 || (kind !== "" && !kinds.includes(kind)))
       return fail(
         `"${[kind, ...rest].join(" ")}" isn't a kind of ${word}; choose one of ${kinds.join(", ")}`,
@@ -86,7 +88,8 @@ export function parseAssertion(text: string): Result<Assertion, string> {
   if (word === "findings")
     return made(
       ({ findings }) =>
-        findings.filter((each) => kind === "" || each.kind === kind || each.certainty === kind).length,
+        findings.filter((each) => kind === "" || toPublicKind(each.kind) === kind || each.certainty === kind)
+          .length,
     );
   const filter = parseFilter(what);
   const [problem] = filter.problems;

@@ -4,7 +4,7 @@ import { t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import { NO_TRAFFIC, type PoolInfo, type PoolView, type Reporter } from "../../view/view.ts";
+import { type FindingRow, NO_TRAFFIC, type PoolInfo, type PoolView, type Reporter } from "../../view/view.ts";
 import {
   savedName,
   type DeltaLine,
@@ -13,7 +13,7 @@ import {
   type LineReporter,
   type ViewLine,
 } from "./line.ts";
-import { fromPublicFields } from "../../view/publicNames.ts";
+import { fromPublicKind, fromPublicFields } from "../../view/publicNames.ts";
 
 /** Remembers how many texts, tag sets and members there are so far, because later lines refer to them. */
 export class LineDecoder {
@@ -58,7 +58,7 @@ export class LineDecoder {
       reporters: this.reporters(reporters ?? []),
       accusations: line.accusations ?? [],
       edges: line.edges?.map(fromPublicFields) ?? [],
-      findings: line.findings ?? [],
+      findings: line.findings?.map(decodeFinding) ?? [],
       problems: line.problems ?? [],
       traffic: line.traffic ?? NO_TRAFFIC,
       ...(raft === undefined ? {} : { raft: raft.map(fromPublicFields) }),
@@ -75,6 +75,7 @@ export class LineDecoder {
       vantages: reporters,
       info,
       edges,
+      findings,
       raft,
       ...lists
     } = line;
@@ -94,6 +95,7 @@ export class LineDecoder {
         ...lists,
         edges: edges?.map(fromPublicFields),
         raft: raft?.map(fromPublicFields),
+        findings: findings?.map(decodeFinding),
         kind: undefined,
         sentences: undefined,
       }),
@@ -173,6 +175,10 @@ const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(
 
 function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
   return { ...fromPublicFields(rest), encrypted };
+}
+
+function decodeFinding(finding: FindingRow): FindingRow {
+  return { ...finding, kind: fromPublicKind(finding.kind) };
 }
 
 function memberColumns(saved: LineColumns, rows: number, atMs: number): MemberColumns {

@@ -3,7 +3,7 @@ import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { PoolView, Reporter } from "../../view/view.ts";
+import type { FindingRow, PoolView, Reporter } from "../../view/view.ts";
 import {
   RECORDING_VERSION,
   savedName,
@@ -17,7 +17,7 @@ import {
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
 import { timeOf, withWords, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
-import { toPublicFields } from "../../view/publicNames.ts";
+import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
 
 export interface WriterOptions {
   /** The program that writes, such as "lanekeeper 0.1.0". */
@@ -124,6 +124,7 @@ export class LineEncoder {
       revision: undefined,
       info: toPublicFields(rest.info),
       edges: rest.edges.map(toPublicFields),
+      findings: rest.findings.map(encodeFinding),
       raft: rest.raft?.map(toPublicFields),
       coordinates: [...coordinates],
     });
@@ -152,6 +153,7 @@ export class LineEncoder {
         revision: undefined,
         info: rest.info && toPublicFields(rest.info),
         edges: rest.edges?.map(toPublicFields),
+        findings: rest.findings?.map(encodeFinding),
         raft: rest.raft?.map(toPublicFields),
       }),
       ...(reporters === undefined ? {} : { vantages: this.reporters(reporters) }),
@@ -168,6 +170,10 @@ export class LineEncoder {
     this.answers = new Map(reporters.map(({ address, states }) => [address, states]));
     return lines;
   }
+}
+
+function encodeFinding(finding: FindingRow): FindingRow {
+  return { ...finding, kind: toPublicKind(finding.kind) };
 }
 
 function eventLine({ kind, atMs, member, by, incarnation, detail, fault, sequel }: PoolEvent): EventLine {

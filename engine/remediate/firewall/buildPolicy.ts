@@ -1,5 +1,5 @@
 /**
- * Decides who must no longer hear whom, on which ports and why, independent of any dialect. The hosts of each side drop,
+ * Decides who must no longer hear whom, on which ports and why, independent of any format. The hosts of each side drop,
  * on receipt, what the other side's addresses send to their gossip ports. All other traffic stays: SSH, other ports, the
  * WAN edges of a LAN pool. Only if whole addresses were chosen, it is cut between the two sides too.
  */

@@ -1,4 +1,4 @@
-/** A dialect turns a policy into files that somebody else applies. Nothing is ever run from here. */
+/** A format turns a policy into files that somebody else applies. Nothing is ever run from here. */
 import type { Message } from "../../base/message.ts";
 import type { Policy } from "./policy.ts";
 
@@ -29,11 +29,11 @@ export interface FirewallFormat {
   readonly group: "Host" | "Router" | "Cloud" | "Kubernetes" | "Agent configuration";
   /** It renders a script with a rollback timer, and an undo script. If not, the header says how to undo it. */
   readonly isScript: boolean;
-  /** Our tests apply it to real clusters, exactly as generated. The header of any other dialect says that nobody did. */
+  /** Our tests apply it to real clusters, exactly as generated. The header of any other format says that nobody did. */
   readonly isMeasured: boolean;
   /** Whether it can drop some addresses and let all others pass. If not, it renders the nearest thing that it can do. */
   readonly canDeny: boolean;
-  /** What it can and can't do, in one line, for people who choose a dialect. */
+  /** What it can and can't do, in one line, for people who choose a format. */
   readonly card: Message;
   /** The first file is the one to show. */
   render(policy: Policy): readonly RuleFile[];

@@ -73,7 +73,7 @@ export interface Packet {
 }
 
 /**
- * Whether a policy drops a packet. Tests compare every dialect with it, and rehearsals use it as the firewall.
+ * Whether a policy drops a packet. Tests compare every format with it, and rehearsals use it as the firewall.
  * The statement that drops the packet; undefined when it passes.
  */
 export function droppedBy(
@@ -89,7 +89,7 @@ export function droppedBy(
   );
 }
 
-// All that a side closes, in one: for dialects that list ports only once. Its statements all name the same addresses.
+// All that a side closes, in one: for formats that list ports only once. Its statements all name the same addresses.
 
 export interface ClosedPorts {
   /** Sorted. */

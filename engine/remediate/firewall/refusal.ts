@@ -56,7 +56,7 @@ export function namesText(members: readonly RosterMember[], shown = 5): Message 
   return series(names, shown);
 }
 
-/** Kind M: a server is in one pool twice, as `name` and as `name.dc`. A cut would remove healthy Raft peers. */
+/** Kind `lan-wan`: a server is in one pool twice, as `name` and as `name.dc`. A cut would remove healthy Raft peers. */
 export function mingled({ members, kind }: Roster): PolicyRefusal | undefined {
   if (kind !== "consul") return undefined;
   const places = new Set(members.map(({ ip, name }) => `${ip} ${name}`));
@@ -259,7 +259,7 @@ function raftHoldsBoth(
   };
 }
 
-/** Kind R: with foreign voters in Raft, a cut of the RPC port takes the quorum from both sides. */
+/** Kind `raft`: with foreign voters in Raft, a cut of the RPC port takes the quorum from both sides. */
 function raftMerged(
   roster: Roster,
   split: Split,

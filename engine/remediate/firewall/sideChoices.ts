@@ -17,7 +17,7 @@ export function sideChoices(roster: Roster): SideChoice[] {
 }
 
 /** Kinds of merge in which two pools, each with members of its own, became one. */
-const TWO_POOLS: readonly string[] = ["P", "R"];
+const TWO_POOLS: readonly string[] = ["pools", "raft"];
 
 /** The sides of the pool's merge. Without a finding, two groups that could each be a cluster, if there are such. */
 export function likelySides(view: PoolView): SideChoice | undefined {
@@ -25,7 +25,7 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   const merge = merges.find(({ kind }) => TWO_POOLS.includes(kind));
   const roster = rosterOfView(view);
   // Datacenters and regions are meant to share a WAN pool.
-  if (merge === undefined && (merges.length > 0 || roster.plane === "wan")) return undefined;
+  if (merge === undefined && (merges.length > 0 || roster.poolType === "wan")) return undefined;
   const named = new Set(merge?.members);
   const pairs = sidePairs(roster.members, roster.raft).filter(({ by }) => by[0] !== "version");
   const pair = sidesOfMerge(pairs, ({ id }) => named.has(id));

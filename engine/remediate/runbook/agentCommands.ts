@@ -252,9 +252,9 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
   };
 }
 
-/** Kind M has one side only. */
+/** Kind `lan-wan` has one side only. */
 function sidesOf({ kind }: RunbookCase): SideKey[] {
-  return kind === "M" ? ["a"] : ["a", "b"];
+  return kind === "lan-wan" ? ["a"] : ["a", "b"];
 }
 
 /** Each machine once: in a mingle a server is in the list twice. */

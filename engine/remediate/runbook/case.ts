@@ -1,4 +1,4 @@
-/** One mix that is being taken apart: its kind, the side of each member, and the dialect of the rules. Plain JSON. */
+/** One mix that is being taken apart: its kind, the side of each member, and the format of the rules. Plain JSON. */
 import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
@@ -15,7 +15,7 @@ import {
   unreadRows,
 } from "../firewall/refusal.ts";
 import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
-import { KIND_NAMES, type Certainty, type MergeKind } from "../../diagnose/verdict/finding.ts";
+import { type Certainty, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 
@@ -33,7 +33,7 @@ export interface RunbookCase {
   readonly pool: string;
   readonly poolKind: PoolKind;
   readonly poolType: PoolType;
-  /** Printable. For kind M all members are on side `a`. */
+  /** Printable. For kind `lan-wan` all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
   readonly firewallFormat: FirewallFormatId;
@@ -59,23 +59,23 @@ export interface CaseOptions {
 }
 
 /** Kinds that forbid a cut come before those that allow it. */
-const KINDS: readonly MergeKind[] = ["M", "R", "W", "B", "H", "P"];
+const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", "one-sided", "pools"];
 
-/** The error is a sentence with the reason and advice. A mingled roster is always kind M, whatever was chosen. */
+/** The error is a sentence with the reason and advice. A mingled roster is always kind `lan-wan`, whatever was chosen. */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
   const isLanWanMerged = mingled(roster) !== undefined;
   const refused = refusedKind(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
-  const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "M";
+  const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "lan-wan";
   const told = isLanWanMerged
-    ? { kind: "M" as const, certainty: "certain" as const }
+    ? { kind: "lan-wan" as const, certainty: "certain" as const }
     : isShared
-      ? { kind: "R" as const, certainty: "certain" as const }
+      ? { kind: "raft" as const, certainty: "certain" as const }
       : kindOf(roster, split, options);
   const unread = unreadRows(roster);
   if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
-  if (told.kind !== "M") {
+  if (told.kind !== "lan-wan") {
     const undecided = [...split.unassigned, ...split.contested];
     if (undecided.length > 0)
       return fail(
@@ -99,10 +99,11 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
 }
 
 /** Why no runbook of that kind is opened: it would cut through a Raft that was seen to hold servers of both sides. */
-export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "R"): string | undefined {
+export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
-  if (shared === undefined || kind === "R" || kind === "M" || mingled(roster) !== undefined) return undefined;
-  return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${KIND_NAMES[kind]}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
+  if (shared === undefined || kind === "raft" || kind === "lan-wan" || mingled(roster) !== undefined)
+    return undefined;
+  return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
 }
 
 /** The roster of a case, for the modules that generate commands. */
@@ -135,7 +136,7 @@ export interface SizedSide {
   readonly count: number;
 }
 
-/** Kind M: ids of WAN names whose server is in the case under its LAN name too. They are no agents of their own. */
+/** Kind `lan-wan`: ids of WAN names whose server is in the case under its LAN name too. They are no agents of their own. */
 export function secondNames(runbookCase: RunbookCase): ReadonlySet<number> {
   return new Set(mingled(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
@@ -161,7 +162,7 @@ function kindOf(
   { findings, kind }: CaseOptions,
 ): { readonly kind: MergeKind; readonly certainty: Certainty } {
   // Rings merge in one way only.
-  if (roster.kind === "ring") return { kind: "P", certainty: "certain" };
+  if (roster.kind === "ring") return { kind: "pools", certainty: "certain" };
   if (kind !== undefined) {
     const found = findings.find((finding) => finding.kind === kind);
     return { kind, certainty: found?.certainty ?? "possible" };
@@ -172,7 +173,7 @@ function kindOf(
     );
     if (found !== undefined) return { kind: found, certainty };
   }
-  return { kind: isFederation(roster, split) ? "W" : "P", certainty: "possible" };
+  return { kind: isFederation(roster, split) ? "federation" : "pools", certainty: "possible" };
 }
 
 /** A pool knows each name once, so all lines of a name on one side are one agent. Where it is alive is its address. */
@@ -181,7 +182,7 @@ function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[
   for (const side of ["a", "b", "apart"] as const) for (const { id } of split[side]) sides.set(id, side);
   const agents = new Map<string, CaseMember>();
   for (const member of roster.members) {
-    const side = kind === "M" ? "a" : (sides.get(member.id) ?? "apart");
+    const side = kind === "lan-wan" ? "a" : (sides.get(member.id) ?? "apart");
     const key = `${side} ${member.name}`;
     const known = agents.get(key);
     const line = { ...member, id: known?.id ?? agents.size, side };

@@ -228,7 +228,7 @@ function whereText(context: Context, { on, members }: ForceLeave, readings: read
   );
 }
 
-// Kind R: peers.json for the site that lost its quorum, from the Raft ids that were read before anything was changed.
+// Kind `raft`: peers.json for the site that lost its quorum, from the Raft ids that were read before anything was changed.
 // Source: test/netns/consulRaftRunbook recovers real servers with it.
 
 /** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */

@@ -4,7 +4,14 @@ import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
 import type { IsolationRow } from "./observation.ts";
 import { waitText } from "./windows.ts";
-import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../view/publicNames.ts";
+import {
+  fromPublicKind,
+  KIND_LETTERS,
+  type KindLetter,
+  fromPublicFields,
+  toPublicFields,
+  type WithPublicFields,
+} from "../../view/publicNames.ts";
 
 export const JOURNAL_VERSION = 1;
 
@@ -96,9 +103,9 @@ export interface Journal {
   readonly presentSinceMs?: number | undefined;
   /** When the commands that lift the rules were shown: from then on, the rules may be gone. */
   readonly liftedAtMs?: number | undefined;
-  /** Kind R: the side that keeps its Raft. */
+  /** Kind `raft`: the side that keeps its Raft. */
   readonly survivor?: SideKey | undefined;
-  /** Kind R: the Raft id of each server, by member id, as read before anything was changed. */
+  /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
   /** Rings: the names that members had after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
@@ -223,12 +230,14 @@ export function withFile(journal: Journal, file: string, changedMs: number): Jou
 }
 
 /** A journal as it is stored, in a runbook's folder or by the editor. */
-export type StoredJournal = Omit<Journal, "case"> & { readonly case: WithPublicFields<RunbookCase> };
+export type StoredJournal = Omit<Journal, "case"> & {
+  readonly case: WithPublicFields<Omit<RunbookCase, "kind">> & { readonly kind: KindLetter };
+};
 
 export function toStoredJournal(journal: Journal): StoredJournal {
-  return { ...journal, case: toPublicFields(journal.case) };
+  return { ...journal, case: { ...toPublicFields(journal.case), kind: KIND_LETTERS[journal.case.kind] } };
 }
 
 export function fromStoredJournal(stored: StoredJournal): Journal {
-  return { ...stored, case: fromPublicFields(stored.case) };
+  return { ...stored, case: { ...fromPublicFields(stored.case), kind: fromPublicKind(stored.case.kind) } };
 }

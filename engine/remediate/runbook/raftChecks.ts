@@ -90,7 +90,7 @@ export function keepsQuorum(context: Context, side: SideKey, peer: number, since
   );
 }
 
-/** Whether the Raft configuration of any server names a server of the other side: kind R. */
+/** Whether the Raft configuration of any server names a server of the other side: kind `raft`. */
 export function isMerged(context: Context, sinceMs: number): boolean {
   return [...raftSince(context, sinceMs)].some(([server, reading]) => {
     const side = context.journal.case.members[server]?.side;

@@ -18,7 +18,7 @@ export type BlockedPorts = "gossip" | "gossipAndRpc";
 export interface CaseRuleSet {
   readonly policy: Policy;
   readonly format: FirewallFormat;
-  /** The rules, the undo script if the dialect has one, and a README. */
+  /** The rules, the undo script if the format has one, and a README. */
   readonly files: readonly RuleFile[];
 }
 
@@ -30,8 +30,8 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   );
   const policy = buildPolicy({ ...caseRoster(runbookCase), members: lines }, caseSides(runbookCase), {
     ...CAREFUL,
-    // Kind R: both sites are in one WAN pool too, and should have no connection there either.
-    ports: { wan: runbookCase.kind === "R", serverRpc: cutsRpc(runbookCase, ports), everything: false },
+    // Kind `raft`: both sites are in one WAN pool too, and should have no connection there either.
+    ports: { wan: runbookCase.kind === "raft", serverRpc: cutsRpc(runbookCase, ports), everything: false },
     // The runbook offers this cut only after the surviving site has a Raft of its own.
     raftIsApart: ports === "gossipAndRpc",
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,
@@ -45,9 +45,9 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   return ok({ policy: policy.value, format, files: [...format.render(policy.value), readme] });
 }
 
-/** Kind W closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */
+/** Kind `federation` closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */
 export function cutsRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
-  return ports === "gossipAndRpc" || kind === "W";
+  return ports === "gossipAndRpc" || kind === "federation";
 }
 
 /** Assigns each member by id to its side in the case, so that datacenters and ranges decide nothing again. */

@@ -135,7 +135,7 @@ export function currentStep({ case: runbookCase, verified }: Journal): Step | un
 /** During an alarm: the action that takes the rules back, if they may be in place. */
 function mending({ verified, liftedAtMs, offered }: Journal): Action[] {
   const mayBeCut = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
-  // Kind R: an undo would open the RPC port of a site that was recovered. Only a person may decide that.
+  // Kind `raft`: an undo would open the RPC port of a site that was recovered. Only a person may decide that.
   return mayBeCut && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
 }
 

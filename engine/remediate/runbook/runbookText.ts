@@ -14,12 +14,12 @@ import { waitText } from "./windows.ts";
 
 /** What each kind of mix is called. */
 export const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
-  P: msg`merged pools, Raft separate`,
-  R: msg`merged pools and Raft`,
-  W: msg`unwanted federation`,
-  M: msg`LAN and WAN pools of one datacenter merged`,
-  H: msg`one-sided merge`,
-  B: msg`bridging agent`,
+  pools: msg`merged pools, Raft separate`,
+  raft: msg`merged pools and Raft`,
+  federation: msg`unwanted federation`,
+  "lan-wan": msg`LAN and WAN pools of one datacenter merged`,
+  "one-sided": msg`one-sided merge`,
+  bridge: msg`bridging agent`,
 };
 
 const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
@@ -54,7 +54,7 @@ export function openingText({ case: { kind, names, pool, members } }: Journal, t
   const side = (key: "a" | "b"): string =>
     t`${names[key]} (${members.filter((member) => member.side === key).length}{one member|# members})`;
   const opening =
-    kind === "M"
+    kind === "lan-wan"
       ? t`Runbook to separate the LAN and WAN pools of ${pool}. Nothing was run.`
       : t`Runbook to separate ${side("a")} and ${side("b")}. Nothing was run.`;
   return `${headline(opening, terminal)}\n\n`;
@@ -108,7 +108,7 @@ function header({ case: runbookCase }: Journal): string[] {
   const { kind, certainty, pool, names, members, findings, openedAtMs } = runbookCase;
   const count = (side: string): number => members.filter((member) => member.side === side).length;
   const sides =
-    kind === "M"
+    kind === "lan-wan"
       ? t`${members.length} names of one datacenter`
       : t`**${markdownText(names.a)}** (side A, ${count("a")}) and **${markdownText(names.b)}** (side B, ${count("b")})`;
   const leftOut = count("apart") === 0 ? "" : t`${count("apart")} left out`;
@@ -215,13 +215,13 @@ function evidenceSection({
           "",
         ]),
     ...(survivor === undefined ? [] : [t`Raft is kept on **${markdownText(names[survivor])}**.`, ""]),
-    kind === "R"
+    kind === "raft"
       ? t`| member | side | address | gossip port | Raft id | state when opened |`
       : t`| member | side | address | gossip port | state when opened |`,
-    `| --- | --- | --- | --- | ${kind === "R" ? "--- | " : ""}--- |`,
+    `| --- | --- | --- | --- | ${kind === "raft" ? "--- | " : ""}--- |`,
     ...members.map(
       ({ id, name, side, ip, port, state }) =>
-        `| ${markdownText(lineText(name, 60))} | ${side === "apart" ? t`left out` : side.toUpperCase()} | ${ip === "" ? t`unknown` : ip} | ${port} | ${kind === "R" ? `${markdownText(lineText(raftIds[String(id)] ?? t`not read`))} | ` : ""}${state} |`,
+        `| ${markdownText(lineText(name, 60))} | ${side === "apart" ? t`left out` : side.toUpperCase()} | ${ip === "" ? t`unknown` : ip} | ${port} | ${kind === "raft" ? `${markdownText(lineText(raftIds[String(id)] ?? t`not read`))} | ` : ""}${state} |`,
     ),
     "",
   ];

@@ -47,7 +47,7 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
   const { id, kind, certainty, names, pool } = journal.case;
   return {
     id,
-    title: kind === "M" ? pool : `${names.a} | ${names.b}`,
+    title: kind === "lan-wan" ? pool : `${names.a} | ${names.b}`,
     kind,
     kindTitle: textOf(KIND_TITLES[kind]),
     certainty,

@@ -36,7 +36,7 @@ it("tells what happened to the pool as a whole in a sentence", () => {
 it("tells of a mix how certain it is, who came, since when, and the first safe step", () => {
   const finding = {
     id: "mix/P/",
-    kind: "P",
+    kind: "pools",
     certainty: "certain",
     sentence: "2 members of another pool joined this pool of 3: two pools merged.",
     evidence: [],
@@ -71,7 +71,7 @@ it("gives an all-clear only for a whole list without a merge", () => {
 });
 
 it("has the owners asked before the first step, where two sides may be meant as one pool", () => {
-  const finding = { kind: "P", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
+  const finding = { kind: "pools", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
   expect(findingLines([{ ...finding, needsLanes: true }]).slice(2)).toEqual([
     expect.stringMatching(/^ {2}Do first {2}Find out whether/),
     "  If not    Cut.",

@@ -17,9 +17,12 @@ it("cuts plain pools apart", () => {
   expect(isCutNext(view, finding())).toBe(true);
 });
 
-it.each(["R", "W", "M", "H", "B", "nameConflict"])("offers no cut for kind %s", (kind) => {
-  expect(isCutNext(view, finding({ kind }))).toBe(false);
-});
+it.each(["raft", "federation", "lan-wan", "one-sided", "bridge", "nameConflict"])(
+  "offers no cut for kind %s",
+  (kind) => {
+    expect(isCutNext(view, finding({ kind }))).toBe(false);
+  },
+);
 
 it("offers none while the merge is only possible", () => {
   expect(isCutNext(view, finding({ certainty: "possible" }))).toBe(false);
@@ -30,7 +33,7 @@ it("offers none with foreign servers before Raft was read", () => {
   expect(isCutNext(withRaft, finding({ members: servers }))).toBe(true);
 });
 
-it.each(["R", "M"])("offers none while kind %s is among the findings, however unsure", (kind) => {
+it.each(["raft", "lan-wan"])("offers none while kind %s is among the findings, however unsure", (kind) => {
   const both = { ...view, findings: [finding(), finding({ kind, certainty: "possible" })] };
   expect(isCutNext(both, finding())).toBe(false);
 });

@@ -9,12 +9,12 @@ const sample = samplePool(12);
 function poolWith(lists: Readonly<Record<number, readonly number[]>>): PoolView {
   const stateIn = (failed: readonly number[], id: number): MemberState =>
     failed.includes(id) ? "failed" : "alive";
-  const vantages = Object.entries(lists).map(([member, failed]) => ({
-    ...sample.vantages[0]!,
+  const reporters = Object.entries(lists).map(([member, failed]) => ({
+    ...sample.reporters[0]!,
     member: Number(member),
     states: Uint8Array.from({ length: sample.count }, (_, id) => stateCode(stateIn(failed, id))),
   }));
-  return { ...sample, vantages };
+  return { ...sample, reporters };
 }
 
 it("counts the members that another agent still reports as alive", () => {
@@ -29,7 +29,7 @@ it("allows isolated members, although they report each other as alive", () => {
 });
 
 it("refuses a failed server while Raft may be merged", () => {
-  const findings = sample.findings.map((finding) => ({ ...finding, kind: "R" }));
+  const findings = sample.findings.map((finding) => ({ ...finding, kind: "raft" }));
   expect(forceLeaveObstacle(poolWith({ 5: [0] }), [0])).toBe("");
   expect(forceLeaveObstacle({ ...poolWith({ 5: [0] }), findings }, [0])).toContain("quorum");
 });

@@ -51,7 +51,7 @@ it("begins with the next step, and keeps the peak when the finding is gone", () 
 });
 
 it("names the step that is safe now, not the one of the peak", () => {
-  const worse = { ...apart, findings: [{ ...finding, kind: "R", firstStep: "save Raft" }] };
+  const worse = { ...apart, findings: [{ ...finding, kind: "raft", firstStep: "save Raft" }] };
   expect(summary([view, worse])).toContain("Next: save Raft");
 });
 

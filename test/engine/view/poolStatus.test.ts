@@ -31,7 +31,7 @@ it("says with which datacenter a pool is merged, and how certain that is", () =>
 });
 
 it("takes a federation that began while it was watched for no merge, since it may be wanted", () => {
-  const federated = statusOf(found({ kind: "W", certainty: "possible" }));
+  const federated = statusOf(found({ kind: "federation", certainty: "possible" }));
   expect(federated).toMatchObject({ mix: undefined, findings: 1 });
 });
 
@@ -42,7 +42,7 @@ it("says that a merge is over when only failed members of the other side are lef
   const cut = { ...view, columns: { ...view.columns, state } };
   expect(statusText(statusOf(cut), SAMPLE_MS)).toBe("was merged with dc2");
   // One Raft stays merged, whatever gossip lists.
-  const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "R" })) };
+  const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "raft" })) };
   expect(statusOf(oneRaft).mix?.isOver).toBe(false);
 });
 

@@ -65,7 +65,7 @@ it("leaves out a doubtful merge that the user said is meant, but no certain one 
   session.hear({ kind: "snapshot", view });
   expect(news.at(-1)).toMatchObject({ view: { findings: [], edges: [] } });
 
-  const changes = [{ certainty: "certain" }, { id: "mix/P/dc1/dc3" }, { kind: "R" }] as const;
+  const changes = [{ certainty: "certain" }, { id: "mix/P/dc1/dc3" }, { kind: "raft" }] as const;
   changes.forEach((change, index) => {
     const lists = { findings: findings.map((finding) => ({ ...finding, ...change })), edges: view.edges };
     session.hear({ kind: "delta", delta: { ...suspectDelta(view, 2 + index), findings: lists.findings } });

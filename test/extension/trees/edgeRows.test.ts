@@ -64,7 +64,12 @@ it("counts members and findings that need a person, once each", () => {
   const view = samplePool(500);
   const members = rowsBelow(view, "attention").length;
   expect(attentionCount(view, "notify")).toBe(members);
-  const raft = { ...view.findings[0], id: "mix/R", kind: "R", members: [] } as PoolView["findings"][number];
+  const raft = {
+    ...view.findings[0],
+    id: "mix/R",
+    kind: "raft",
+    members: [],
+  } as PoolView["findings"][number];
   expect(attentionCount({ ...view, findings: [...view.findings, raft] }, "badge")).toBe(members + 1);
   expect(attentionCount(view, "off")).toBe(members - 4);
 });

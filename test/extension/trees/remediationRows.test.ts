@@ -43,7 +43,7 @@ it("puts an alarm before everything else", () => {
 });
 
 it("shows a runbook as finished when all steps are done", () => {
-  const opened = sampleJournal("M");
+  const opened = sampleJournal("lan-wan");
   const board = runbookStatus(opened, NOTHING_SEEN, later);
   const verified = Object.fromEntries(board.steps.map(({ step }) => [step.id, later]));
   const journal = { ...opened, verified };

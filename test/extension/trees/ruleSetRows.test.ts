@@ -56,7 +56,7 @@ it("has its documents and both sides below it, and says who can't be cut", () =>
   expect(new Set(children?.map(({ id }) => id)).size).toBe(children?.length);
 });
 
-it("offers an undo only where the dialect has one", () => {
+it("offers an undo only where the format has one", () => {
   expect(ruleSetRow(set()).contextValue).toBe("ruleSet.undo");
   expect(ruleSetRow(set({ files: [file("policy.yaml")] })).contextValue).toBe("ruleSet");
 });

@@ -8,7 +8,7 @@ import { samplePool } from "../../webview/samplePool.ts";
 
 export const OPENED_AT_MS = 1_000_000;
 
-export function sampleJournal(kind: "P" | "M" = "P"): Journal {
+export function sampleJournal(kind: "pools" | "lan-wan" = "pools"): Journal {
   const view = samplePool(12);
   const fleet = rosterOfView(view);
   const [suggested] = suggestedSides(view);

@@ -63,6 +63,13 @@ it("puts an alarm before everything else, in the status bar and in the notificat
 });
 
 it("offers the likeliest kind of merge first, and those of Raft and WAN only where there is one", () => {
-  expect(kindChoices("R", true).map(({ mix }) => mix)).toEqual(["R", "P", "W", "M", "H", "B"]);
-  expect(kindChoices("H", false).map(({ mix }) => mix)).toEqual(["H", "P", "B"]);
+  expect(kindChoices("raft", true).map(({ mix }) => mix)).toEqual([
+    "raft",
+    "pools",
+    "federation",
+    "lan-wan",
+    "one-sided",
+    "bridge",
+  ]);
+  expect(kindChoices("one-sided", false).map(({ mix }) => mix)).toEqual(["one-sided", "pools", "bridge"]);
 });

@@ -12,7 +12,7 @@ import { attachRequest, type PoolAccess } from "../../../io/network/attachReques
 import { MergeAlarm, NamedPools, parseWebhook } from "./mergeAlarm.ts";
 import { PoolMetrics, parseMetricsPlace } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
-import { isMerge, KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
+import { isMerge } from "../../../diagnose/verdict/finding.ts";
 import { sideArguments } from "../../../diagnose/census/sides.ts";
 import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
@@ -220,7 +220,7 @@ function wayOutOf(view: PoolView, { words }: Watch): string {
   const choice = likelySides(view);
   if (choice === undefined) return "";
   const merge = view.findings.find(isMerge);
-  const kind = merge !== undefined && choice.by.includes("origin") ? ` --kind ${KIND_NAMES[merge.kind]}` : "";
+  const kind = merge !== undefined && choice.by.includes("origin") ? ` --kind ${merge.kind}` : "";
   const source = words?.reading(view) ?? "--from HOST:PORT";
   const plan = `lanekeeper unmix plan ${source} ${sideArguments(choice)}${kind} -o unmix`;
   return escapeControlChars(

@@ -11,13 +11,14 @@ import {
 } from "../../options.ts";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
-import { KIND_NAMES } from "../../../diagnose/verdict/finding.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
 import type { Said } from "../../../remediate/runbook/journal.ts";
 import type { ReadOptions } from "./runbookSource.ts";
 import type { PlanOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
 import type { VerifyOptions } from "./verify.ts";
+import { MERGE_KINDS } from "../../../view/view.ts";
+import { fromPublicKind } from "../../../view/publicNames.ts";
 
 export function addCommand(program: Command): void {
   const unmix = program
@@ -83,9 +84,8 @@ function kindOption(): Option {
     "--kind <kind>",
     "what has merged, if you know better: pools (but not Raft), raft (too), federation (unwanted), lan-wan (a LAN and a WAN pool), one-sided (only one side lists the other), or bridge (one agent is in two pools)",
   ).argParser((word) => {
-    const [kind] = Object.entries(KIND_NAMES).find((letterAndName) => letterAndName.includes(word)) ?? [];
-    if (kind === undefined)
-      throw new InvalidArgumentError(`Choose one of ${Object.values(KIND_NAMES).join(", ")}.`);
+    const kind = MERGE_KINDS.find((name) => name === fromPublicKind(word));
+    if (kind === undefined) throw new InvalidArgumentError(`Choose one of ${MERGE_KINDS.join(", ")}.`);
     return kind;
   });
 }

@@ -1,4 +1,4 @@
-/** Two dialects for the agents' own configuration. Neither can deny, and only cluster labels separate a mixed pool. */
+/** Two formats for the agents' own configuration. Neither can deny, and only cluster labels separate a mixed pool. */
 import { formatCidr } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";

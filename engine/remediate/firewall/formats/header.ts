@@ -10,11 +10,11 @@ const NOTHING_TRIED = "this format was never used on a real cluster";
 export interface HeaderParts {
   readonly title: string;
   readonly isMeasured: boolean;
-  /** Of a dialect that is not measured: what was tried all the same. */
+  /** Of a format that is not measured: what was tried all the same. */
   readonly tried?: string;
   /** The machines that run this file and then drop packets; undefined if the file is used in another way. */
   readonly runsOn: "hosts" | "routers" | undefined;
-  /** What to know about the dialect. */
+  /** What to know about the format. */
   readonly notes: readonly string[];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The part of a script that every dialect shares: finding the side, the rollback timer, the five tasks. It calls these
+ * The part of a script that every format shares: finding the side, the rollback timer, the five tasks. It calls these
  * functions, defined before it: `dry_run`, `load`, `unload`, `list_rules`, `dropped`, `expected`, `flush_flows`.
  */
 import { shellWord } from "../../../base/shell.ts";

@@ -1,5 +1,5 @@
 /**
- * The shell script that every host dialect is wrapped into: one file for all hosts of both sides, or for all routers
+ * The shell script that every host format is wrapped into: one file for all hosts of both sides, or for all routers
  * between them. It finds its side by the host's own addresses and refuses elsewhere; `undo` needs nothing that `apply`
  * left behind.
  * POSIX sh, so that it runs where bash is not.
@@ -13,14 +13,14 @@ import type { Policy, Statement, RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
 
-/** What a dialect adds to the frame: bodies of shell functions, each a list of lines. `$side` is a station's key. */
+/** What a format adds to the frame: bodies of shell functions, each a list of lines. `$side` is a station's key. */
 export interface HostParts {
   readonly title: string;
   readonly isMeasured: boolean;
   readonly stations: readonly RuleTarget[];
   /** Programs that must be installed. */
   readonly needs: readonly string[];
-  /** What to know about this dialect, for the header. */
+  /** What to know about this format, for the header. */
   readonly notes: readonly string[];
   /** Functions and variables that `unload` needs. */
   readonly names: readonly string[];

@@ -21,7 +21,7 @@ export const FIREWALL_FORMATS: readonly [FirewallFormat, ...FirewallFormat[]] = 
   gossipKeys,
 ];
 
-/** The dialect with that id; undefined if there is none. */
+/** The format with that id; undefined if there is none. */
 export function firewallFormatOf(id: string): FirewallFormat | undefined {
   return FIREWALL_FORMATS.find((format) => format.id === id);
 }

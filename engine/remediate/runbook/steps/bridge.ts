@@ -1,11 +1,11 @@
-/** Kind B: an agent that belongs to neither pool is a member of one or both. Source: test/netns/consulKinds (B1). */
+/** Kind `bridge`: an agent that belongs to neither pool is a member of one or both. Source: test/netns/consulKinds (B1). */
 import { msg } from "../../../base/message.ts";
 import type { Runbook } from "../step.ts";
 import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
 import { leaveStep } from "./leave.ts";
 
 export const bridge: Runbook = {
-  kind: "B",
+  kind: "bridge",
   steps: [
     freeze,
     evidence,

@@ -1,5 +1,5 @@
 /**
- * Kind W: two datacenters that are federated and should not be. Only the WAN pool changes: LAN pools, Raft and gossip keys stay as
+ * Kind `federation`: two datacenters that are federated and should not be. Only the WAN pool changes: LAN pools, Raft and gossip keys stay as
  * they are. Source: test/netns/consulFederation (W1).
  */
 import { msg } from "../../../base/message.ts";
@@ -24,7 +24,7 @@ const restart = written("rollingRestart", {
 });
 
 export const federationRunbook: Runbook = {
-  kind: "W",
+  kind: "federation",
   steps: [
     freeze,
     evidence,

@@ -12,12 +12,12 @@ import { plain } from "./pools.ts";
 import { raft } from "./raft.ts";
 
 const RUNBOOKS: Readonly<Record<MergeKind, Runbook>> = {
-  P: plain,
-  R: raft,
-  W: federationRunbook,
-  M: lanWanRunbook,
-  H: half,
-  B: bridge,
+  pools: plain,
+  raft: raft,
+  federation: federationRunbook,
+  "lan-wan": lanWanRunbook,
+  "one-sided": half,
+  bridge: bridge,
 };
 
 export function runbookOf({
@@ -26,14 +26,14 @@ export function runbookOf({
   members = [],
 }: Pick<RunbookCase, "kind" | "poolKind"> & Partial<Pick<RunbookCase, "members">>): Runbook {
   if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
-  if (poolKind === "nomad" && kind === "R") return nomadRaft;
-  if (poolKind === "nomad" && kind === "W") return nomadFederation;
+  if (poolKind === "nomad" && kind === "raft") return nomadRaft;
+  if (poolKind === "nomad" && kind === "federation") return nomadFederation;
   return RUNBOOKS[kind];
 }
 
 // Nomad's servers of all regions are in one pool. So regions are taken apart as plain pools are, with the RPC port closed
 // too, and after a merged Raft there is no second pool to clean. Source: test/netns/nomadRegions (W2) and nomadRaft (R4).
 
-const nomadFederation: Runbook = { ...plain, kind: "W" };
+const nomadFederation: Runbook = { ...plain, kind: "federation" };
 
 const nomadRaft: Runbook = { ...raft, steps: raft.steps.filter(({ id }) => id !== "rollingRestart") };

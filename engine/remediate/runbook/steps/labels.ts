@@ -235,7 +235,7 @@ const ROLL = msg`Restart all members, one at a time, because the sides share the
 const UNDO = msg`Restore the previous settings, and restart again.`;
 
 export const ringLabels: Runbook = {
-  kind: "P",
+  kind: "pools",
   steps: [
     round("acceptLabels", {
       title: msg`Accept any label, and rejoin regularly`,
@@ -265,7 +265,7 @@ export const ringLabels: Runbook = {
 };
 
 export const alertmanagerLabels: Runbook = {
-  kind: "P",
+  kind: "pools",
   steps: [
     round("verifyLabels", {
       title: msg`Give each cluster its own label`,

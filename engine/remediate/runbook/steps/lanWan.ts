@@ -1,5 +1,5 @@
 /**
- * Kind M: LAN and WAN of one datacenter are mingled, so each server exists twice with one node id. Any cut or
+ * Kind `lan-wan`: LAN and WAN of one datacenter are mingled, so each server exists twice with one node id. Any cut or
  * force-leave would take healthy servers out of Raft. So this runbook has neither: it stops all agents for a short time.
  * Source: test/netns/consulMingle (M1).
  */
@@ -219,7 +219,7 @@ function relapse(context: Context): Relapse | undefined {
 }
 
 export const lanWanRunbook: Runbook = {
-  kind: "M",
+  kind: "lan-wan",
   steps: [freeze, evidence, stopAll, clean, startServers, startClients, guard, lanWanWatch],
   relapse,
 };

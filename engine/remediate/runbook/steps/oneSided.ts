@@ -1,11 +1,11 @@
-/** Kind H: one side lists the other, but not the reverse. Source: test/netns/consulHalf (H1). */
+/** Kind `one-sided`: one side lists the other, but not the reverse. Source: test/netns/consulHalf (H1). */
 import { msg } from "../../../base/message.ts";
 import type { Runbook } from "../step.ts";
 import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
 import { leaveStep } from "./leave.ts";
 
 export const half: Runbook = {
-  kind: "H",
+  kind: "one-sided",
   steps: [
     freeze,
     evidence,

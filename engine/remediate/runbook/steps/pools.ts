@@ -1,5 +1,5 @@
 /**
- * Kind P: two plain pools that became one. Cut, wait, force out, wait, lift.
+ * Kind `pools`: two plain pools that became one. Cut, wait, force out, wait, lift.
  * Source: test/netns on real Serf agents, scenarios P1 to P9.
  */
 import { msg } from "../../../base/message.ts";
@@ -43,7 +43,7 @@ const plainEvidence: Step = {
 
 const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`;
 
-/** A later reading may still show a shared Raft. After the cut, the rules stay and a runbook of kind R has to follow. */
+/** A later reading may still show a shared Raft. After the cut, the rules stay and a runbook of kind `raft` has to follow. */
 function mergedRelapse(context: Context): Relapse | undefined {
   const { case: runbookCase, verified, stepSinceMs, liftedAtMs } = context.journal;
   if (verified.isolate === undefined)
@@ -91,7 +91,7 @@ function hasRaft(kind: PoolKind): boolean {
 }
 
 export const plain: Runbook = {
-  kind: "P",
+  kind: "pools",
   steps: [freeze, plainEvidence, lanes, isolate, waitFailed, forceLeave, raftPeers, cause, liftTidily, watch],
   relapse: (context: Context) =>
     cutRelapse(context) ??

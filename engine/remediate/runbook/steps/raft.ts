@@ -1,5 +1,5 @@
 /**
- * Kind R: two sites of servers with one datacenter name, or of one region of Nomad, that share a Raft. First gossip is cut
+ * Kind `raft`: two sites of servers with one datacenter name, or of one region of Nomad, that share a Raft. First gossip is cut
  * and Raft mended on the site that has the leader; only then is the RPC port cut. The other site is recovered with a
  * peers.json.
  * Source: test/netns/consulRaftRunbook (R1, R2), consulRaft (R3) and nomadRaft (R4).
@@ -294,7 +294,7 @@ function raftRelapse(context: Context): Relapse | undefined {
 }
 
 export const raft: Runbook = {
-  kind: "R",
+  kind: "raft",
   steps: [
     freeze,
     snapshots,

@@ -21,7 +21,7 @@ const RETRY_EVERY_MS = 30_000;
 export class RunbookOperator {
   readonly pool: SimulatedPool;
   private readonly rafts: Rafts;
-  /** Kind M: the second entries of servers that are listed twice. */
+  /** Kind `lan-wan`: the second entries of servers that are listed twice. */
   private readonly doubles: ReadonlySet<number>;
   private isCleaned = false;
 

@@ -22,7 +22,7 @@ export class Rafts {
     private readonly own: RunbookCase,
     private readonly pool: SimulatedPool,
   ) {
-    const isMerged = own.kind === "R" || own.kind === "M";
+    const isMerged = own.kind === "raft" || own.kind === "lan-wan";
     for (const { id, side } of servers)
       this.voters.set(
         id,

@@ -76,7 +76,7 @@ export function rehearseUnmix(
 /** Adds what becomes of it if people follow the runbook that is right for it. */
 function asKindR(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
   const other = new Performance(
-    { ...selection, case: { ...selection.case, kind: "R" } },
+    { ...selection, case: { ...selection.case, kind: "raft" } },
     rehearsal.seed,
   ).run();
   const end = other.holds
@@ -151,7 +151,7 @@ class Performance {
   /** Whether this is the runbook of another kind, and the two sides share a Raft by now. */
   get isOfKindR(): boolean {
     const context = { journal: this.journal, seen: this.operator.read(this.nowMs), nowMs: this.nowMs };
-    return this.selection.case.kind === "P" && isMerged(context, 0);
+    return this.selection.case.kind === "pools" && isMerged(context, 0);
   }
 
   private get nowMs(): number {
@@ -240,7 +240,7 @@ class Performance {
     if (heard !== "") return this.result(false, t`The pools are still merged: ${heard}`);
     const { kind } = this.selection.case;
     const when =
-      kind === "M"
+      kind === "lan-wan"
         ? t`two minutes after the start, no list shows a name twice.`
         : this.journal.liftedAtMs === undefined
           ? t`no member sees the other side while the rules are in place.`

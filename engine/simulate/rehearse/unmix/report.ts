@@ -4,6 +4,7 @@ import { t } from "../../../base/message.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { UnmixRehearsal } from "./rehearseUnmix.ts";
+import { toPublicKind } from "../../../view/publicNames.ts";
 
 export function unmixRehearsalText(rehearsal: UnmixRehearsal): string {
   const { lines, assumptions } = rehearsal;
@@ -44,7 +45,7 @@ export function unmixRehearsalMarkdown(rehearsal: UnmixRehearsal): string {
 export function unmixRehearsalJson(rehearsal: UnmixRehearsal): unknown {
   const { kind, members, seed, holds, verdict, tookMs, lines, assumptions } = rehearsal;
   return {
-    kind,
+    kind: toPublicKind(kind),
     members,
     seed,
     holds,

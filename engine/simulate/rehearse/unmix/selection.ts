@@ -61,15 +61,15 @@ export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<Rehear
 
 function refusalOf(whole: RunbookCase): string | undefined {
   const { kind, poolKind } = whole;
-  if (kind === "H")
+  if (kind === "one-sided")
     return t`This runbook can't be simulated, because member lists don't show which side refuses the other. Correct the config files, then run \`lanekeeper rehearse\` on them.`;
-  if (kind === "B")
+  if (kind === "bridge")
     return t`There is nothing to simulate: the only step that can fail is that the agent in both pools starts again.`;
   if (poolKind === "ring") return t`This runbook can't be simulated: Lanekeeper's own members keep no rings.`;
   if (poolKind === "memberlist")
     return t`This runbook can't be simulated: it is for Serf, and this pool has no force-leave.`;
   const twice = unaddressable(whole);
-  const isTwice = twice.size > 0 && kind !== "M";
+  const isTwice = twice.size > 0 && kind !== "lan-wan";
   return isTwice
     ? t`Two members have one name: ${namesText(whole.members.filter(({ id }) => twice.has(id)))}. Rename one of them first, because commands take names.`
     : undefined;
@@ -100,7 +100,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
   const apart = members.filter(({ side }) => side === "apart");
   const { poolKind, poolType } = whole;
   return [
-    ...(whole.kind === "P" && hasSharedRaft(whole)
+    ...(whole.kind === "pools" && hasSharedRaft(whole)
       ? [
           t`The simulation assumes that the Raft clusters are still separate. Check with \`${listPeers(poolKind)}\`: if it lists servers of both sides, this result doesn't apply.`,
         ]
@@ -148,7 +148,7 @@ export interface RetryLoop {
 }
 
 export interface WhatIf {
-  /** Hosts where nobody applied the rules; in kind M, agents that nobody stopped. */
+  /** Hosts where nobody applied the rules; in kind `lan-wan`, agents that nobody stopped. */
   readonly forgotten: readonly number[];
   /** The protocols that the rules really drop. */
   readonly protocols: readonly ("tcp" | "udp")[];

@@ -1,4 +1,4 @@
-/** One join makes one pool of two LAN pools; then the runbook for kind P takes them apart again. */
+/** One join makes one pool of two LAN pools; then the runbook for kind `pools` takes them apart again. */
 import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
@@ -22,7 +22,7 @@ export const accidentalJoin: ClusterScenario = {
     run.next(t`dc1-client-1 joins through dc2-server-1`);
     run.cluster.joinThrough(run.agent("dc1-client-1"), run.agent("dc2-server-1"));
     yield* run.until(t`every member lists all 16 members`, () => run.allSee(both, both, "alive"), 60_000);
-    run.expect(t`Lanekeeper reports merged pools`, run.findings("lan/dc1").includes("P certain"));
+    run.expect(t`Lanekeeper reports merged pools`, run.findings("lan/dc1").includes("pools certain"));
 
     run.next(t`firewall rules separate the two sides`);
     const heal = run.inject({ kind: "partition", from: ["dc1"], to: ["dc2"], isOneWay: false });

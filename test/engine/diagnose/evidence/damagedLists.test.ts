@@ -184,7 +184,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
         )?.roster;
         const opened =
           roster &&
-          openCase(roster, SIDES, { firewallFormat: "nftables", findings: [], kind: "P", nowMs: NOW });
+          openCase(roster, SIDES, { firewallFormat: "nftables", findings: [], kind: "pools", nowMs: NOW });
         if (opened?.ok !== true) throw new Error(opened?.error ?? "no roster");
         const journal = openJournal(opened.value, NOW);
         const checks = (damagedAgent: number): boolean[] => {

@@ -19,24 +19,24 @@ function toldOf(...files: string[]): string[] {
 
 /** What each log can show by itself; an empty list means: not known, run something else. */
 const EXPECTED: Readonly<Record<string, readonly string[]>> = {
-  "consul-1.8.7-allowed-cidrs-rejected.log": ["H likely"],
+  "consul-1.8.7-allowed-cidrs-rejected.log": ["one-sided likely"],
   "consul-1.8.7-encryption-mismatch.log": ["foreignJoin likely", "foreignJoin possible"],
   "consul-1.8.7-gossip-first-cut-forceleave.log": [],
-  "consul-1.8.7-lan-join-refused-initiator.log": ["M likely"],
-  "consul-1.8.7-lan-join-refused-remote.log": ["M certain"],
-  "consul-1.8.7-lan-wan-mingle-server.log": ["M certain"],
-  "consul-1.8.7-mingle-repair-loses-raft.log": ["M certain"],
+  "consul-1.8.7-lan-join-refused-initiator.log": ["lan-wan likely"],
+  "consul-1.8.7-lan-join-refused-remote.log": ["lan-wan certain"],
+  "consul-1.8.7-lan-wan-mingle-server.log": ["lan-wan certain"],
+  "consul-1.8.7-mingle-repair-loses-raft.log": ["lan-wan certain"],
   "consul-1.8.7-peers-json-recovery.log": [],
-  "consul-1.8.7-plain-client-hears-ciphertext.log": ["H likely"],
-  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["R possible"],
-  "consul-1.8.7-same-dc-merge-winner.log": ["R likely"],
-  "serf-0.10.1-cut-in-out-prune.log": ["P possible"],
+  "consul-1.8.7-plain-client-hears-ciphertext.log": ["one-sided likely"],
+  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["raft possible"],
+  "consul-1.8.7-same-dc-merge-winner.log": ["raft likely"],
+  "serf-0.10.1-cut-in-out-prune.log": ["pools possible"],
   "serf-0.9.4-force-leave-alive-refuted.log": [],
-  "serf-0.9.4-force-leave-heard.log": ["P possible"],
-  "serf-0.9.4-mix-cut-forceleave.log": ["P likely"],
-  "serf-0.9.4-name-conflict.log": ["nameConflict likely", "P likely"],
+  "serf-0.9.4-force-leave-heard.log": ["pools possible"],
+  "serf-0.9.4-mix-cut-forceleave.log": ["pools likely"],
+  "serf-0.9.4-name-conflict.log": ["nameConflict likely", "pools likely"],
   "serf-0.9.4-one-member-forgotten-flap.log": [],
-  "serf-0.9.4-output-drop-stall.log": ["P likely"],
+  "serf-0.9.4-output-drop-stall.log": ["pools likely"],
   "serf-0.9.4-udp-only-drop.log": [],
 };
 
@@ -54,38 +54,38 @@ it("knows an answer for every captured log", () => {
 
 /** Outputs that the interop tests recorded. The first letter is the kind of mix; `W` and `refused` are no mix. */
 const RECORDED: Readonly<Record<string, readonly string[]>> = {
-  "B.txt": ["B certain", "B certain"],
-  "B-two-agents.txt": ["B certain", "B certain"],
-  "H-cidrs-closed.log": ["H likely"],
-  "H-cidrs.txt": ["H likely"],
-  "H-encryption-client.log": ["H likely"],
-  "H-encryption.txt": ["H likely"],
+  "B.txt": ["bridge certain", "bridge certain"],
+  "B-two-agents.txt": ["bridge certain", "bridge certain"],
+  "H-cidrs-closed.log": ["one-sided likely"],
+  "H-cidrs.txt": ["one-sided likely"],
+  "H-encryption-client.log": ["one-sided likely"],
+  "H-encryption.txt": ["one-sided likely"],
   "H-wan-to-lan-there.log": ["foreignJoin likely"],
-  "H-wan-to-lan.txt": ["H likely"],
-  "M-c11.log": ["M likely"],
-  "M-detailed.txt": ["M certain"],
-  "M-s11.log": ["M certain"],
-  "M-s12.log": ["M certain"],
-  "M-servers-only.txt": ["M certain"],
-  "M-wan.txt": ["M likely"],
-  "M.txt": ["M likely"],
-  "P-serf-a1.log": ["P likely"],
-  "P-serf.txt": ["P likely"],
-  "R-ac1.log": ["R likely"],
-  "R-as1.log": ["R likely"],
-  "R-as2.log": ["R likely"],
-  "R-as3.log": ["R likely"],
-  "R-bs1.log": ["R likely"],
-  "R-bs2.log": ["R likely"],
-  "R-merged.txt": ["R possible"],
+  "H-wan-to-lan.txt": ["one-sided likely"],
+  "M-c11.log": ["lan-wan likely"],
+  "M-detailed.txt": ["lan-wan certain"],
+  "M-s11.log": ["lan-wan certain"],
+  "M-s12.log": ["lan-wan certain"],
+  "M-servers-only.txt": ["lan-wan certain"],
+  "M-wan.txt": ["lan-wan likely"],
+  "M.txt": ["lan-wan likely"],
+  "P-serf-a1.log": ["pools likely"],
+  "P-serf.txt": ["pools likely"],
+  "R-ac1.log": ["raft likely"],
+  "R-as1.log": ["raft likely"],
+  "R-as2.log": ["raft likely"],
+  "R-as3.log": ["raft likely"],
+  "R-bs1.log": ["raft likely"],
+  "R-bs2.log": ["raft likely"],
+  "R-merged.txt": ["raft possible"],
   "W.txt": [],
   "refused-here.log": ["foreignJoin likely"],
   "refused-there.log": ["foreignJoin likely"],
   "refused.txt": [],
   // Two servers that elected themselves: the bridge of the test before is still a member.
-  "R-bootstrap-members.txt": ["B certain", "R likely"],
+  "R-bootstrap-members.txt": ["bridge certain", "raft likely"],
   "R-bootstrap-raft.txt": [],
-  "R-bootstrap-s1.log": ["B certain", "P likely"],
+  "R-bootstrap-s1.log": ["bridge certain", "pools likely"],
 };
 
 it.each(Object.entries(RECORDED))("%s, recorded of real agents", (file, findings) => {
@@ -125,8 +125,8 @@ describe("a leader that has to follow another one", () => {
     );
 
   it("was taken into another Raft, likely so when it had needed no vote but its own", () => {
-    expect(told(won(1), overruled)).toEqual(["R likely"]);
-    expect(told(won(2), overruled)).toEqual(["R possible"]);
+    expect(told(won(1), overruled)).toEqual(["raft likely"]);
+    expect(told(won(2), overruled)).toEqual(["raft possible"]);
   });
 
   it("is an ordinary follower after a restart, or when its own quorum had gone", () => {
@@ -139,7 +139,7 @@ describe("a leader that has to follow another one", () => {
 });
 
 it.each([
-  ["one region is two clusters that met", "n1.eu", ["P likely"]],
+  ["one region is two clusters that met", "n1.eu", ["pools likely"]],
   ["two regions is how a federation begins", "n1.us", []],
 ])("two bootstrapping Nomad servers in %s", (_, other, told) => {
   const text = `2026-12-01T10:00:00.000Z [ERROR] nomad: skipping adding Raft peer because an existing peer is in bootstrap mode and only one server should be in bootstrap mode: existing_peer=${other} joining_peer=n2.eu`;

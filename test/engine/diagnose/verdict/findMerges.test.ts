@@ -91,7 +91,7 @@ function nomad(name: string, region: string): SeenMember {
 describe("kind P, plain pools", () => {
   it("is certain for Consul, which keeps datacenters apart by itself, and reads Raft before a cut", () => {
     const finding = only(evidence([[...A, ...FOREIGN]]));
-    expect(finding).toMatchObject({ kind: "P", certainty: "certain", id: "mix/P/dc1/dc2", checks: [] });
+    expect(finding).toMatchObject({ kind: "pools", certainty: "certain", id: "mix/P/dc1/dc2", checks: [] });
     expect(worded(finding.evidence).join()).toContain("may be merged too");
     expect(finding.step).toBe("readRaft");
     expect(finding.members.map(({ name }) => name)).toEqual(["s21", "c21"]);
@@ -111,23 +111,23 @@ describe("kind P, plain pools", () => {
 
   it("is likely for plain Serf, which may span datacenters on purpose", () => {
     const finding = only(evidence([tagged]));
-    expect(finding).toMatchObject({ kind: "P", certainty: "likely" });
+    expect(finding).toMatchObject({ kind: "pools", certainty: "likely" });
     expect(worded(checksText(finding.checks))).toContain("--lane");
   });
 
   it("is certain when the pool was watched as one datacenter and became two", () => {
-    expect(told(evidence([list(tagged, { beganAs: "dc1" })]))).toEqual(["P certain"]);
+    expect(told(evidence([list(tagged, { beganAs: "dc1" })]))).toEqual(["pools certain"]);
   });
 
   it("remains likely while the foreign members are failed, as after a cut", () => {
     const cut = tagged.map((one) => (one.name === "b1" ? { ...one, state: "failed" as const } : one));
-    expect(told(evidence([list(cut, { beganAs: "dc1" })]))).toEqual(["P likely"]);
+    expect(told(evidence([list(cut, { beganAs: "dc1" })]))).toEqual(["pools likely"]);
   });
 
   it("is possible for a whole pool that comes at once, untagged and from elsewhere", () => {
     const own = at(0, [member("a1", "10.1.0.1"), member("a2", "10.1.0.2")]);
     const wave = [...at(60_000, [member("b1", "10.2.0.1")]), ...at(61_000, [member("b2", "10.2.0.2")])];
-    expect(told(evidence([[...own, ...wave]]))).toEqual(["P possible"]);
+    expect(told(evidence([[...own, ...wave]]))).toEqual(["pools possible"]);
     expect(told(evidence([[...own, ...wave.slice(0, 1)]]))).toEqual([]);
   });
 });
@@ -138,7 +138,7 @@ describe("kind P, the rings of two systems", () => {
 
   it("is likely by the names of their hosts, and is mended by labels", () => {
     const finding = only(evidence([ring("loki-write-0-1f2e3d4c", "loki-read-0", "tempo-ingester-0")]));
-    expect(finding).toMatchObject({ kind: "P", certainty: "likely", id: "mix/P/loki/tempo" });
+    expect(finding).toMatchObject({ kind: "pools", certainty: "likely", id: "mix/P/loki/tempo" });
     expect(finding.step).toBe("labelRings");
   });
 
@@ -163,7 +163,7 @@ describe("kind R, server sets of one datacenter name", () => {
 
   it("is likely when servers and clients come at once from elsewhere, and cuts nothing", () => {
     const finding = only(evidence([arrived]));
-    expect(finding).toMatchObject({ kind: "R", certainty: "likely", id: "mix/R/dc1" });
+    expect(finding).toMatchObject({ kind: "raft", certainty: "likely", id: "mix/R/dc1" });
     expect(worded(finding.evidence).join()).toContain("may be merged too");
     expect(finding.step).toBe("readRaft");
     expect(finding.members.map(({ name }) => name)).toEqual(B.map(({ name }) => name));
@@ -171,40 +171,40 @@ describe("kind R, server sets of one datacenter name", () => {
 
   it("stays likely when one Raft holds both: a healed partition would look the same", () => {
     expect(told(evidence([arrived], { raft: [raftOf([...A.slice(0, 3), ...B.slice(0, 3)])] }))).toEqual([
-      "R likely",
+      "raft likely",
     ]);
   });
 
   it("is certain once somebody says which ranges belong together", () => {
     const raft = [raftOf([...A.slice(0, 3), ...B.slice(0, 3)])];
     expect(told(evidence([[...A, ...B]], { raft }), [lane("10.1.0.0/24"), lane("10.2.0.0/24")])).toEqual([
-      "R certain",
+      "raft certain",
     ]);
-    expect(told(evidence([[...A, ...B]]), [lane("10.1.0.0/24"), lane("10.2.0.0/24")])[0]).toBe("R likely");
+    expect(told(evidence([[...A, ...B]]), [lane("10.1.0.0/24"), lane("10.2.0.0/24")])[0]).toBe("raft likely");
   });
 
   it("is kind P, certain, when two Raft configurations share no server", () => {
     const found = evidence([[...A, ...B]], { raft: [raftOf(A.slice(0, 3)), raftOf(B.slice(0, 3))] });
-    expect(told(found)).toEqual(["P certain"]);
+    expect(told(found)).toEqual(["pools certain"]);
     expect(worded(only(found).sentence)).toContain("Raft clusters are separate");
   });
 
   it("is never excluded by one side's Raft alone", () => {
     const finding = only(evidence([arrived], { raft: [raftOf(A.slice(0, 3))] }));
-    expect(finding).toMatchObject({ kind: "R", certainty: "likely" });
+    expect(finding).toMatchObject({ kind: "raft", certainty: "likely" });
     expect(worded(checksText(finding.checks))).toContain("list-peers");
   });
 
   it("is likely when two servers each elect themselves", () => {
     const bootstrap = { tags: { bootstrap: "1", expect: "1" } };
     const both = [server("s1", "10.1.0.1", "dc1", bootstrap), server("t1", "10.2.0.1", "dc1", bootstrap)];
-    expect(told(evidence([both]))).toEqual(["R likely"]);
+    expect(told(evidence([both]))).toEqual(["raft likely"]);
   });
 
   it("is possible where one elects itself beside a whole set that waited for each other", () => {
     const alone = server("u1", "10.1.0.31", "dc1", { tags: { bootstrap: "1", expect: "0" } });
     const finding = only(evidence([[...A, alone]]));
-    expect(finding).toMatchObject({ kind: "R", certainty: "possible", id: "mix/R/dc1" });
+    expect(finding).toMatchObject({ kind: "raft", certainty: "possible", id: "mix/R/dc1" });
     expect(finding.members.map(({ name }) => name)).toEqual(["u1"]);
     expect(worded(checksText(finding.checks))).toContain("--lane");
   });
@@ -224,7 +224,7 @@ describe("kind R, server sets of one datacenter name", () => {
       known: "type" as const,
       agent: { ...one.agent, expect: 0 },
     }));
-    expect(told(evidence([typed]))).toEqual(["R possible"]);
+    expect(told(evidence([typed]))).toEqual(["raft possible"]);
     expect(told(evidence([typed.filter(({ name }) => name !== "t13")]))).toEqual([]);
   });
 
@@ -240,17 +240,19 @@ describe("kind R, server sets of one datacenter name", () => {
       region(["d", "e", "f"], "10.2.0", "global"),
     ];
     const finding = only(evidence([[...own, ...other]]));
-    expect(finding).toMatchObject({ kind: "R", certainty: "possible", id: "mix/R/global" });
+    expect(finding).toMatchObject({ kind: "raft", certainty: "possible", id: "mix/R/global" });
     expect(finding.step).toBe("saveNomadRaft");
     expect(told(evidence([[...own, ...region(["d", "e", "f"], "10.2.0", "eu")]]))).toEqual([]);
     const lanes = [lane("10.1.0.0/24"), lane("10.2.0.0/24")];
-    expect(told(evidence([[...own, ...other]]), lanes)[0]).toBe("R likely");
-    expect(told(evidence([[...own, ...region(["d"], "10.2.0", "eu")]]), lanes)).toEqual(["W certain"]);
+    expect(told(evidence([[...own, ...other]]), lanes)[0]).toBe("raft likely");
+    expect(told(evidence([[...own, ...region(["d"], "10.2.0", "eu")]]), lanes)).toEqual([
+      "federation certain",
+    ]);
   });
 
   it("is at most possible for a new generation of servers in other networks", () => {
     const generation = at(60_000, B.slice(0, 3));
-    expect(told(evidence([[...at(0, A), ...generation]]))).toEqual(["R possible"]);
+    expect(told(evidence([[...at(0, A), ...generation]]))).toEqual(["raft possible"]);
   });
 });
 
@@ -266,7 +268,7 @@ describe("kind M, LAN and WAN mingled", () => {
     ],
   ])("is certain by the node id: %s", (_, pool) => {
     const finding = only(evidence([pool]));
-    expect(finding).toMatchObject({ kind: "M", certainty: "certain", id: "mix/M/dc1" });
+    expect(finding).toMatchObject({ kind: "lan-wan", certainty: "certain", id: "mix/M/dc1" });
     expect(finding.step).toBe("stopTogether");
   });
 
@@ -276,7 +278,7 @@ describe("kind M, LAN and WAN mingled", () => {
       known: "type" as const,
       agent: { ...one.agent, nodeId: "", wanJoinPort: 0 },
     }));
-    expect(told(evidence([typed]))).toEqual(["M likely"]);
+    expect(told(evidence([typed]))).toEqual(["lan-wan likely"]);
   });
 
   it("is not two machines whose names happen to fit", () => {
@@ -287,25 +289,25 @@ describe("kind M, LAN and WAN mingled", () => {
   it("is likely when only WAN names are seen beside clients", () => {
     expect(
       told(evidence([[client("c11", "10.1.0.21", "dc1"), server("x", "10.1.0.9", "dc1"), ...WAN]])),
-    ).toEqual(["M likely"]);
+    ).toEqual(["lan-wan likely"]);
   });
 });
 
 describe("kind H, half-mixed", () => {
   it("is likely for LAN names of another datacenter in the WAN pool", () => {
     const pool = list([...WAN, server("h3", "10.3.0.1", "dc3")], { poolType: "wan" });
-    expect(told(evidence([pool]))).toEqual(["H likely"]);
+    expect(told(evidence([pool]))).toEqual(["one-sided likely"]);
   });
 
   const [p, r] = [server("p1", "10.1.0.1", "dc1"), server("r1", "10.2.0.1", "dc1")];
 
   it("is possible when one of two lists lacks members of the other", () => {
-    expect(told(evidence([[p, r], [r]]))).toEqual(["H possible"]);
+    expect(told(evidence([[p, r], [r]]))).toEqual(["one-sided possible"]);
   });
 
   it.each([
-    [1, "H likely"],
-    [3, "H certain"],
+    [1, "one-sided likely"],
+    [3, "one-sided certain"],
   ])("is told by the log of that side, which refuses them %i times", (times, finding) => {
     const line =
       "    2026-11-23T01:42:27.848Z [WARN]  agent.server.memberlist.lan: memberlist: Rejected node p1 (10.1.0.1): 10.1.0.1 is not allowed\n";
@@ -315,8 +317,8 @@ describe("kind H, half-mixed", () => {
 
   it.each([
     [30_000, []],
-    [100_000, ["H likely"]],
-    [200_000, ["H certain"]],
+    [100_000, ["one-sided likely"]],
+    [200_000, ["one-sided certain"]],
   ])("between members that were asked is reported only after a while: %i ms", (forMs, findings) => {
     const found = evidence([list([p, client("c", "10.1.0.9", "dc1")], { poolType: "lan" })], {
       oneSided: [{ lister: p, unlisting: r, forMs }],
@@ -332,7 +334,7 @@ describe("kind H, half-mixed", () => {
 describe("kind B, a member that belongs to neither", () => {
   it("is certain for a member without Consul's tags", () => {
     expect(only(evidence([[...A, member("plain", "10.9.0.1")]]))).toMatchObject({
-      kind: "B",
+      kind: "bridge",
       certainty: "certain",
     });
   });
@@ -345,7 +347,7 @@ describe("kind B, a member that belongs to neither", () => {
   it("is two products on one port when they are many", () => {
     const serfs = Array.from({ length: 5 }, (_, i) => member(`m${i}`, `10.9.0.${i + 1}`));
     expect(worded(only(evidence([[...A, ...serfs]])).sentence)).toContain("Two products share one pool");
-    expect(only(evidence([[...A, nomad("n1.eu", "eu")]]))).toMatchObject({ kind: "B" });
+    expect(only(evidence([[...A, nomad("n1.eu", "eu")]]))).toMatchObject({ kind: "bridge" });
   });
 
   it("is not a name of which only the name is known", () => {
@@ -357,13 +359,13 @@ describe("kind B, a member that belongs to neither", () => {
 describe("kind W, a federation", () => {
   it("that began while the pool was watched is possible, and fine if it was meant", () => {
     const pool = list([...at(0, WAN), ...at(60_000, [WAN_FOREIGN])], { poolType: "wan" });
-    expect(told(evidence([pool]))).toEqual(["W possible"]);
+    expect(told(evidence([pool]))).toEqual(["federation possible"]);
   });
 
   it("of regions of Nomad is taken back in their join lists", () => {
     const pool = [...at(0, [nomad("n1.eu", "eu")]), ...at(60_000, [nomad("n2.us", "us")])];
     expect(worded(only(evidence([pool])))).toMatchObject({
-      kind: "W",
+      kind: "federation",
       certainty: "possible",
       sentence: expect.stringContaining("us was federated with eu"),
       step: "removeNomadJoins",
@@ -386,7 +388,9 @@ describe("kind W, a federation", () => {
   });
 
   it("is certain only when somebody says that the datacenters are to be apart", () => {
-    expect(told(evidence([[...WAN, WAN_FOREIGN]]), [lane("dc1"), lane("dc2")])).toEqual(["W certain"]);
+    expect(told(evidence([[...WAN, WAN_FOREIGN]]), [lane("dc1"), lane("dc2")])).toEqual([
+      "federation certain",
+    ]);
   });
 });
 
@@ -425,7 +429,7 @@ it("offers no cut while Raft may be merged too, and none at all in kinds M, H an
         evidence(members, { raft }),
       )) {
         if (
-          ["R", "M", "H", "B"].includes(kind) ||
+          ["raft", "lan-wan", "one-sided", "bridge"].includes(kind) ||
           reasons.some((text) => textOf(text).includes("may be merged too"))
         ) {
           expect(step).not.toBe("cut");
@@ -439,16 +443,16 @@ it("offers no cut while Raft may be merged too, and none at all in kinds M, H an
 describe("rows that may be of several agents", () => {
   const loose = { isLoose: true };
   it.each([
-    ["two datacenters", list([...A, ...FOREIGN], loose), "P likely"],
-    ["a server twice", list([...A, server("s12.dc1", "10.1.0.12", "dc1")], loose), "M likely"],
-    ["a plain member", list([...A, member("plain", "10.9.0.1")], loose), "B likely"],
+    ["two datacenters", list([...A, ...FOREIGN], loose), "pools likely"],
+    ["a server twice", list([...A, server("s12.dc1", "10.1.0.12", "dc1")], loose), "lan-wan likely"],
+    ["a plain member", list([...A, member("plain", "10.9.0.1")], loose), "bridge likely"],
   ])("make nothing certain: %s", (_, pool, finding) => {
     expect(told(evidence([pool]))).toEqual([finding]);
   });
 
   it("make nothing certain with declared lanes either", () => {
     const pool = list([member("a", "10.1.0.1"), member("b", "10.2.0.1")], loose);
-    expect(told(evidence([pool]), [lane("10.1.0.0/16"), lane("10.2.0.0/16")])).toEqual(["P likely"]);
+    expect(told(evidence([pool]), [lane("10.1.0.0/16"), lane("10.2.0.0/16")])).toEqual(["pools likely"]);
   });
 });
 

@@ -167,5 +167,5 @@ it("a member that does not list one that lists it becomes a finding after a whil
   until(90_000, 10_000);
   expect(kinds()).toEqual([]);
   until(130_000, 90_000);
-  expect(kinds()).toEqual(["H"]);
+  expect(kinds()).toEqual(["one-sided"]);
 });

@@ -63,7 +63,7 @@ it("names the foreign rows and draws the edge", () => {
   expect(observer.ledger.get("findings")).toEqual([]);
   observer.handleReading(1_000, reading([...OWN, agent("x", "10.2.0.1", { role: "node", dc: "dc2" })]));
   expect(observer.ledger.get("findings")).toMatchObject([
-    { kind: "P", certainty: "certain", members: [3], sinceMs: 1_000 },
+    { kind: "pools", certainty: "certain", members: [3], sinceMs: 1_000 },
   ]);
   expect(observer.ledger.get("edges")).toEqual([
     {
@@ -114,7 +114,7 @@ it("uses Raft's own list to decide whether two sets of servers have become one",
   observer.handleReading(30_000, reading([...OWN, ...SAME_NAME], peers(OWN)));
   expect(worded(observer.ledger.get("findings"))).toMatchObject([
     {
-      kind: "R",
+      kind: "raft",
       certainty: "likely",
       members: [3, 4, 5],
       sentence: expect.stringContaining("the other side's was not read"),
@@ -122,7 +122,7 @@ it("uses Raft's own list to decide whether two sets of servers have become one",
   ]);
   observer.handleReading(60_000, reading([...OWN, ...SAME_NAME], [...peers(OWN), ...peers(SAME_NAME)]));
   expect(worded(observer.ledger.get("findings"))).toMatchObject([
-    { kind: "R", sentence: expect.stringContaining("One Raft configuration names servers of both") },
+    { kind: "raft", sentence: expect.stringContaining("One Raft configuration names servers of both") },
   ]);
 });
 
@@ -157,6 +157,6 @@ it("does not mistake members that joined while nobody watched for a second pool"
     observer.handleReading(30_000 + pauseMs, reading([...OWN, ...late]));
     return observer.ledger.get("findings").map(({ kind, certainty }) => [kind, certainty]);
   };
-  expect(told(5_000)).toEqual([["R", "likely"]]);
+  expect(told(5_000)).toEqual([["raft", "likely"]]);
   expect(told(8 * 3_600_000)).toEqual([]);
 });

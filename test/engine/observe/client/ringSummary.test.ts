@@ -109,7 +109,7 @@ it("keeps instances out of recordings, where they would get no pseudonyms", () =
   expect(JSON.stringify(view.reporters)).toContain("loki-dev-0");
   expect(
     JSON.stringify(
-      new LineEncoder().lines({ kind: "view", view }).map((line) => line.kind === "view" && line.reporters),
+      new LineEncoder().lines({ kind: "view", view }).map((line) => line.kind === "view" && line.vantages),
     ),
   ).not.toContain("loki-dev-0");
 });

@@ -65,7 +65,11 @@ describe("OpenMetrics of a pool", () => {
     expect(value(families.get("lanekeeper_findings")?.samples)).toBe(1);
     expect(value(read([reading(samplePool(3))]).get("lanekeeper_mixed")?.samples)).toBe(0);
     const view = samplePool(500);
-    const findings = view.findings.map((each) => ({ ...each, kind: "W", certainty: "possible" as const }));
+    const findings = view.findings.map((each) => ({
+      ...each,
+      kind: "federation",
+      certainty: "possible" as const,
+    }));
     expect(value(read([reading({ ...view, findings })]).get("lanekeeper_mixed")?.samples)).toBe(0);
   });
 

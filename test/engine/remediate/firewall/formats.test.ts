@@ -38,11 +38,11 @@ const policyOf = (
 
 function filesOf(id: FirewallFormatId, policy: Policy): readonly RuleFile[] {
   const format = firewallFormatOf(id);
-  if (format === undefined) throw new Error(`no dialect ${id}`);
+  if (format === undefined) throw new Error(`no format ${id}`);
   return format.render(policy);
 }
 
-describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the dialect %s", (id) => {
+describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the format %s", (id) => {
   it("renders the set that was reviewed (UPDATE=1 rewrites it)", () => {
     const policy = policyOf(mergedRoster(), { ports: { wan: false, serverRpc: true, everything: false } });
     for (const { name, text } of filesOf(id, policy)) {
@@ -296,7 +296,7 @@ describe("hostile names stay harmless", () => {
     }
   });
 
-  it("and no file of any dialect has an unprintable character in it", () => {
+  it("and no file of any format has an unprintable character in it", () => {
     for (const name of hostile) {
       const policy = of(name);
       for (const format of FIREWALL_FORMATS) {
@@ -388,7 +388,7 @@ describe("the rollback timer", () => {
   });
 });
 
-describe("the dialects' own parsers", () => {
+describe("the formats' own parsers", () => {
   const policy = policyOf(mergedRoster(), { ports: { wan: true, serverRpc: true, everything: false } });
   // Both tools need the kernel. In a network namespace of their own, they touch no rule of this machine.
   const inside = (command: string, args: readonly string[], input: string) =>

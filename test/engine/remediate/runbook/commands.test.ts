@@ -46,7 +46,7 @@ function reading(agent: number, foreign: MemberState): ListReading {
 
 describe("a cut", () => {
   it("is the whole set of the firewall, and closes the gossip port only", () => {
-    const { files, lines } = made(journalOf("P"), { kind: "cut", ports: "gossip" });
+    const { files, lines } = made(journalOf("pools"), { kind: "cut", ports: "gossip" });
     expect(files.map(({ name }) => name)).toEqual(["rules.sh", "undo.sh", "README.md"]);
     expect(files[0]?.text).toContain("8301");
     expect(files[0]?.text).not.toMatch(/\b830[02]\b/);
@@ -59,7 +59,7 @@ describe("a cut", () => {
   });
 
   it("of kind R closes both gossip ports first and RPC later, under one name", () => {
-    const journal = journalOf("R");
+    const journal = journalOf("raft");
     const gossip = made(journal, { kind: "cut", ports: "gossip" });
     const all = made(journal, { kind: "cut", ports: "gossipAndRpc" });
     expect(gossip.files[0]?.text).toContain("8302");
@@ -71,7 +71,7 @@ describe("a cut", () => {
 
   it("is undone by the script that needs nothing else", () => {
     for (const kind of ["lift", "rollBack"] as const) {
-      const { files, lines } = made(withOffer(journalOf("P"), "cut gossip", NOW), { kind });
+      const { files, lines } = made(withOffer(journalOf("pools"), "cut gossip", NOW), { kind });
       expect(files.map(({ name }) => name)).toEqual(["undo.sh"]);
       expect(lines).toEqual(["sh undo.sh"]);
     }
@@ -83,7 +83,7 @@ describe("a cut", () => {
       member({ id: 1, name: "b1", ip: "10.1.0.1", datacenter: "dc2" }),
     ]);
     const commands = commandsOf(
-      { journal: journalOf("P", shared), seen: NOTHING, nowMs: LATER },
+      { journal: journalOf("pools", shared), seen: NOTHING, nowMs: LATER },
       {
         kind: "cut",
         ports: "gossip",
@@ -98,7 +98,7 @@ describe("a force-leave", () => {
 
   it("names the members of the action and nobody else, and one agent to run it on", () => {
     const seen = { ...NOTHING, lists: [reading(1, "failed"), reading(2, "failed"), reading(5, "failed")] };
-    const { files, where } = made(journalOf("P"), action, seen);
+    const { files, where } = made(journalOf("pools"), action, seen);
     expect(files[0]?.text.match(/^leave '.*$/gm)).toEqual(["leave 'edge-1'"]);
     expect(where).toContain("On ONE agent of dc1, web-1.");
     expect(where).toContain("there too: web-2");
@@ -107,17 +107,17 @@ describe("a force-leave", () => {
   it("asks for another own agent that hears it only where one runs", () => {
     const down = (id: number) => ({ step: "evidence", what: "down", member: id, atMs: NOW }) as const;
     const seen = { ...NOTHING, lists: [reading(1, "failed")] };
-    const alone = { ...journalOf("P"), said: [0, 2, 3].map(down) };
+    const alone = { ...journalOf("pools"), said: [0, 2, 3].map(down) };
     expect(made(alone, action, seen).where).toContain("On ONE agent of dc1, web-1.");
     expect(made(alone, action, seen).files[0]?.text).toContain('[ "$(count alive)" -ge 1 ]');
-    expect(made(journalOf("P"), action, seen).files[0]?.text).toContain('[ "$(count alive)" -ge 2 ]');
+    expect(made(journalOf("pools"), action, seen).files[0]?.text).toContain('[ "$(count alive)" -ge 2 ]');
   });
 
   it("names the admin partition of its pool, and so does the join that helps a stuck agent", () => {
     const members = mergedRoster().members.map((each) =>
       each.isServer ? each : { ...each, partition: "team-a" },
     );
-    const journal = journalOf("P", { ...mergedRoster(), members });
+    const journal = journalOf("pools", { ...mergedRoster(), members });
     const seen = { ...NOTHING, lists: [0, 1, 2, 3].map((agent) => reading(agent, "failed")) };
     const leaving = made(journal, { kind: "forceLeave", on: "a", members: [4], prune: false }, seen);
     expect(leaving.files[0]?.text).toContain("force-leave -partition 'team-a'");
@@ -127,7 +127,7 @@ describe("a force-leave", () => {
   });
 
   it("leaves out whom an agent of that side still hears", () => {
-    const { files, lines, notes } = made(journalOf("P"), action, {
+    const { files, lines, notes } = made(journalOf("pools"), action, {
       ...NOTHING,
       lists: [reading(1, "alive")],
     });
@@ -138,10 +138,13 @@ describe("a force-leave", () => {
 
   it("prunes only what was read as left", () => {
     const prune: Action = { ...action, prune: true };
-    const left = made(journalOf("P"), prune, { ...NOTHING, lists: [reading(1, "left"), reading(5, "left")] });
+    const left = made(journalOf("pools"), prune, {
+      ...NOTHING,
+      lists: [reading(1, "left"), reading(5, "left")],
+    });
     expect(left.files[0]?.text).not.toContain("leave 'edge-1' prune");
     const lists = [1, 5].map((agent): ListReading => ({ agent, atMs: NOW + 5_000, stateOf: () => "left" }));
-    expect(made(journalOf("P"), prune, { ...NOTHING, lists }).files[0]?.text).toContain(
+    expect(made(journalOf("pools"), prune, { ...NOTHING, lists }).files[0]?.text).toContain(
       "leave 'edge-1' prune",
     );
   });
@@ -149,13 +152,13 @@ describe("a force-leave", () => {
 
 describe("a federation", () => {
   it("is cut on the RPC port too, over which requests are forwarded", () => {
-    const { files, title } = made(journalOf("W"), { kind: "cut", ports: "gossip" });
+    const { files, title } = made(journalOf("federation"), { kind: "cut", ports: "gossip" });
     expect(files[0]?.text).toMatch(/\b8300\b/);
     expect(title).toContain("gossip and RPC");
   });
 
   it("is forgotten by one server after the other, each only once the one before has a leader", () => {
-    const { lines } = made(journalOf("W"), { kind: "forgetWan" });
+    const { lines } = made(journalOf("federation"), { kind: "forgetWan" });
     expect(lines).toEqual(
       ["srv-1", "srv-9"].flatMap((server) => [
         `# on ${server}`,
@@ -181,7 +184,7 @@ describe("a snapshot", () => {
       member({ id: 0, name: "a1", ip: "10.1.0.1", datacenter: "dc1" }),
       member({ id: 1, name: "b1", ip: "10.2.0.1", datacenter: "dc2" }),
     ];
-    const { lines } = made(journalOf("P", roster(sides)), { kind: "readSnapshots" });
+    const { lines } = made(journalOf("pools", roster(sides)), { kind: "readSnapshots" });
     const folder = mkdtempSync(path.join(tmpdir(), "lk-data-"));
     mkdirSync(path.join(folder, "serf"));
     writeFileSync(path.join(folder, "serf", "local.snapshot"), text);
@@ -194,7 +197,7 @@ describe("a snapshot", () => {
 
 describe("peers.json", () => {
   it("has the side's own servers by the ids that were read before", () => {
-    const journal = { ...journalOf("R"), raftIds: { "0": `${NODE_ID}0`, "4": `${NODE_ID}4` } };
+    const journal = { ...journalOf("raft"), raftIds: { "0": `${NODE_ID}0`, "4": `${NODE_ID}4` } };
     const { files, where } = made(journal, { kind: "recoverPeers", on: "b" });
     expect(JSON.parse(files[0]?.text ?? "")).toEqual([
       { id: `${NODE_ID}4`, address: "10.2.0.10:8300", non_voter: false },
@@ -206,7 +209,7 @@ describe("peers.json", () => {
     ["an id that nobody read", {}],
     ["an id of Raft protocol 2", { "4": "10.2.0.10:8300" }],
   ])("is not written with %s", (_, raftIds) => {
-    const { files, notes } = made({ ...journalOf("R"), raftIds }, { kind: "recoverPeers", on: "b" });
+    const { files, notes } = made({ ...journalOf("raft"), raftIds }, { kind: "recoverPeers", on: "b" });
     expect(files).toEqual([]);
     expect(worded(notes).join(" ")).toContain("srv-9 was not read before");
   });
@@ -215,7 +218,7 @@ describe("peers.json", () => {
 describe("a mingle", () => {
   const server = { isServer: true, datacenter: "dc1", ip: "10.1.0.10" };
   const journal = journalOf(
-    "M",
+    "lan-wan",
     roster([
       member({ id: 0, name: "srv-1", ...server }),
       member({ id: 1, name: "srv-1.dc1", ...server, port: 8302 }),

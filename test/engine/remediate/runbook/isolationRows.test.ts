@@ -13,7 +13,7 @@ function opened(): Journal {
   const found = openCase(mergedRoster(), SIDES, {
     firewallFormat: "nftables",
     findings: [],
-    kind: "P",
+    kind: "pools",
     nowMs: 1,
   });
   if (!found.ok) throw new Error(found.error);

@@ -48,14 +48,14 @@ describe("a case", () => {
 
   it("takes the kind that forbids more when findings are equally sure", () => {
     const finding = (kind: string) => ({ kind, certainty: "likely" as const, sentence: kind });
-    const findings = [finding("P"), finding("R")];
+    const findings = [finding("pools"), finding("raft")];
     const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, findings });
-    expect(caseOf(opened)).toMatchObject({ kind: "R", certainty: "likely" });
+    expect(caseOf(opened)).toMatchObject({ kind: "raft", certainty: "likely" });
   });
 
   it("of Nomad's merged Raft has no WAN lists to clean, and Nomad's own commands", () => {
     const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
-    const opened = caseOf(openCase(nomad, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "R" }));
+    const opened = caseOf(openCase(nomad, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "raft" }));
     const journal = openJournal(opened, NOW);
     const { steps } = runbookStatus(journal, observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("rollingRestart");
@@ -72,10 +72,10 @@ describe("a case", () => {
   it("of two regions of Nomad is kind W, unless both have servers of one region", () => {
     const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
     const sides = datacenterSides("dc1", "dc2");
-    expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("W");
+    expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("federation");
     const members = nomad.members.map((each) => ({ ...each, datacenter: "global", isServer: true }));
     const blended = membersAgainstRest("one server", [members[0]?.id ?? -1]);
-    expect(caseOf(openCase({ ...nomad, members }, blended, OPTIONS)).kind).toBe("P");
+    expect(caseOf(openCase({ ...nomad, members }, blended, OPTIONS)).kind).toBe("pools");
   });
 
   it("is kind M for a mingle whatever was chosen, and never offers a cut", () => {
@@ -85,8 +85,8 @@ describe("a case", () => {
       member({ id: 1, name: "srv-1.dc1", ...server }),
       member({ id: 2, name: "web-1", ip: "10.1.0.11", datacenter: "dc1" }),
     ]);
-    const opened = caseOf(openCase(mingled, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
-    expect(opened.kind).toBe("M");
+    const opened = caseOf(openCase(mingled, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }));
+    expect(opened.kind).toBe("lan-wan");
     const { steps } = runbookStatus(openJournal(opened, NOW), observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("isolate");
     expect(steps.map(({ step }) => step.id)).not.toContain("forceLeave");
@@ -175,7 +175,9 @@ it("a member that had left is read as soon as a list hears it, and all of a side
   const members = mergedRoster().members.map((each): RosterMember =>
     each.name === "web-2" || each.datacenter === "dc2" ? { ...each, state: "left" } : each,
   );
-  const opened = caseOf(openCase(roster(members), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+  const opened = caseOf(
+    openCase(roster(members), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+  );
   const toRead = (journal: Journal): string[] => agentsToRead(journal).map(({ name }) => name);
   const journal = openJournal(opened, NOW);
   expect(toRead(journal)).toEqual(["srv-1", "web-1", "web-6", "srv-9", "edge-1", "edge-6"]);
@@ -186,7 +188,9 @@ it("a member that had left is read as soon as a list hears it, and all of a side
 });
 
 it("whom ACLs may hide counts as gone only after everybody was seen to fail", () => {
-  const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+  const opened = caseOf(
+    openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+  );
   const lists = opened.members.map(({ id, side }) => ({
     agent: id,
     atMs: NOW + 1,
@@ -203,7 +207,9 @@ it("whom ACLs may hide counts as gone only after everybody was seen to fail", ()
 
 describe("the first steps", () => {
   it("go on by a reading of every agent and stop at the cut, which alone is offered", () => {
-    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(
+      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    );
     const everybody = opened.members.map(({ id }) => ({
       agent: id,
       atMs: NOW + 1,
@@ -219,7 +225,9 @@ describe("the first steps", () => {
   });
 
   it("of kind P offer no cut while Raft holds servers of both sides, whenever that is read", () => {
-    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(
+      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    );
     const servers = opened.members.filter(({ isServer }) => isServer);
     const peers = servers.map(({ id, name }, at) => ({ id, raftId: name, voter: true, leader: at === 0 }));
     const read = (atMs: number, of: typeof peers) => ({
@@ -247,7 +255,9 @@ describe("the first steps", () => {
 
 describe("an own member that is stuck leaving", () => {
   it("stops the force-leave, and its join to an own member is what is offered", () => {
-    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(
+      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    );
     const [reader, stuck] = opened.members.filter(({ side }) => side === "a");
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW, waitFailed: NOW };
     const journal = { ...openJournal(opened, NOW), verified };
@@ -263,7 +273,9 @@ describe("an own member that is stuck leaving", () => {
 
 describe("the wait for failures", () => {
   it("reports no hole while slow agents may be the reason", () => {
-    const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "P" }));
+    const opened = caseOf(
+      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    );
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW };
     const journal = { ...openJournal(opened, NOW), verified, stepSinceMs: NOW };
     const [more, fewer] = largerFirst(opened);

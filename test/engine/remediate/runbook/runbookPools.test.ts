@@ -64,7 +64,7 @@ function caseOf(view: PoolView, sides = datacenterSides("dc1", "dc2")): RunbookC
   const opened = openCase(rosterOfView(view), sides, {
     firewallFormat: "nftables",
     findings: [],
-    kind: "P",
+    kind: "pools",
     nowMs: view.atMs,
   });
   if (!opened.ok) throw new Error(opened.error);

@@ -14,7 +14,7 @@ const NOW = Date.UTC(2026, 10, 25, 7);
 function opened(of = mergedRoster()): Journal {
   const found = openCase(of, datacenterSides("dc1", "dc2"), {
     firewallFormat: "nftables",
-    findings: [{ kind: "P", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
+    findings: [{ kind: "pools", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
     nowMs: NOW,
   });
   if (!found.ok) throw new Error(found.error);

@@ -20,7 +20,7 @@ function opened(): Journal {
   const found = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
     firewallFormat: "nftables",
     findings: [],
-    kind: "P",
+    kind: "pools",
     nowMs: NOW,
   });
   if (!found.ok) throw new Error(found.error);

@@ -8,7 +8,7 @@ import { samplePool } from "../../../../webview/samplePool.ts";
 
 const MERGE: FindingRow = {
   id: "mix/P/dc1/dc2",
-  kind: "P",
+  kind: "pools",
   certainty: "likely",
   sentence: "3 members of dc2 are in the LAN pool of dc1.",
   evidence: [],

@@ -32,7 +32,7 @@ it("does not hold when a join list of the workspace leads back", () => {
 it("gives the reason where nothing can be played", () => {
   expect(rehearsedRunbook("{", fleetOf({})).verdict).toContain("can't be read");
   const half = JSON.stringify(
-    toStoredJournal(openJournal({ ...serfCase(), kind: "H" }, serfCase().openedAtMs)),
+    toStoredJournal(openJournal({ ...serfCase(), kind: "one-sided" }, serfCase().openedAtMs)),
   );
   expect(rehearsedRunbook(half, fleetOf({})).markdown).toContain("This runbook can't be simulated");
 });

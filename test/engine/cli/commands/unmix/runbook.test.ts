@@ -14,6 +14,7 @@ import {
   type PlanOptions,
 } from "../../../../../engine/cli/commands/unmix/runbook.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
+import { toStoredJournal } from "../../../../../engine/remediate/runbook/journal.ts";
 
 const NAMES = ["srv-1", "web-1", "srv-9", "edge-1"] as const;
 let root = "";
@@ -100,7 +101,7 @@ async function plan(options: Partial<PlanOptions> = {}): Promise<number> {
     b: "dc2",
     assign: [],
     firewallFormat: "nftables",
-    kind: "P",
+    kind: "pools",
     output: folder,
     ...options,
   });
@@ -330,6 +331,6 @@ describe("a journal", () => {
     await untilForceLeave();
     const text = readFileSync(path.join(folder, "journal.json"), "utf8");
     const found = parseJournal(text);
-    expect(found.ok && `${JSON.stringify(found.value, null, 2)}\n`).toBe(text);
+    expect(found.ok && `${JSON.stringify(toStoredJournal(found.value), null, 2)}\n`).toBe(text);
   });
 });

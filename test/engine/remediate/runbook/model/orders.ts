@@ -6,7 +6,7 @@ import { Play } from "./play.ts";
 const ORDERS = process.env["LK_FULL"] === "1" ? 50_000 : 800;
 
 /** Each kind has a test file of its own, so that they run in parallel. */
-export function describeOrders(kind: "P" | "R", turns: number, mustDo: readonly string[]): void {
+export function describeOrders(kind: "pools" | "raft", turns: number, mustDo: readonly string[]): void {
   describe(`a runbook of kind ${kind}`, () => {
     it(`loses no quorum, prunes nobody who lives, forces out no own member and lifts nothing early in ${ORDERS} random orders`, () => {
       const done = new Set<string>();

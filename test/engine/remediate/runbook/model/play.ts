@@ -36,12 +36,12 @@ export class Play {
 
   constructor(
     seed: number,
-    private readonly kind: "P" | "R",
+    private readonly kind: "pools" | "raft",
   ) {
     this.random = new SeededRandom(seed);
     const sizes =
-      kind === "R" ? { a: 3, b: 3 } : { a: 1 + this.random.below(3), b: 1 + this.random.below(3) };
-    const raft = kind === "R" ? "merged" : this.random.below(2) === 0 ? "apart" : "none";
+      kind === "raft" ? { a: 3, b: 3 } : { a: 1 + this.random.below(3), b: 1 + this.random.below(3) };
+    const raft = kind === "raft" ? "merged" : this.random.below(2) === 0 ? "apart" : "none";
     this.world = new World(this.random, sizes, raft);
     this.journal = openJournal(caseOf(this.world, kind, raft), this.world.nowMs);
   }
@@ -113,7 +113,7 @@ export class Play {
     const before = { a: this.world.hasQuorum("a"), b: this.world.hasQuorum("b") };
     this.perform(action);
     for (const side of ["a", "b"] as const) {
-      const mustKeep = this.kind === "P" || side === this.journal.survivor;
+      const mustKeep = this.kind === "pools" || side === this.journal.survivor;
       if (mustKeep && before[side] && !this.world.hasQuorum(side))
         this.fail(`${action.kind} lost the quorum of ${side}`);
     }
@@ -224,7 +224,7 @@ export class Play {
   }
 }
 
-function caseOf(world: World, kind: "P" | "R", raft: "none" | "apart" | "merged"): RunbookCase {
+function caseOf(world: World, kind: "pools" | "raft", raft: "none" | "apart" | "merged"): RunbookCase {
   return {
     id: "model",
     kind,

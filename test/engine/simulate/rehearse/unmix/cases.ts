@@ -45,7 +45,7 @@ export function raftCase(): RunbookCase {
     ),
   );
   const ids = members.filter(({ name }) => name.startsWith("b")).map(({ id }) => id);
-  return opened(openCase(roster(members), membersAgainstRest("site b", ids), { ...OPTIONS, kind: "R" }));
+  return opened(openCase(roster(members), membersAgainstRest("site b", ids), { ...OPTIONS, kind: "raft" }));
 }
 
 /** Three servers of Nomad a side, all of one region, Raft merged. As `nomad server members` shows them: without RPC ports. */
@@ -63,7 +63,7 @@ export function nomadRaftCase(): RunbookCase {
     ),
   );
   const mixed = roster(members, { kind: "nomad", poolType: "wan" });
-  return opened(openCase(mixed, membersAgainstRest("site b", [3, 4, 5]), { ...OPTIONS, kind: "R" }));
+  return opened(openCase(mixed, membersAgainstRest("site b", [3, 4, 5]), { ...OPTIONS, kind: "raft" }));
 }
 
 /** Three servers, each twice, and two clients of one datacenter. */
@@ -98,7 +98,7 @@ export function federationCase(build: string): RunbookCase {
   );
   const found = openCase(roster(members, { poolType: "wan" }), datacenterSides("dc1", "dc2"), {
     ...OPTIONS,
-    kind: "W",
+    kind: "federation",
   });
   return opened(found);
 }

@@ -98,7 +98,12 @@ it("says what of the words is wrong", async () => {
   });
   expect(await run({ ...PASTED, seed: "x" })).toMatchObject({ code: 2 });
   const half = serfCase();
-  await writeFolder(path.join(folder, "half"), openJournal({ ...half, kind: "H" }, half.openedAtMs), "", []);
+  await writeFolder(
+    path.join(folder, "half"),
+    openJournal({ ...half, kind: "one-sided" }, half.openedAtMs),
+    "",
+    [],
+  );
   expect(await run({}, path.join(folder, "half"))).toMatchObject({
     code: 1,
     err: expect.stringContaining("which side refuses the other") as string,

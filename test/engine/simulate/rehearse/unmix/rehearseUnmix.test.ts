@@ -25,7 +25,7 @@ function told({ lines }: UnmixRehearsal): string {
 describe("a runbook that is followed", () => {
   it("takes plain pools apart in about the time that was measured, and says what each step saw", () => {
     const rehearsal = rehearsed(serfCase());
-    expect(rehearsal).toMatchObject({ holds: true, kind: "P", members: 8 });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "pools", members: 8 });
     // Measured with real agents: cut, 11 to 30 s until failed, 30 s of quiet, 20 s of hold, 120 s of watching.
     expect(rehearsal.tookMs).toBeGreaterThan(180_000);
     expect(rehearsal.tookMs).toBeLessThan(240_000);
@@ -49,7 +49,7 @@ describe("a runbook that is followed", () => {
 
   it("mends merged Raft on one site, recovers the other, and leaves each its own peers", () => {
     const rehearsal = rehearsed(raftCase());
-    expect(rehearsal).toMatchObject({ holds: true, kind: "R" });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "raft" });
     const text = told(rehearsal);
     expect(text.match(/forceLeave a: b[123]\./g)).toHaveLength(3);
     expect(text.indexOf("cut gossipAndRpc")).toBeGreaterThan(
@@ -60,7 +60,7 @@ describe("a runbook that is followed", () => {
 
   it("mends merged Raft of one region of Nomad, whose members fail as slowly as in a WAN", () => {
     const rehearsal = rehearsed(nomadRaftCase());
-    expect(rehearsal).toMatchObject({ holds: true, kind: "R" });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "raft" });
     expect(told(rehearsal)).toContain(
       "Recover the other site: done, 3 of 3 servers of site b have own peers only",
     );
@@ -69,18 +69,18 @@ describe("a runbook that is followed", () => {
 
   it("ends a mingle by a short stop, and never cuts or forces out anybody", () => {
     const rehearsal = rehearsed(lanWanCase());
-    expect(rehearsal).toMatchObject({ holds: true, kind: "M" });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "lan-wan" });
     expect(told(rehearsal)).not.toMatch(/cut|forceLeave/);
   });
 
   it("separates a federation by restarts one after the other", () => {
     const rehearsal = rehearsed(federationCase("1.8.7"));
-    expect(rehearsal).toMatchObject({ holds: true, kind: "W" });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "federation" });
   });
 
   it("separates a federation by force-leave alone where every server can, and restarts none", () => {
     const rehearsal = rehearsed(federationCase("1.12.0"));
-    expect(rehearsal).toMatchObject({ holds: true, kind: "W" });
+    expect(rehearsal).toMatchObject({ holds: true, kind: "federation" });
     expect(told(rehearsal)).toContain("forceLeave a");
     expect(told(rehearsal)).not.toContain("forgetWan");
   });
@@ -108,7 +108,7 @@ describe("a rehearsal says so when", () => {
   });
 
   it("the kind is wrong, and how the right one would end", () => {
-    const { holds, verdict } = rehearsed({ ...nomadRaftCase(), kind: "P" });
+    const { holds, verdict } = rehearsed({ ...nomadRaftCase(), kind: "pools" });
     expect(holds).toBe(false);
     expect(verdict).toMatch(
       /Start a runbook for merged pools and Raft .* Rehearsed as a runbook for merged pools and Raft from the start, it holds\.$/,
@@ -134,7 +134,7 @@ describe("a rehearsal says so when", () => {
 
 describe("what can't be played", () => {
   it("is refused with the reason", () => {
-    const half = rehearseUnmix({ ...serfCase(), kind: "H" });
+    const half = rehearseUnmix({ ...serfCase(), kind: "one-sided" });
     expect(half.ok ? "" : half.error).toContain("which side refuses the other");
     const bare = rehearseUnmix({ ...serfCase(), poolKind: "memberlist" });
     expect(bare.ok ? "" : bare.error).toContain("force-leave");
