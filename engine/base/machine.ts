@@ -1,7 +1,7 @@
 /**
  * The sans-I/O contract: all that can happen to a member of a pool, and all that it can ask for.
- * The same machine runs on sockets (`host/driver.ts`) and in virtual time (`simulator/world.ts`);
- * it cannot tell which.
+ * The same machine runs on sockets (`io/network/driver.ts`) and in virtual time
+ * (`simulate/world/world.ts`); it cannot tell which.
  */
 import type { Address } from "./address.ts";
 import type { Instant } from "./time.ts";
@@ -9,29 +9,16 @@ import type { Instant } from "./time.ts";
 /** A byte stream (TCP connection) of one machine. The host assigns the number and never reuses it. */
 export type StreamId = number;
 
-/** Bytes that are written only when somebody reads them. Members of a simulated world hardly ever do. */
-export interface LazyBytes {
-  readonly length: number;
-  readonly bytes: Uint8Array;
-}
-
-/** What a datagram or a piece of a stream carries. */
-export type Payload = Uint8Array | LazyBytes;
-
-export function bytesIn(payload: Payload): Uint8Array {
-  return ArrayBuffer.isView(payload) ? payload : payload.bytes;
-}
-
 /** All that can happen. `from` and `to` are the socket addresses of the other end. */
 export type Input<Command> =
-  | { readonly kind: "datagram"; readonly from: Address; readonly bytes: Payload }
+  | { readonly kind: "datagram"; readonly from: Address; readonly bytes: Uint8Array }
   | {
       readonly kind: "streamOpened";
       readonly stream: StreamId;
       readonly peer: Address;
       readonly dialed: boolean;
     }
-  | { readonly kind: "streamData"; readonly stream: StreamId; readonly bytes: Payload }
+  | { readonly kind: "streamData"; readonly stream: StreamId; readonly bytes: Uint8Array }
   | { readonly kind: "streamClosed"; readonly stream: StreamId; readonly reason: StreamEnd }
   | { readonly kind: "deadline" }
   | { readonly kind: "command"; readonly command: Command };
@@ -39,20 +26,17 @@ export type Input<Command> =
 /** Why a stream ended. `ended`: the other side closed it in order; the others name the failure that the host saw. */
 export type StreamEnd = "ended" | "refused" | "reset" | "unreachable" | "timeout" | "failed";
 
-/**
- * All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. `send` and `write` are no methods,
- * so that the compiler refuses one that takes only a `Uint8Array`.
- */
+/** All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. */
 export interface Outbox<Event> {
   /** Sends one datagram. `bytes` must not be changed afterwards. */
-  readonly send: (to: Address, bytes: Payload) => void;
+  send(to: Address, bytes: Uint8Array): void;
   /** Opens a stream; answered by `streamOpened` or `streamClosed` with the returned id. */
   dial(to: Address): StreamId;
   /** Appends bytes to an open stream. */
-  readonly write: (stream: StreamId, bytes: Payload) => void;
+  write(stream: StreamId, bytes: Uint8Array): void;
   /** Closes our end once all that was written has left. */
   close(stream: StreamId): void;
-  /** Tells the layer above. */
+  /** Reports to the layer above. */
   event(event: Event): void;
 }
 

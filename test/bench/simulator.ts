@@ -1,6 +1,6 @@
 /**
  * Rows S1 to S3 of RESULTS.md: what a virtual member costs, in node-seconds of protocol time per CPU second, with the real
- * engine. Packets have their true size, compressed too, but nobody here reads their bytes. Run: npm run bench:simulator [S1 S2 S3]
+ * engine. Packets are encoded and compressed, but not decoded. Run: npm run bench:simulator [S1 S2 S3]
  */
 import { isMainThread, Worker } from "node:worker_threads";
 import { runCell } from "../../engine/simulate/world/experiment.ts";
@@ -57,7 +57,7 @@ function choking(): void {
       `choking members, n = 128, ${which}`,
       128 * seconds,
       process.cpuUsage(started),
-      15 * MEMBERLIST_CHOKING,
+      10 * MEMBERLIST_CHOKING,
     );
   }
 }

@@ -5,13 +5,7 @@
 import { encode } from "@msgpack/msgpack";
 import type { Address } from "../../engine/base/address.ts";
 import { concatBytes } from "../../engine/base/bytes.ts";
-import {
-  bytesIn,
-  type Outbox,
-  type Payload,
-  type StreamEnd,
-  type StreamId,
-} from "../../engine/base/machine.ts";
+import type { Outbox, StreamEnd, StreamId } from "../../engine/base/machine.ts";
 import type { Random } from "../../engine/base/random.ts";
 import type { Guest, GuestCommand, GuestEvent } from "../../engine/observe/client/guest.ts";
 import { encodeMessage } from "../../engine/protocol/wire/messageCodec.ts";
@@ -93,8 +87,8 @@ export class FakeNetwork implements Outbox<GuestEvent> {
     this.machine.step(this.now, { kind: "command", command }, this);
   }
 
-  send(to: Address, payload: Payload): void {
-    const bytes = bytesIn(payload);
+  send(to: Address, payload: Uint8Array): void {
+    const bytes = payload;
     const opened = openPacket(bytes, PLAIN);
     if (!opened.ok) throw new Error("the guest sent what cannot be read");
     for (const message of opened.value.messages) {
@@ -122,8 +116,8 @@ export class FakeNetwork implements Outbox<GuestEvent> {
     return stream;
   }
 
-  write(stream: StreamId, payload: Payload): void {
-    const bytes = bytesIn(payload);
+  write(stream: StreamId, payload: Uint8Array): void {
+    const bytes = payload;
     const to = this.streams.get(stream);
     const asked = new StreamReader({ ...PLAIN, dialed: false }).push(bytes);
     if (to === undefined || asked?.ok !== true) throw new Error("the guest wrote what cannot be read");

@@ -5,15 +5,7 @@
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
 import { createConnection, createServer, isIP, type Server, type Socket as Stream } from "node:net";
 import { parseIp, type Address } from "../../base/address.ts";
-import {
-  bytesIn,
-  type Input,
-  type Machine,
-  type Outbox,
-  type Payload,
-  type StreamEnd,
-  type StreamId,
-} from "../../base/machine.ts";
+import type { Input, Machine, Outbox, StreamEnd, StreamId } from "../../base/machine.ts";
 import { ok } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { noTraffic } from "../../protocol/wire/tally.ts";
@@ -104,12 +96,12 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.streams.clear();
   }
 
-  send({ ip, port }: Address, bytes: Payload): void {
+  send({ ip, port }: Address, bytes: Uint8Array): void {
     if (this.isClosed || !isReachable(ip, port)) return;
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
     // No callback: a lost packet needs no report, and Node skips the work.
-    this.socketTo(ip)?.send(bytesIn(bytes), port, ip);
+    this.socketTo(ip)?.send(bytes, port, ip);
   }
 
   /** A pool may have IPv4 and IPv6 members. Unless we send from a fixed address, the other family gets its own socket. */
@@ -134,9 +126,9 @@ export class Driver<Command, Event> implements Outbox<Event> {
     return id;
   }
 
-  write(stream: StreamId, bytes: Payload): void {
+  write(stream: StreamId, bytes: Uint8Array): void {
     this.traffic.bytesOut += bytes.length;
-    this.streams.get(stream)?.write(bytesIn(bytes));
+    this.streams.get(stream)?.write(bytes);
   }
 
   event(event: Event): void {

@@ -6,14 +6,7 @@
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import {
-  bytesIn,
-  type Input,
-  type Machine,
-  type Outbox,
-  type StreamEnd,
-  type StreamId,
-} from "../../base/machine.ts";
+import type { Input, Machine, Outbox, StreamEnd, StreamId } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
 import { t } from "../../base/message.ts";
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
@@ -159,15 +152,15 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (this.isStopped) return;
     switch (input.kind) {
       case "datagram":
-        this.handlePacket(now, input.from, bytesIn(input.bytes), out);
+        this.handlePacket(now, input.from, input.bytes, out);
         break;
       case "streamOpened":
         if (this.readings.has(input.stream)) this.door.ask(input.stream, out);
         else this.probes.streamOpened(input.stream, out);
         break;
       case "streamData":
-        if (this.readings.has(input.stream)) this.readOn(now, input.stream, bytesIn(input.bytes), out);
-        else this.probes.streamData(now, input.stream, bytesIn(input.bytes), out);
+        if (this.readings.has(input.stream)) this.readOn(now, input.stream, input.bytes, out);
+        else this.probes.streamData(now, input.stream, input.bytes, out);
         break;
       case "streamClosed":
         if (this.readings.has(input.stream)) this.readEnded(now, input.stream, input.reason, out);

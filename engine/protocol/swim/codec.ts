@@ -1,8 +1,7 @@
 /**
  * Turns messages into packets and back. On sockets this is plain `wire`. In a simulated world, where sender and
- * receiver share memory, `simulator/sharedCodec.ts` reuses what was already encoded or read.
+ * receiver share memory, `simulate/world/sharedCodec.ts` reuses what was already encoded or read.
  */
-import { bytesIn, type Payload } from "../../base/machine.ts";
 import { ok, type Result } from "../../base/result.ts";
 import type { WireError } from "../wire/error.ts";
 import { encodeMessage, type EncodableMessage } from "../wire/messageCodec.ts";
@@ -37,20 +36,32 @@ export interface HeardPacket extends Pick<OpenedPacket, "problems" | "missingPar
   readonly heard: readonly HeardMessage[];
 }
 
+/**
+ * The rumours that a node has handled, by their numbers. Repeats change nothing until a member is reaped or
+ * changes its address, so the node skips them. It never has the number 0.
+ */
+export interface DuplicateFilter {
+  has(number: number): boolean;
+  add(number: number): void;
+  clear(): void;
+}
+
 export interface SwimCodec {
+  /** Only a codec that numbers rumours has it. */
+  createDuplicateFilter?(): DuplicateFilter;
   encode(message: SentMessage): Part;
-  seal(parts: readonly Part[], sealing: PacketSealing): Payload;
-  open(packet: Payload, security: PacketSecurity): Result<HeardPacket, WireError>;
-  sealStream(message: StreamMessage, sealing: StreamSealing): Payload;
+  seal(parts: readonly Part[], sealing: PacketSealing): Uint8Array;
+  open(packet: Uint8Array, security: PacketSecurity): Result<HeardPacket, WireError>;
+  sealStream(message: StreamMessage, sealing: StreamSealing): Uint8Array;
   /** Gives the next bytes of a stream to its reader; undefined until the message is complete. */
   readStream(
-    piece: Payload,
+    piece: Uint8Array,
     reader: StreamReader,
     security: PacketSecurity,
   ): Result<StreamMessage, WireError> | undefined;
 }
 
-export const WIRE_CODEC = {
+export const WIRE_CODEC: SwimCodec = {
   encode: (message) => partOf(message),
   seal: (parts, sealing) =>
     sealPacket(
@@ -58,15 +69,15 @@ export const WIRE_CODEC = {
       sealing,
     ),
   open(packet, security) {
-    const opened = openPacket(bytesIn(packet), security);
+    const opened = openPacket(packet, security);
     if (!opened.ok) return opened;
     const { messages, problems, missingParts } = opened.value;
     const heard = messages.map((message) => ({ message, type: MESSAGE_TYPE[message.kind], number: 0 }));
     return ok({ heard, problems, missingParts });
   },
   sealStream,
-  readStream: (piece, reader) => reader.push(bytesIn(piece)),
-} satisfies SwimCodec;
+  readStream: (piece, reader) => reader.push(piece),
+};
 
 export function partOf(message: SentMessage, number = 0): Part {
   const bytes = encodeMessage(message);

@@ -16,7 +16,7 @@ import type { Instant } from "../../base/time.ts";
 import type { Alive, Dead, HeardAlive, PushPullNode, Suspect, Versions } from "../wire/messages.ts";
 import type { Awareness } from "./awareness.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
-import type { Part, SwimCodec } from "./codec.ts";
+import type { DuplicateFilter, Part, SwimCodec } from "./codec.ts";
 import { suspicionTimeoutMs, type SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { AccusationKind, SwimEvent } from "./events.ts";
@@ -39,7 +39,7 @@ interface MembershipParts {
 export class Membership implements Sleeper {
   /** Set when we leave: from then on, we refute nothing about ourselves. */
   hasLeft = false;
-  readonly heardBefore = new HeardBefore();
+  readonly duplicates: DuplicateFilter | undefined;
   private readonly suspicions = new Suspicions();
   private ownIncarnation = 0;
 
@@ -48,7 +48,9 @@ export class Membership implements Sleeper {
     readonly table: MemberTable,
     private readonly config: SwimConfig,
     private readonly parts: MembershipParts,
-  ) {}
+  ) {
+    this.duplicates = parts.codec.createDuplicateFilter?.();
+  }
 
   /** When the first suspicion runs out. */
   get deadline(): Instant {
@@ -145,7 +147,7 @@ export class Membership implements Sleeper {
   /** Removes members that are long dead, each time a pass over the table begins. Source: state.go resetNodes. */
   reap(now: Instant, out: Out): void {
     const forgotten = this.table.reap(this.config.gossipToTheDeadTimeMs, this.parts.random, now);
-    if (forgotten.length > 0) this.heardBefore.clear();
+    if (forgotten.length > 0) this.duplicates?.clear();
     for (const name of forgotten) out.event({ kind: "memberReaped", name });
   }
 
@@ -178,7 +180,7 @@ export class Membership implements Sleeper {
     }
     const id = known >= 0 ? known : table.insert(identityOf(alive), this.parts.random, now);
     // For a new address, rumours that we have handled before may count again.
-    if (isMoved) this.heardBefore.clear();
+    if (isMoved) this.duplicates?.clear();
 
     const isOurs = alive.node === this.name;
     const before = table.incarnation(id);
@@ -305,39 +307,6 @@ function withVersions(alive: HeardAlive): Alive {
 
 function hasVersions(alive: HeardAlive): alive is Alive {
   return alive.versions !== undefined;
-}
-
-const WORDS = 256;
-
-/**
- * Remembers which rumours a node has handled, by the number that a simulated world gives to each. In a pool of
- * thousands, a death reaches every member some seventy times; the repeats change nothing until the table loses a name or
- * a member moves. Only the latest numbers are remembered, so an older rumour is handled once more.
- */
-export class HeardBefore {
-  /** One bit per number, as in a replay window. */
-  private bits: Uint32Array | undefined;
-  /** Index of the word that has the highest number so far. */
-  private newest = 0;
-
-  has(number: number): boolean {
-    const word = number >>> 5;
-    if (this.bits === undefined || word > this.newest || word <= this.newest - WORDS) return false;
-    return ((this.bits[word % WORDS] ?? 0) & (1 << (number & 31))) !== 0;
-  }
-
-  add(number: number): void {
-    const word = number >>> 5;
-    const bits = (this.bits ??= new Uint32Array(WORDS));
-    if (word <= this.newest - WORDS) return;
-    for (let next = Math.max(this.newest, word - WORDS) + 1; next <= word; next += 1) bits[next % WORDS] = 0;
-    this.newest = Math.max(this.newest, word);
-    bits[word % WORDS] = (bits[word % WORDS] ?? 0) | (1 << (number & 31));
-  }
-
-  clear(): void {
-    this.bits = undefined;
-  }
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import type { Input, Machine, Outbox, Payload } from "../../base/machine.ts";
+import type { Input, Machine, Outbox } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { Keyring } from "../wire/encryption.ts";
@@ -297,7 +297,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     );
   }
 
-  private handlePacket(now: Instant, from: Address, bytes: Payload, out: Out): void {
+  private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Out): void {
     const opened = this.codec.open(bytes, this.security);
     if (!opened.ok) return out.event({ kind: "packetDropped", from, reason: opened.error });
     const { heard, problems, missingParts } = opened.value;
@@ -307,11 +307,11 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
       out.event({ kind: "packetDropped", from, reason });
     }
     const { hasBacklog } = this.uplink;
-    const { heardBefore } = this.membership;
+    const { duplicates } = this.membership;
     const isIdle = this.handoff.size === 0 && !hasBacklog;
     for (const { message, type, number } of heard) {
       this.tally.countReceived(type);
-      if (!isIdle || !heardBefore.has(number)) this.handleMessage(now, from, message, number, out);
+      if (!isIdle || duplicates?.has(number) !== true) this.handleMessage(now, from, message, number, out);
     }
     this.handoff.handleWaiting(now, hasBacklog, out);
   }

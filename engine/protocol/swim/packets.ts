@@ -145,7 +145,7 @@ type Gossiped = HeardAlive | Suspect | Dead | User;
 interface Waiting {
   readonly from: Address;
   readonly message: Gossiped;
-  /** The rumour's number (`membership.ts`), 0 for none. */
+  /** The rumour's number (`codec.ts`), 0 for none. */
   readonly number: number;
 }
 
@@ -204,8 +204,8 @@ export class Handoff {
 
   /** An accusation of somebody whom we don't know yet may count once we do. */
   private settle({ node }: Suspect | Dead, number: number): void {
-    const { table, heardBefore } = this.membership;
-    if (number > 0 && table.find(node) >= 0) heardBefore.add(number);
+    const { table, duplicates } = this.membership;
+    if (duplicates !== undefined && table.find(node) >= 0) duplicates.add(number);
   }
 
   private alive(now: Instant, from: Address, alive: HeardAlive, number: number, out: Out): void {
@@ -216,6 +216,6 @@ export class Handoff {
     // Protocol 1 has no ports.
     const hasPort = this.config.protocolVersion >= 2 && alive.port !== 0;
     const isSettled = this.membership.alive(now, hasPort ? alive : { ...alive, port: this.ownPort }, out);
-    if (number > 0 && isSettled) this.membership.heardBefore.add(number);
+    if (isSettled) this.membership.duplicates?.add(number);
   }
 }

@@ -4,7 +4,7 @@
  * Source: memberlist net.go handleConn, readStream, rawSendMsgStream.
  */
 import type { Address } from "../../base/address.ts";
-import type { Outbox, Payload, StreamEnd, StreamId } from "../../base/machine.ts";
+import type { Outbox, StreamEnd, StreamId } from "../../base/machine.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { WireError } from "../wire/error.ts";
 import { MESSAGE_TYPE, type StreamMessage } from "../wire/messages.ts";
@@ -85,7 +85,7 @@ export class Streams implements Sleeper {
     entry.conversation.opened?.(now, entry, out);
   }
 
-  data(now: Instant, id: StreamId, bytes: Payload, out: Out): void {
+  data(now: Instant, id: StreamId, bytes: Uint8Array, out: Out): void {
     const entry = this.open.get(id);
     if (entry === undefined) return;
     const reader = entry.reader ?? new StreamReader({ ...this.security, dialed: entry.dialed });

@@ -2,7 +2,7 @@
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { WireError } from "./error.ts";
-import { lzwCompress, lzwCompressWithin, lzwDecompress, lzwLength } from "./lzw.ts";
+import { lzwCompress, lzwCompressWithin, lzwDecompress } from "./lzw.ts";
 import { COMPRESS, MESSAGE_TYPE } from "./messages.ts";
 import { MsgpackReader } from "./msgpack.ts";
 import { MsgpackWriter } from "./msgpackWriter.ts";
@@ -21,12 +21,6 @@ export function compressIfShorter(message: Uint8Array): Uint8Array | undefined {
   return packed === undefined || packed.length + wrapperBytes(packed.length) >= message.length
     ? undefined
     : wrapped(packed);
-}
-
-/** The length of what `compress` makes. */
-export function compressedLength(message: Uint8Array): number {
-  const packedBytes = lzwLength(message);
-  return packedBytes + wrapperBytes(packedBytes);
 }
 
 /** Bytes that the wrapper adds to `packedBytes`: `09 82`, both keys, the algorithm, the buffer's header. */

@@ -89,38 +89,6 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
   return size > sizeBytesMax ? undefined : copyBytes(out, 0, size);
 }
 
-/** The length of what `lzwCompress` makes, in less than half of its time: it only counts the strings. */
-export function lzwLength(input: Uint8Array): number {
-  const mayClear = END + input.length >= CODE_MAX;
-  if (mayClear || input.length === 0) return lzwCompress(input).length;
-  const hi = lastCodeOf(input);
-  // One code for each entry, and three more: the first, the last string, the end. From 512 on, each power of two adds a bit.
-  let bits = WIDTH_START * (hi - END + 3);
-  for (let wider = 1 << WIDTH_START; wider <= hi + 1; wider *= 2) bits += hi + 2 - wider;
-  return (bits + 7) >> 3;
-}
-
-/** In a closure: the bundler turns a module's constants into variables, which V8 would check at every byte. */
-const lastCodeOf = (() => {
-  const [table, keys, width] = [encoderTable, encoderKeys, WIDTH_MAX];
-  return (input: Uint8Array): number => {
-    let hi = END;
-    let prefix = input[0] ?? 0;
-    for (let i = 1; i < input.length; i += 1) {
-      const symbol = input[i] ?? 0;
-      const key = (symbol << width) | prefix;
-      prefix = table[key] ?? 0;
-      if (prefix !== 0) continue;
-      prefix = symbol;
-      hi += 1;
-      table[key] = hi;
-      keys[hi] = key;
-    }
-    for (let code = END + 1; code <= hi; code += 1) table[keys[code] ?? 0] = 0;
-    return hi;
-  };
-})();
-
 /** Writes `code` at bit `bitAt` and overwrites the bytes after the first; returns the position of the next bit. */
 function put(out: Uint8Array, bitAt: number, code: number, width: number): number {
   const at = bitAt >> 3;

@@ -5,9 +5,8 @@
  */
 import { assert } from "../../base/assert.ts";
 import { bytesFromText, concatBytes, EMPTY_BYTES, newBytes } from "../../base/bytes.ts";
-import type { LazyBytes } from "../../base/machine.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { compressedLength, compressIfShorter, decompress } from "./compression.ts";
+import { compressIfShorter, decompress } from "./compression.ts";
 import { open, seal, type Keyring } from "./encryption.ts";
 import type { WireError } from "./error.ts";
 import { labelHeader, stripLabel } from "./label.ts";
@@ -113,14 +112,6 @@ export function sealPacket(parts: readonly Uint8Array[], sealing: PacketSealing)
     bytes = seal(sealing.keyring, bytes, labelBytes(sealing.label), sealing.encryptionVersion ?? 1);
   }
   return sealing.label === "" ? bytes : concatBytes([labelHeader(sealing.label), bytes]);
-}
-
-/** The length of what `sealPacket` makes without a label and a key. Reads no part's bytes unless it must compress them. */
-export function sealedLength(parts: readonly LazyBytes[], { compress, crc }: PacketSealing): number {
-  let length = parts.length === 1 ? 0 : 2 + 2 * parts.length;
-  for (const part of parts) length += part.length;
-  if (compress) length = Math.min(length, compressedLength(joined(parts.map(({ bytes }) => bytes))));
-  return crc ? CRC_HEADER_BYTES + length : length;
 }
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {

@@ -1,14 +1,7 @@
 /** Wraps a machine and reports all that it receives and sends. Without a listener this costs one extra call per step. */
 import type { Address } from "../../base/address.ts";
 import { concatBytes } from "../../base/bytes.ts";
-import {
-  bytesIn,
-  type Input,
-  type Machine,
-  type Outbox,
-  type Payload,
-  type StreamId,
-} from "../../base/machine.ts";
+import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 
 export interface WireNote {
@@ -64,8 +57,8 @@ export class TracedMachine<C, E> implements Machine<C, E>, Outbox<E> {
     this.inner.step(now, input, this);
   }
 
-  send(to: Address, bytes: Payload): void {
-    this.notify("out", "udp", to, bytesIn(bytes));
+  send(to: Address, bytes: Uint8Array): void {
+    this.notify("out", "udp", to, bytes);
     this.out?.send(to, bytes);
   }
 
@@ -74,9 +67,9 @@ export class TracedMachine<C, E> implements Machine<C, E>, Outbox<E> {
   }
 
   /** Machines write each message in one call, so every call is one message. */
-  write(stream: StreamId, bytes: Payload): void {
+  write(stream: StreamId, bytes: Uint8Array): void {
     const open = this.streams.get(stream);
-    if (open !== undefined) this.notify("out", "tcp", open.peer, bytesIn(bytes), open.isDialed);
+    if (open !== undefined) this.notify("out", "tcp", open.peer, bytes, open.isDialed);
     this.out?.write(stream, bytes);
   }
 
@@ -90,11 +83,11 @@ export class TracedMachine<C, E> implements Machine<C, E>, Outbox<E> {
   }
 
   private handle(input: Input<C>): void {
-    if (input.kind === "datagram") this.notify("in", "udp", input.from, bytesIn(input.bytes));
+    if (input.kind === "datagram") this.notify("in", "udp", input.from, input.bytes);
     else if (input.kind === "streamOpened") {
       const { stream, peer, dialed: isDialed } = input;
       this.streams.set(stream, { peer, isDialed, at: this.now, sizeBytes: 0, pieces: [] });
-    } else if (input.kind === "streamData") this.handlePiece(input.stream, bytesIn(input.bytes));
+    } else if (input.kind === "streamData") this.handlePiece(input.stream, input.bytes);
     else if (input.kind === "streamClosed") this.ended(input.stream);
   }
 

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { createServer } from "node:net";
 import { formatAddress, type Address } from "../../base/address.ts";
-import type { Input, Machine, Outbox, Payload, StreamId } from "../../base/machine.ts";
+import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
@@ -147,7 +147,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     this.inner.step(now, input, this);
   }
 
-  send(to: Address, bytes: Payload): void {
+  send(to: Address, bytes: Uint8Array): void {
     const { network } = this.runtime;
     if (network.isUndisturbed) return this.out?.send(to, bytes);
     this.deliver(network.packet(this.self, this.runtime.endAt(to).end), () => this.out?.send(to, bytes));
@@ -166,7 +166,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     return -this.deadStreams;
   }
 
-  write(stream: StreamId, bytes: Payload): void {
+  write(stream: StreamId, bytes: Uint8Array): void {
     const to = this.dialedTo.get(stream);
     if (to === undefined || this.runtime.network.isUndisturbed) return this.out?.write(stream, bytes);
     // TCP sends lost pieces again: loss only delays a stream, and a cut silences it.

@@ -1,13 +1,13 @@
 /**
- * The codec of a world. A rumour passes through thousands of members, and each would decode it from one packet and
- * encode it into the next. Here each rumour is encoded once, and a packet carries the messages that it is made of. Its bytes,
- * exactly those that `wire` makes, are written only if somebody reads them.
+ * The codec of a simulated world. A rumour passes through thousands of members, and each would decode it from
+ * one packet and encode it into the next. Here each rumour is encoded once, and the bytes of a packet keep a
+ * reference to the messages in them, so that the receiver need not decode them.
  */
-import type { LazyBytes, Payload } from "../../base/machine.ts";
 import { ok, type Result } from "../../base/result.ts";
 import {
   partOf,
   WIRE_CODEC,
+  type DuplicateFilter,
   type HeardPacket,
   type Part,
   type SentMessage,
@@ -15,51 +15,26 @@ import {
 } from "../../protocol/swim/codec.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import type { PacketMessage, StreamMessage } from "../../protocol/wire/messages.ts";
-import { sealedLength, type PacketSealing, type PacketSecurity } from "../../protocol/wire/packet.ts";
-import { sealStream, type StreamReader, type StreamSealing } from "../../protocol/wire/stream.ts";
+import type { PacketSealing, PacketSecurity } from "../../protocol/wire/packet.ts";
+import type { StreamReader, StreamSealing } from "../../protocol/wire/stream.ts";
+import { RecentNumbers } from "./recentNumbers.ts";
 
-const NONE: never[] = [];
+/** Real bytes. A copy loses the reference, and is decoded as usual. */
+type SharedPacket = Uint8Array & { parts?: readonly Part[] };
+type SharedPiece = Uint8Array & { message?: StreamMessage };
 
-class LazyPacket implements LazyBytes, HeardPacket {
-  readonly length: number;
-  readonly problems = NONE;
-  readonly missingParts = 0;
-
-  constructor(
-    readonly heard: readonly Part[],
-    readonly sealing: PacketSealing,
-  ) {
-    this.length = sealedLength(heard, sealing);
-  }
-
-  get bytes(): Uint8Array {
-    return WIRE_CODEC.seal(this.heard, this.sealing);
-  }
-}
-
-class LazyPiece implements LazyBytes {
-  private written: Uint8Array | undefined;
-
-  constructor(
-    readonly message: StreamMessage,
-    private readonly sealing: StreamSealing,
-  ) {}
-
-  get length(): number {
-    return this.bytes.length;
-  }
-
-  get bytes(): Uint8Array {
-    return (this.written ??= sealStream(this.message, this.sealing));
-  }
-}
+const NO_PROBLEMS: never[] = [];
 
 export class SharedCodec implements SwimCodec {
   private readonly rumours = new WeakMap<PacketMessage, Part>();
-  private last: LazyPacket | undefined;
+  private last: { parts: readonly Part[]; sealing: PacketSealing; packet: SharedPacket } | undefined;
   private numbers = 0;
   /** The numbers of declared deaths, by incarnation and name. */
   private readonly deaths = new Map<string, number>();
+
+  createDuplicateFilter(): DuplicateFilter {
+    return new RecentNumbers();
+  }
 
   encode(message: SentMessage): Part {
     const isRumour = message.kind === "alive" || message.kind === "suspect" || message.kind === "dead";
@@ -69,34 +44,41 @@ export class SharedCodec implements SwimCodec {
     return part;
   }
 
-  seal(parts: readonly Part[], sealing: PacketSealing): Payload {
+  seal(parts: readonly Part[], sealing: PacketSealing): Uint8Array {
     if (!isPlain(sealing)) return WIRE_CODEC.seal(parts, sealing);
-    // A round of gossip mostly tells everybody the same.
-    if (this.last?.sealing === sealing && sameParts(this.last.heard, parts)) return this.last;
-    return (this.last = new LazyPacket(parts, sealing));
+    // A round of gossip mostly sends the same packet to each member.
+    if (this.last?.sealing === sealing && sameParts(this.last.parts, parts)) return this.last.packet;
+    const packet: SharedPacket = WIRE_CODEC.seal(parts, sealing);
+    packet.parts = parts;
+    this.last = { parts, sealing, packet };
+    return packet;
   }
 
-  open(packet: Payload, security: PacketSecurity): Result<HeardPacket, WireError> {
-    return packet instanceof LazyPacket && isPlain(security) ? ok(packet) : WIRE_CODEC.open(packet, security);
+  open(packet: SharedPacket, security: PacketSecurity): Result<HeardPacket, WireError> {
+    return packet.parts !== undefined && isPlain(security)
+      ? ok({ heard: packet.parts, problems: NO_PROBLEMS, missingParts: 0 })
+      : WIRE_CODEC.open(packet, security);
   }
 
-  sealStream(message: StreamMessage, sealing: StreamSealing): Payload {
-    return isPlain(sealing) ? new LazyPiece(message, sealing) : sealStream(message, sealing);
+  sealStream(message: StreamMessage, sealing: StreamSealing): Uint8Array {
+    const piece: SharedPiece = WIRE_CODEC.sealStream(message, sealing);
+    if (isPlain(sealing)) piece.message = message;
+    return piece;
   }
 
   readStream(
-    piece: Payload,
+    piece: SharedPiece,
     reader: StreamReader,
     security: PacketSecurity,
   ): Result<StreamMessage, WireError> | undefined {
-    return piece instanceof LazyPiece && isPlain(security)
+    return piece.message !== undefined && isPlain(security)
       ? ok(piece.message)
-      : WIRE_CODEC.readStream(piece, reader);
+      : WIRE_CODEC.readStream(piece, reader, security);
   }
 
   /**
    * A member dies only once: when a suspicion runs out, hundreds declare the same death, each in its own name, and only
-   * the first of them is news.
+   * the first of them changes anything.
    */
   private numberOf(rumour: SentMessage): number {
     const death = rumour.kind === "dead" ? `${rumour.incarnation} ${rumour.node}` : undefined;

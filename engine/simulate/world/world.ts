@@ -4,7 +4,7 @@
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
-import { bytesIn, type Machine, type Payload, type StreamEnd, type StreamId } from "../../base/machine.ts";
+import type { Machine, StreamEnd, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import type { Fate, Network } from "./network.ts";
 import { HappeningQueue, type Happening } from "./queue.ts";
@@ -109,7 +109,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     return this.byPort.get(port)?.get(ip);
   }
 
-  sent(from: WorldNode<C, E>, address: Address, bytes: Payload): void {
+  sent(from: WorldNode<C, E>, address: Address, bytes: Uint8Array): void {
     const to = this.nodeAt(address);
     const isLost = to === undefined || from.isMuted || to.isMuted;
     const fate = isLost ? NOWHERE : this.network.packet(from, to);
@@ -117,7 +117,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     this.traffic.packetBytes += bytes.length;
     from.traffic.packetsOut += 1;
     from.traffic.bytesOut += bytes.length;
-    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytesIn(bytes), fate);
+    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytes, fate);
     if (to === undefined || fate.kind === "lost") return;
     const packet = new Packet(to, from, bytes);
     this.plan(this.now + fate.afterMs, packet);
@@ -146,8 +146,8 @@ export class World<C, E> implements NodeWorld<C, E> {
     connection.open();
   }
 
-  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Payload): void {
-    for (const witness of this.witnesses) witness.onStreamData?.(bytesIn(bytes));
+  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Uint8Array): void {
+    for (const witness of this.witnesses) witness.onStreamData?.(bytes);
     this.streamsOf(from).get(stream)?.write(from, bytes);
   }
 
@@ -173,7 +173,7 @@ class Packet<C, E> implements Happening {
   constructor(
     private readonly to: WorldNode<C, E>,
     private readonly from: WorldNode<C, E>,
-    private readonly bytes: Payload,
+    private readonly bytes: Uint8Array,
   ) {}
 
   happen(): void {
@@ -221,7 +221,7 @@ class Connection<C, E> {
     this.queue.plan(this.queue.now + there, { happen: () => this.answer(back) });
   }
 
-  write(from: WorldNode<C, E>, bytes: Payload): void {
+  write(from: WorldNode<C, E>, bytes: Uint8Array): void {
     const to = this.otherEnd(from);
     const delayMs = this.network.streamDelayMs(from, to.node, this.isAccepting(from));
     if (delayMs === undefined || this.state !== "open") return;

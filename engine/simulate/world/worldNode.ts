@@ -4,7 +4,7 @@
  * experiments.
  */
 import type { Address } from "../../base/address.ts";
-import type { Input, Machine, Outbox, Payload, StreamId } from "../../base/machine.ts";
+import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import { noTraffic } from "../../protocol/wire/tally.ts";
 import type { NetworkEnd } from "./network.ts";
@@ -17,9 +17,9 @@ export type Inbox<C> = Exclude<Input<C>, { kind: "deadline" } | { kind: "command
 export interface NodeWorld<C, E> {
   readonly now: Instant;
   plan(at: Instant, item: Happening): void;
-  sent(from: WorldNode<C, E>, to: Address, bytes: Payload): void;
+  sent(from: WorldNode<C, E>, to: Address, bytes: Uint8Array): void;
   dialed(from: WorldNode<C, E>, to: Address, stream: StreamId): void;
-  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Payload): void;
+  wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Uint8Array): void;
   closed(from: WorldNode<C, E>, stream: StreamId): void;
   notify(node: WorldNode<C, E>, event: E): void;
 }
@@ -136,7 +136,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     else this.setAlarm();
   }
 
-  send(to: Address, bytes: Payload): void {
+  send(to: Address, bytes: Uint8Array): void {
     if (this.isBlocked) this.outbox.push(() => this.world.sent(this, to, bytes));
     else this.world.sent(this, to, bytes);
   }
@@ -147,7 +147,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     return stream;
   }
 
-  write(stream: StreamId, bytes: Payload): void {
+  write(stream: StreamId, bytes: Uint8Array): void {
     this.pass(() => this.world.wrote(this, stream, bytes));
   }
 

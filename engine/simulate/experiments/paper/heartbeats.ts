@@ -5,7 +5,7 @@
  * Source: SWIM §2; van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service, 1998.
  */
 import type { Address } from "../../../base/address.ts";
-import { bytesIn, type Input, type Machine, type Outbox } from "../../../base/machine.ts";
+import type { Input, Machine, Outbox } from "../../../base/machine.ts";
 import type { Random } from "../../../base/random.ts";
 import type { Instant } from "../../../base/time.ts";
 
@@ -51,7 +51,7 @@ export class HeartbeatNode implements Machine<never, Declared> {
       this.heardAt.fill(now);
       this.deadline = now + this.options.periodMs * this.options.random.float();
     }
-    if (input.kind === "datagram") this.handlePacket(now, bytesIn(input.bytes), out);
+    if (input.kind === "datagram") this.handlePacket(now, input.bytes, out);
     if (this.deadline <= now) this.beat(now, out);
   }
 

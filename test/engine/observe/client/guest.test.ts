@@ -1,6 +1,6 @@
 /** A guest goes on when agents hang or restart, keys are rotated, and UDP is blocked. */
 import { expect, it } from "vitest";
-import { bytesIn, type Outbox } from "../../../../engine/base/machine.ts";
+import type { Outbox } from "../../../../engine/base/machine.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/aead.ts";
@@ -84,7 +84,7 @@ function encrypted(
     write: (stream, bytes) => {
       sent += 1;
       const agentKeys = keysNow();
-      const asked = new StreamReader({ label: "", keyring: agentKeys, dialed: false }).push(bytesIn(bytes));
+      const asked = new StreamReader({ label: "", keyring: agentKeys, dialed: false }).push(bytes);
       const nodes = [
         { name: "a", ...SEED, meta: new Uint8Array(0), incarnation: 1, state: "alive" },
       ] as const;

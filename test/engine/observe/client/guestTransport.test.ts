@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Address } from "../../../../engine/base/address.ts";
-import { bytesIn, type Outbox } from "../../../../engine/base/machine.ts";
+import type { Outbox } from "../../../../engine/base/machine.ts";
 import { Endpoint, GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { openPacket } from "../../../../engine/protocol/wire/packet.ts";
 import { StreamReader } from "../../../../engine/protocol/wire/stream.ts";
@@ -14,9 +14,9 @@ function recorder(): Outbox<unknown> & { sent: { to: Address; bytes: Uint8Array 
   return {
     sent,
     written,
-    send: (to, bytes) => void sent.push({ to, bytes: bytesIn(bytes) }),
+    send: (to, bytes) => void sent.push({ to, bytes: bytes }),
     dial: () => 1,
-    write: (_, bytes) => void written.push(bytesIn(bytes)),
+    write: (_, bytes) => void written.push(bytes),
     close: () => undefined,
     event: () => undefined,
   };

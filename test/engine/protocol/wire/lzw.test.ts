@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { SeededRandom } from "../../../../engine/base/random.ts";
-import { lzwCompress, lzwDecompress, lzwLength } from "../../../../engine/protocol/wire/lzw.ts";
+import { lzwCompress, lzwDecompress } from "../../../../engine/protocol/wire/lzw.ts";
 
 const SIZE_MAX = 1 << 20;
 
@@ -22,13 +21,6 @@ it("gives back what it compressed, over every change of width and the clearing o
     }),
     { numRuns: 60 },
   );
-});
-
-it("knows the compressed length without compressing, at every change of width", () => {
-  const random = new SeededRandom(1);
-  const noise = Uint8Array.from({ length: 4_200 }, () => random.below(256));
-  const beginnings = Array.from(noise, (_, size) => noise.subarray(0, size));
-  expect(beginnings.map(lzwLength)).toEqual(beginnings.map((input) => lzwCompress(input).length));
 });
 
 it("reads streams of older Go, which do not clear first", () => {

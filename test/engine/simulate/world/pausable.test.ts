@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesIn, type Input, type Machine } from "../../../../engine/base/machine.ts";
+import type { Input, Machine } from "../../../../engine/base/machine.ts";
 import { NEVER } from "../../../../engine/base/time.ts";
 import { Pausable } from "../../../../engine/simulate/world/pausable.ts";
 
@@ -7,7 +7,7 @@ class Listener implements Machine<never, never> {
   readonly deadline = 7;
   readonly heard: string[] = [];
   step(_: number, input: Input<never>): void {
-    this.heard.push(input.kind === "datagram" ? `datagram ${bytesIn(input.bytes)[0]}` : input.kind);
+    this.heard.push(input.kind === "datagram" ? `datagram ${input.bytes[0]}` : input.kind);
   }
 }
 

@@ -1,7 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
 import { expect, it } from "vitest";
-import { bytesIn } from "../../../../engine/base/machine.ts";
 import { SharedCodec } from "../../../../engine/simulate/world/sharedCodec.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { serfAgent } from "../../../../engine/protocol/serf/config.ts";
@@ -36,20 +34,6 @@ it("counts one death once, whoever declares it, but every accuser and every furt
       { kind: "suspect", ...about, from: "n3" },
     ),
   ).toEqual([1, 1, 2, 3, 4]);
-});
-
-it("tells the length of a packet before its bytes are written", () => {
-  const codec = new SharedCodec();
-  const payload = fc.uint8Array({ max: 3, maxLength: 300, size: "max" });
-  const payloads = fc.array(payload, { minLength: 1, maxLength: 20 });
-  fc.assert(
-    fc.property(payloads, fc.boolean(), fc.boolean(), (payloads, crc, compress) => {
-      const parts = payloads.map((payload) => codec.encode({ kind: "user", payload }));
-      const packet = codec.seal(parts, { label: "", crc, compress });
-      expect(packet.length).toBe(bytesIn(packet).length);
-    }),
-    { numRuns: 500, seed: 1 },
-  );
 });
 
 it("makes members send the same bytes at the same instants as members that decode everything", () => {
