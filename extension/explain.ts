@@ -89,18 +89,18 @@ async function provideCodeLenses(document: vscode.TextDocument): Promise<vscode.
   const { explain } = await loadTools();
   const { explained, messages, unknown } = explain(text);
   if (unknown === messages) return [];
-  const lenses = explained.flatMap(({ entry, answer, count }) => {
+  const lenses = explained.flatMap(({ first: where, answer, count }) => {
     if (answer.kind !== "known" || answer.explanation.of.weight !== "act") return [];
     const [first, rest] = wordsThatFit(textOf(answer.explanation.means), LENS_LENGTH_MAX);
     const means = rest === "" ? first : `${first} …`;
     const title = count === 1 ? means : t`${means} (${count} lines like this)`;
-    const message = lines.slice(entry.line - 1, entry.lineEnd).join("\n");
+    const message = lines.slice(where.line - 1, where.lineEnd).join("\n");
     const command = {
       title: `$(warning)\u00a0${title}`,
       command: COMMANDS.explainText,
       arguments: [message],
     };
-    return [lensAt(start.line + entry.line - 1, command)];
+    return [lensAt(start.line + where.line - 1, command)];
   });
   const whole = { title: t`Check this log for merged pools`, command: COMMANDS.diagnoseFiles };
   const isOnDisk = document.uri.scheme === "file" && !document.isDirty;

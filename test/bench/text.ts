@@ -7,7 +7,7 @@
 import { performance } from "node:perf_hooks";
 import { textParts } from "../../engine/io/files/readText.ts";
 import { PasteStream } from "../../engine/diagnose/input/paste.ts";
-import { Explainer } from "../../engine/diagnose/explain/explain.ts";
+import { explainMessages } from "../../engine/diagnose/explain/explain.ts";
 import { report } from "./rows.ts";
 
 const LONG_MB = Number(process.argv[2] ?? 100);
@@ -39,13 +39,11 @@ async function* logOf(sizeMb: number): AsyncGenerator<Uint8Array> {
 
 async function secondsFor(sizeMb: number): Promise<number> {
   const startMs = performance.now();
-  const [together, explainer] = [new PasteStream("bench"), new Explainer()];
+  const together = new PasteStream("bench");
   for await (const part of textParts(logOf(sizeMb))) {
     together.add(part);
-    explainer.add(part);
   }
-  together.end();
-  explainer.end();
+  explainMessages(together.end().messages);
   return (performance.now() - startMs) / 1_000;
 }
 

@@ -1,8 +1,8 @@
 /** Texts that users read keep to one voice: `voice.ts` has what they avoid, and the better words. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { EXPLANATIONS } from "../../engine/diagnose/explain/families.ts";
-import { CAUSES } from "../../engine/diagnose/explain/families/causes.ts";
+import { CATALOG } from "../../engine/diagnose/catalog/catalog.ts";
+import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";
 import { HABITS } from "./voice.ts";
 import { wordsIn } from "./words.ts";
 
@@ -38,7 +38,7 @@ const PAGES = [
 ];
 const MANIFEST = "package.nls.json";
 /** Log lines of agents and names in their sources, which stay as they are. */
-const QUOTED = new Set([...EXPLANATIONS, ...CAUSES].flatMap(({ example, source }) => [example, source]));
+const QUOTED = new Set([...CATALOG, ...CAUSES].flatMap(({ example, source }) => [example, source]));
 /** Titles under which people search for a command that they know. */
 const KEPT = /^command\.cluster\.(pause|step|speed|runUntil)$/;
 

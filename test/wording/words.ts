@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { parse } from "svelte/compiler";
 import { isSentence } from "../../engine/base/message.ts";
-import { sentenceOf } from "../../engine/diagnose/explain/explain.ts";
-import { EXPLANATIONS } from "../../engine/diagnose/explain/families.ts";
-import { CAUSES } from "../../engine/diagnose/explain/families/causes.ts";
+import { sentenceOf } from "../../engine/diagnose/verdict/fillIn.ts";
+import { CATALOG } from "../../engine/diagnose/catalog/catalog.ts";
+import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";
 
 export const BUNDLE = "extension/l10n/bundle.l10n.json";
 
@@ -39,7 +39,7 @@ export function shownSources(): ReturnType<typeof wordsIn> {
 
 /** The keys of a translation. */
 export function allPatterns(sources: readonly FileWords[]): string[] {
-  const explained = [...EXPLANATIONS, ...CAUSES]
+  const explained = [...CATALOG, ...CAUSES]
     .flatMap(({ means, todo, todoInRing = "" }) => [means, todo, todoInRing])
     .map((text) => sentenceOf(text))
     .flatMap((sentence) => [sentence, ...sentence.facts.filter(isSentence)]);

@@ -5,13 +5,13 @@
 import { jsonText } from "../../base/json.ts";
 import { stat } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
-import { openText, textParts, UnreadableText, type Bytes } from "../../io/files/readText.ts";
+import { openText, readText, UnreadableText, type Bytes } from "../../io/files/readText.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
-import { explain, Explainer, type ExplainedText } from "../../diagnose/explain/explain.ts";
+import { explainMessages, type ExplainedText } from "../../diagnose/explain/explain.ts";
 import { explainText } from "../../diagnose/explain/explainText.ts";
-import { speakerOf } from "../../diagnose/explain/explanation.ts";
+import { speakerOf } from "../../diagnose/catalog/entry.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
-import { PasteStream, readPaste } from "../../diagnose/input/paste.ts";
+import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, findingsText } from "../../diagnose/verdict/diagnosisText.ts";
 import { FIRST } from "../../diagnose/verdict/steps.ts";
 import { terminalOf } from "../terminal.ts";
@@ -62,15 +62,15 @@ export async function runExplain(
     stderr.write(`lanekeeper explain: cannot read the log: ${given}\n`);
     return 2;
   }
-  const { explained } = given;
-  if (explained.messages === 0) {
+  const explained = explainMessages(given.messages);
+  const { lists, raft, stores } = given.evidence;
+  if (explained.messages + lists.length + raft.length + stores.length === 0) {
     stderr.write("lanekeeper explain: give a log line or an error, or pipe a log in\n");
     return 2;
   }
-  const { lists, stores } = given.log.evidence;
   // What a single line says is told by its explanation, unless it is a whole page in JSON.
   const together = diagnoseRead(
-    explained.messages > 1 || lists.some(({ ring }) => ring !== undefined) ? [given.log] : [],
+    explained.messages !== 1 || lists.some(({ ring }) => ring !== undefined) ? [given] : [],
   );
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
@@ -92,15 +92,10 @@ export async function runExplain(
 /** What is more likely a mistyped file than a log line. */
 const FILE_NAME = /^[\w./~-]+\.(log|txt|json)$/;
 
-interface Given {
-  readonly explained: ExplainedText;
-  readonly log: ReadText;
-}
-
 async function explainGiven(
   given: string,
   { stdin, stderr }: Pick<ExplainStreams, "stdin" | "stderr">,
-): Promise<Given> {
+): Promise<ReadText> {
   if (given === "" || given === "-") return explainStream(stdin, "standard input");
   const found = await stat(given).catch(() => undefined);
   // A pipe of the shell, such as `<(journalctl -u consul)`, is no regular file.
@@ -108,18 +103,12 @@ async function explainGiven(
   if (isReadable) return explainStream(openText(given), given);
   if (FILE_NAME.test(given)) stderr.write(`lanekeeper explain: no file ${given}; treated as a log line\n`);
   const name = "the text";
-  return { explained: explain(given), log: { name, ...readPaste(given, name) } };
+  return { name, ...readPaste(given, name) };
 }
 
 /** Reads the log in pieces, because a journal may be larger than memory. */
-async function explainStream(log: Bytes, name: string): Promise<Given> {
-  const explainer = new Explainer();
-  const together = new PasteStream(name);
-  for await (const part of textParts(log)) {
-    explainer.add(part);
-    together.add(part);
-  }
-  return { explained: explainer.end(), log: { name, ...together.end() } };
+async function explainStream(log: Bytes, name: string): Promise<ReadText> {
+  return { name, ...(await readText(name, log)) };
 }
 
 /** The published shape; `version` grows when it changes. */
@@ -139,18 +128,18 @@ function explainJson(
     messages,
     unknown,
     cutOff: isCutOff,
-    explained: explained.map(({ entry, count, others, answer, causes }) => ({
-      line: entry.line,
+    explained: explained.map(({ first, count, others, answer, causes }) => ({
+      line: first.line,
       count,
       others,
-      level: entry.level,
-      logger: entry.logger,
-      message: entry.message,
+      level: first.level,
+      logger: first.logger,
+      message: first.text,
       known: answer.kind === "known",
       ...(answer.kind === "known"
         ? {
             id: answer.explanation.of.id,
-            saidBy: speakerOf(answer.explanation.of, entry.logger),
+            saidBy: speakerOf(answer.explanation.of, first.logger),
             weight: answer.explanation.of.weight,
             means: answer.explanation.means,
             todo: answer.explanation.todo,

@@ -4,7 +4,7 @@ import { msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
-import { NOTHING, type Explanation } from "./explanation.ts";
+import { NOTHING, type CatalogEntry } from "../catalog/entry.ts";
 
 interface Group {
   readonly holds: (one: Explained) => boolean;
@@ -119,21 +119,21 @@ function summary(
     : t`${messages} messages: ${series(counts)}.`;
 }
 
-function weightOf({ answer }: Explained): Explanation["weight"] | undefined {
+function weightOf({ answer }: Explained): CatalogEntry["weight"] | undefined {
   return answer.kind === "known" ? answer.explanation.of.weight : undefined;
 }
 
 function section(
-  { entry, count, others, answer, causes }: Explained,
+  { first, count, others, answer, causes }: Explained,
   { foreign, item, line }: Marks,
   { all, isAlone }: { readonly all: boolean; readonly isAlone: boolean },
 ): string[] {
   const more =
     others.length === 0
-      ? t`line ${entry.line} and ${count - 1} more like it`
-      : t`line ${entry.line} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
-  const place = isAlone ? "" : ` (${count > 1 ? more : t`line ${entry.line}`})`;
-  const title = line(`${foreign(shown(entry.message))}${place}`);
+      ? t`line ${first.line} and ${count - 1} more like it`
+      : t`line ${first.line} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
+  const place = isAlone ? "" : ` (${count > 1 ? more : t`line ${first.line}`})`;
+  const title = line(`${foreign(shown(first.text))}${place}`);
   const reasons = causes.map(({ means, todo }) =>
     item(t`Reason`, `${foreign(means)} ${foreign(todo)}`.trim()),
   );

@@ -24,6 +24,8 @@ export interface LogLine {
   readonly text: string;
   /** The error, where the format has a field of its own for it; "" elsewhere. */
   readonly reason: string;
+  readonly more: readonly string[];
+  readonly time: string;
 }
 
 const OLD =
@@ -49,7 +51,13 @@ export function readLogLine(opened: Opened): LogLine | undefined {
     readLoose(line);
   if (read === undefined) return undefined;
   const atMs = read.atMs ?? timeIn(opened.time);
-  return { ...read, host: opened.host, atMs, text: withPlainQuotes(read.text) };
+  return {
+    ...read,
+    host: opened.host,
+    atMs,
+    time: atMs === undefined ? "" : new Date(atMs).toISOString(),
+    text: withPlainQuotes(read.text),
+  };
 }
 
 /** All messages in a line as it stands in a text. `hostColumn` is where a CSV file names the host. */
@@ -250,6 +258,8 @@ const NO_LINE: LogLine = {
   logger: "",
   text: "",
   reason: "",
+  more: [],
+  time: "",
 };
 
 /** Chats and word processors change them. */

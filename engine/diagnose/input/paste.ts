@@ -8,7 +8,10 @@ import type { Block, BlockReader, Rows } from "./block.ts";
 import { readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
 import { aboveLine, readJoinedRows, shownLine, splitLines, takeDiffApart, takeHostsApart } from "./lines.ts";
 import { logReader, readBanner, readBareFact, readCommandResult } from "./logBlocks.ts";
-import { LOG_CHARS_MAX, readLogLines } from "./logLine.ts";
+import { LOG_CHARS_MAX, readAnyForm, readLogLine, readLogLines } from "./logLine.ts";
+import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
+import { findCauses, findEntry } from "../catalog/lookup.ts";
+import { continuationEnd, isJsonPart, openEnvelope, withoutEnvelope } from "./envelope.ts";
 import { takeMarksAway } from "./marks.ts";
 import { PasteReader } from "./pasteReader.ts";
 import { readRingPage } from "./ringPages.ts";
@@ -19,6 +22,7 @@ import { joinWrapped, joinWrappedLogs } from "./wrapped.ts";
 
 export interface Paste {
   readonly evidence: Evidence;
+  readonly messages: MessageSummary;
   readonly lines: number;
   /** The first lines that were not understood; `unreadCount` counts all of them. */
   readonly unread: readonly TextLine[];
@@ -66,6 +70,8 @@ export class PasteStream {
   private readonly reader: PasteReader;
   private readonly readLog = logReader();
   private readonly unread: TextLine[] = [];
+  private readonly counter: MessageCounter;
+  private counted = 0;
   private unreadCount = 0;
   private open = "";
   /** As long as `open` is shorter, nobody looks for the end of a part. */
@@ -76,6 +82,7 @@ export class PasteStream {
   private isCutOff = false;
 
   constructor(private readonly from: string) {
+    this.counter = new MessageCounter(from);
     this.reader = new PasteReader(
       from,
       (at) => this.lineAt(at),
@@ -104,6 +111,7 @@ export class PasteStream {
     if (this.isCutOff) this.reader.breakOff(this.linesBefore);
     return {
       evidence: this.reader.evidence(),
+      messages: this.counter.end(),
       lines: this.linesBefore,
       unread: this.unread,
       unreadCount: this.unreadCount,
@@ -120,11 +128,14 @@ export class PasteStream {
     joinWrapped(lines);
     joinWrappedLogs(lines);
     this.lines = lines;
+    this.counted = 0;
     this.isCutOff ||= isCutOff;
     const readers = [this.readLog, ...readersOfOnePart()];
     const before = this.linesBefore;
     for (let at = 0; at < lines.length;) {
       const block = firstBlock(readers, lines, at, this.reader);
+      if (block === undefined || block.next === at + 1 || block.kind === "log")
+        this.count(at, block === undefined || ["log", "banner", "found"].includes(block.kind));
       if (block === undefined) {
         this.unreadCount += 1;
         if (this.unread.length < UNREAD_MAX) this.unread.push(this.lineAt(before + at));
@@ -137,6 +148,30 @@ export class PasteStream {
       at = block.next;
     }
     this.linesBefore += lines.length;
+  }
+
+  private count(at: number, isMessage: boolean): void {
+    const { lines, linesBefore } = this;
+    const whole = lines[at] ?? "";
+    if (at < this.counted || whole.trim() === "") return;
+    const next = continuationEnd(lines, at + 1);
+    const below = lines.slice(at + 1, next).map((line) => withoutEnvelope(line, whole));
+    for (const opened of openEnvelope(whole)) {
+      if (isJsonPart(whole) && isJsonPart(opened.text)) continue;
+      const read = readLogLine(opened) ?? { ...readAnyForm(""), text: opened.text };
+      const [text = "", ...others] = [...read.text.split("\n"), read.reason, ...below].map((line) =>
+        line.slice(0, 2_000).trim(),
+      );
+      const more = others.filter((line) => line !== "" && line !== '"');
+      const meaning = { match: findEntry(text), causes: findCauses([text, ...more].join("\n")) };
+      if (!isMessage && meaning.match === undefined) continue;
+      this.counted = next;
+      this.counter.add({ ...read, level: read.level.replace(/^ERR$/, "ERROR"), text, more }, meaning, {
+        line: linesBefore + at + 1,
+        lineEnd: linesBefore + next,
+        above: () => aboveLine(lines, at).slice(-2_000),
+      });
+    }
   }
 
   private lineAt(at: number): TextLine {

@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
+import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
 import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { openText, plainBytes, readText, UnreadableText, type Bytes } from "./readText.ts";
@@ -74,6 +75,7 @@ function joined(pastes: readonly Paste[]): Paste | undefined {
   if (pastes.length === 0) return undefined;
   return {
     evidence: joinEvidence(pastes.map(({ evidence }) => evidence)),
+    messages: joinSummaries(pastes.map(({ messages }) => messages)),
     lines: pastes.reduce((sum, { lines }) => sum + lines, 0),
     unread: pastes.flatMap(({ unread }) => unread).slice(0, 20),
     unreadCount: pastes.reduce((sum, { unreadCount }) => sum + unreadCount, 0),

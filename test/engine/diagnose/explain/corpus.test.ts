@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { explain, readEntries } from "../../../../engine/diagnose/explain/explain.ts";
+import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 
 const FOLDER = "test/fixtures/logs";
 const LOGS = readdirSync(FOLDER).filter((name) => name.endsWith(".log"));
@@ -11,8 +11,8 @@ it.each(LOGS)("explains every line of %s", (name) => {
   const text = readFileSync(path.join(FOLDER, name), "utf8");
   const { explained, messages } = explain(text);
   const unknown = explained.filter(({ answer }) => answer.kind === "unknown");
-  expect(unknown.map(({ entry }) => entry.message)).toEqual([]);
-  expect(messages).toBe(readEntries(text).length);
+  expect(unknown.map(({ first }) => first.text)).toEqual([]);
+  expect(messages).toBe(explained.reduce((sum, { count }) => sum + count, 0));
   expect(messages).toBeGreaterThanOrEqual(20);
 });
 
@@ -27,5 +27,5 @@ it.each(readdirSync(KINDS))("knows 98 of 100 messages of %s", (name) => {
   const { messages, unknown, explained } = explain(readFileSync(path.join(KINDS, name), "utf8"));
   const missing = explained.filter(({ answer, causes }) => answer.kind === "unknown" && causes.length === 0);
   expect(messages).toBeGreaterThan(40);
-  expect(unknown / messages, missing.map(({ entry }) => entry.message).join("\n")).toBeLessThanOrEqual(0.02);
+  expect(unknown / messages, missing.map(({ first }) => first.text).join("\n")).toBeLessThanOrEqual(0.02);
 });

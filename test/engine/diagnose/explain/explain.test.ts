@@ -1,9 +1,10 @@
 /** Finds the meaning of a message in any log format, and says so when it does not know it. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { explain, Explainer, type Explained } from "../../../../engine/diagnose/explain/explain.ts";
+import { explain, explainMessages, type Explained } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainMarkdown, explainText } from "../../../../engine/diagnose/explain/explainText.ts";
-import { EXPLANATIONS } from "../../../../engine/diagnose/explain/families.ts";
+import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
+import { PasteStream } from "../../../../engine/diagnose/input/paste.ts";
 import { worded } from "../../../support/worded.ts";
 
 function only(text: string): Explained {
@@ -114,11 +115,11 @@ it("reads a text that comes in pieces as it reads the whole, and keeps only its 
     '\t* Failed to join 10.77.2.12: No installed keys could decrypt the message\n\n"\n' +
     "the kettle is on\n";
   const text = log.repeat(5_000);
-  const explainer = new Explainer();
-  for (let at = 0; at < text.length; at += 60_007) explainer.add(text.slice(at, at + 60_007));
-  const whole = explainer.end();
+  const stream = new PasteStream("the text");
+  for (let at = 0; at < text.length; at += 60_007) stream.add(text.slice(at, at + 60_007));
+  const whole = explainMessages(stream.end().messages);
   expect(whole).toMatchObject({ messages: 15_000, unknown: 5_000, isCutOff: false });
-  expect(whole.explained.map(({ count, entry }) => [entry.line, count])).toEqual([
+  expect(whole.explained.map(({ count, first }) => [first.line, count])).toEqual([
     [1, 5_000],
     [2, 5_000],
     [6, 5_000],
@@ -213,7 +214,7 @@ it("shows a name that is HTML, Markdown or a terminal escape as harmless text", 
 
 describe("whatever it is given", () => {
   const words = fc.constantFrom(
-    ...EXPLANATIONS.map(({ example }) => example),
+    ...CATALOG.map(({ example }) => example),
     "\n",
     "\t* ",
     ": ",
@@ -240,7 +241,7 @@ describe("whatever it is given", () => {
 
   it("never claims to know a line that was changed by a word", () => {
     fc.assert(
-      fc.property(fc.constantFrom(...EXPLANATIONS), (one) => {
+      fc.property(fc.constantFrom(...CATALOG), (one) => {
         const [answer] = explain(`zebra ${one.example} zebra`).explained;
         expect(answer?.answer.kind).toBe("unknown");
       }),

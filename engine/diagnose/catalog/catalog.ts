@@ -1,5 +1,5 @@
 /** All known lines, in the order in which they are tried. */
-import type { Explanation } from "./explanation.ts";
+import type { CatalogEntry } from "./entry.ts";
 import { ADMISSION } from "./families/admission.ts";
 import { CONSUL_ACL, CONSUL_API } from "./families/consulApi.ts";
 import { CONSUL_AGENT } from "./families/consulAgent.ts";
@@ -18,7 +18,7 @@ import { SERF_MEMBERS } from "./families/serfMembers.ts";
 import { SERF_MESSAGES } from "./families/serfMessages.ts";
 import { STREAMS } from "./families/streams.ts";
 
-export const EXPLANATIONS: readonly Explanation[] = [
+export const CATALOG: readonly CatalogEntry[] = [
   ...PROBES,
   ...STREAMS,
   ...PACKETS,

@@ -1,7 +1,7 @@
 /** Raft inside Consul and Nomad servers: who leads, and who votes. Source: hashicorp/raft. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const RAFT: readonly Explanation[] = [
+export const RAFT: readonly CatalogEntry[] = [
   {
     id: "raft-connection-ended",
     line: /^(?:raft-net: )?failed to (?:decode incoming command|accept connection): .*$/i,

@@ -20,7 +20,7 @@ export type Speaker =
  */
 export type Weight = "routine" | "watch" | "act";
 
-export interface Explanation {
+export interface CatalogEntry {
   /** Never changes; such as `probe-timeout`. */
   readonly id: string;
   /**
@@ -42,7 +42,7 @@ export interface Explanation {
 }
 
 /** Nomad's servers began as a copy of Consul's, and say many things in the same words. */
-export function speakerOf({ saidBy }: Explanation, logger: string): Speaker {
+export function speakerOf({ saidBy }: CatalogEntry, logger: string): Speaker {
   return saidBy === "Consul" && /^nomad\b/.test(logger) ? "Nomad" : saidBy;
 }
 

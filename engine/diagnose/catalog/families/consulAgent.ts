@@ -1,7 +1,7 @@
 /** The other lines of a Consul agent, around its gossip: RPC, its own start and stop. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const CONSUL_AGENT: readonly Explanation[] = [
+export const CONSUL_AGENT: readonly CatalogEntry[] = [
   {
     id: "name-not-in-dns",
     line: /^(?:agent: )?Node name (?:"(?<quoted>[^"]+)" )?will not be discoverable via DNS due to (?:invalid characters|it being too long)\..*?(?:: node_name=(?<name>\S+))?$/,

@@ -1,7 +1,7 @@
 /** memberlist probes a member, and what follows from the answer. Source: SWIM §3.1, §4.2; memberlist state.go. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const PROBES: readonly Explanation[] = [
+export const PROBES: readonly CatalogEntry[] = [
   {
     id: "probe-timeout",
     line: /^memberlist: Failed (?:UDP )?ping: (?<member>.+) \(timeout reached\)$/,

@@ -1,7 +1,7 @@
 /** Requests to a Consul agent's HTTP API, and what it asks its servers for. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const CONSUL_API: readonly Explanation[] = [
+export const CONSUL_API: readonly CatalogEntry[] = [
   {
     id: "api-membership",
     line: /^Request finished: method=PUT url=\/v1\/agent\/(?<what>join|force-leave|leave)(?:\/(?<target>[^\s?]+))?(?:\?\S*)? from=(?<from>\S+) latency=\S+$/,
@@ -58,7 +58,7 @@ export const CONSUL_API: readonly Explanation[] = [
 
 // A Consul agent reports on tokens and ACLs: who may not do what, and how ACLs are set up.
 
-export const CONSUL_ACL: readonly Explanation[] = [
+export const CONSUL_ACL: readonly CatalogEntry[] = [
   {
     id: "acl-write-blocked",
     line: /^(?:(?<what>Node info|Coordinate) update|(?<kind>Service|Check)(?: '[^']*')? (?:de)?registration) blocked by ACLs(?:: .+)?$/,

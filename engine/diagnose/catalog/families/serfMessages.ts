@@ -1,7 +1,7 @@
 /** What Serf members exchange besides membership: intents, events, queries, keys; and the snapshot on disk. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const SERF_MESSAGES: readonly Explanation[] = [
+export const SERF_MESSAGES: readonly CatalogEntry[] = [
   {
     id: "intent-join",
     line: /^serf: messageJoinType: (?<member>.+)$/,

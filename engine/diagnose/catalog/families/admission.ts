@@ -1,7 +1,7 @@
 /** memberlist hears of a member and admits or refuses it. Source: memberlist state.go, aliveNode. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const ADMISSION: readonly Explanation[] = [
+export const ADMISSION: readonly CatalogEntry[] = [
   {
     id: "address-conflict",
     line: /^memberlist: Conflicting address for (?<member>.+?)\. Mine: (?<mine>\S+) Theirs: (?<theirs>\S+)(?: Old state: .+)?$/,

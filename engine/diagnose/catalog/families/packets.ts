@@ -1,7 +1,7 @@
 /** memberlist reads packets on its UDP port. */
-import { FIND_SENDER, type Explanation } from "../explanation.ts";
+import { FIND_SENDER, type CatalogEntry } from "../entry.ts";
 
-export const PACKETS: readonly Explanation[] = [
+export const PACKETS: readonly CatalogEntry[] = [
   {
     id: "decrypt-failed",
     line: /^memberlist: Decrypt packet failed: (?<reason>.+?) from=(?<from>\S+)$/,

@@ -1,7 +1,7 @@
 /** memberlist over TCP: joins and push/pull, in which two members exchange their whole tables. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const STREAMS: readonly Explanation[] = [
+export const STREAMS: readonly CatalogEntry[] = [
   {
     id: "stream-accepted",
     line: /^memberlist: Stream connection from=(?<from>\S+)$/,

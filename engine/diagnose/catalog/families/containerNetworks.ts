@@ -1,7 +1,7 @@
 /** Lines of Docker Swarm's overlay networks and of MetalLB's speakers, which have memberlist inside. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const CONTAINER_NETWORKS: readonly Explanation[] = [
+export const CONTAINER_NETWORKS: readonly CatalogEntry[] = [
   {
     id: "swarm-node-state",
     line: /^Node (?<member>\S+) change state Node(?<before>\w+) --> Node(?<now>\w+)$/,

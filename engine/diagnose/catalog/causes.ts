@@ -1,6 +1,6 @@
 /** Reasons inside lines: what the other side or the network reported. */
-import { FIRST } from "../../verdict/steps.ts";
-import { FIND_SENDER, type Cause } from "../explanation.ts";
+import { FIRST } from "../verdict/steps.ts";
+import { FIND_SENDER, type Cause } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
   {

@@ -1,7 +1,7 @@
 /** The serf command's own lines, and the banner it prints when it starts. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const SERF_AGENT: readonly Explanation[] = [
+export const SERF_AGENT: readonly CatalogEntry[] = [
   {
     id: "agent-starting",
     line: /^(?:agent: Serf agent starting|==> (?:Starting (?:Serf|Consul|Nomad) agent.*|(?:Serf|Consul|Nomad) agent running!|Log data will now stream in as it occurs:|(?:Loaded|Reloading) configuration.*))$/,

@@ -1,7 +1,7 @@
 /** What Loki, Tempo, Mimir and Alertmanager log beside their ring: who serves whom, and their storage. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const RING_WORK: readonly Explanation[] = [
+export const RING_WORK: readonly CatalogEntry[] = [
   {
     id: "ring-member-unhealthy",
     line: /^removing (?<part>ingester|frontend|\S+) failing healthcheck$/,

@@ -1,7 +1,7 @@
 /** Changes in Serf's member list. Consul and Nomad write the same lines through their own loggers. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const SERF_MEMBERS: readonly Explanation[] = [
+export const SERF_MEMBERS: readonly CatalogEntry[] = [
   {
     id: "member-join",
     line: /^serf: EventMemberJoin: (?<member>.+) (?<address>\S+)$/,

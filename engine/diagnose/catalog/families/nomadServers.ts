@@ -1,7 +1,7 @@
 /** Nomad's servers: how they find each other, through a join list or through Consul, and when they found a cluster. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const NOMAD_SERVERS: readonly Explanation[] = [
+export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   {
     id: "nomad-asks-consul",
     line: /^lost contact with Nomad quorum, falling back to Consul for server list$/,

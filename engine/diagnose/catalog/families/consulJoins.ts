@@ -1,7 +1,7 @@
 /** A Consul agent joins, and servers hear of each other over LAN and WAN. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const CONSUL_JOINS: readonly Explanation[] = [
+export const CONSUL_JOINS: readonly CatalogEntry[] = [
   {
     id: "consul-joining",
     line: /^(?:agent: )?(?:\((?<pool>LAN|WAN)\) joining: (?:lan_addresses=|wan_addresses=)?\[(?<addresses>.*)\]|Joining cluster\.\.\.(?:: cluster=(?<cluster>LAN|WAN))?)$/,

@@ -1,7 +1,7 @@
 /** A Consul leader updates its catalog after gossip brings news of members. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const CONSUL_SERVERS: readonly Explanation[] = [
+export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   {
     id: "leadership",
     line: /^(?:consul: )?cluster leadership (?<change>acquired|lost)$/,

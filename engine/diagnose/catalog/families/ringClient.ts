@@ -1,7 +1,7 @@
 /** The memberlist client that Loki, Tempo, Mimir and similar systems share: it keeps their rings, and gossips over TCP. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const RING_CLIENT: readonly Explanation[] = [
+export const RING_CLIENT: readonly CatalogEntry[] = [
   {
     id: "ring-joining",
     line: /^(?:joining memberlist cluster|memberlist fast-join starting)(?:: join_members=.*)?$/,

@@ -1,7 +1,7 @@
 /** Nomad's clients: how they reach their servers, and their daily work, which is no sign of a merge. */
-import { NOTHING, type Explanation } from "../explanation.ts";
+import { NOTHING, type CatalogEntry } from "../entry.ts";
 
-export const NOMAD_CLIENT: readonly Explanation[] = [
+export const NOMAD_CLIENT: readonly CatalogEntry[] = [
   {
     id: "nomad-client-servers",
     line: /^(?:discovered following servers: servers=\[?(?<found>[^\]]*)\]?|no servers available|new server list: new_servers=(?<list>.+?)(?: old_servers=.*)?)$/,

@@ -1,0 +1,86 @@
+/** Finds a message in the catalog. Its first characters select the few entries whose patterns have to run. */
+import { memoizeByText } from "../../base/collections.ts";
+import { CATALOG } from "./catalog.ts";
+import { CAUSES } from "./causes.ts";
+import type { CatalogEntry, Cause } from "./entry.ts";
+
+/** An entry or a cause that was found in a message, with the values of its pattern's named groups. */
+export interface Match<Of extends CatalogEntry | Cause> {
+  readonly of: Of;
+  readonly names: Readonly<Record<string, string | undefined>>;
+}
+
+/** The entry that matches the whole message. A message that is only similar may mean the contrary. */
+export function findEntry(message: string): Match<CatalogEntry> | undefined {
+  for (const of of candidatesFor(message.slice(0, PREFIX_CHARS))) {
+    const match = of.line.exec(message);
+    if (match !== null) return { of, names: match.groups ?? {} };
+  }
+  // Serf's agent writes `agent: ` as part of the message; for Consul it is the logger's name. `==> ` is a command's.
+  const prefix = /^(?:agent: |==> )/.exec(message)?.[0];
+  return prefix === undefined ? undefined : findEntry(message.slice(prefix.length));
+}
+
+export function findCauses(message: string): Match<Cause>[] {
+  const found: Match<Cause>[] = [];
+  for (const of of CAUSES) {
+    const match = of.words.exec(message);
+    if (match !== null) found.push({ of, names: match.groups ?? {} });
+  }
+  return found;
+}
+
+/** Enough to get past `memberlist: ` and tell its messages apart, and mostly before the first name or number. */
+const PREFIX_CHARS = 24;
+const REMEMBERED_PREFIXES = 10_000;
+
+let index: readonly { readonly entry: CatalogEntry; readonly prefixes: readonly string[] }[] | undefined;
+
+const candidatesFor = memoizeByText(REMEMBERED_PREFIXES, (beginning) => {
+  index ??= CATALOG.map((entry) => ({ entry, prefixes: literalPrefixes(entry.line) }));
+  const lower = beginning.toLowerCase();
+  return index
+    .filter(({ prefixes }) => prefixes.some((prefix) => lower.startsWith(prefix)))
+    .map(({ entry }) => entry);
+});
+
+/** The parts of a pattern: an escape, a character class, the opening of a group, or any other character. */
+const TOKEN = /\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?::|<\w+>|<?[=!]))?|./gs;
+/** A token that stands for one character, whatever its case: `a`, `\.` or `[Aa]`. */
+const LITERAL = /^(?:([^\\.[()|?*+{$])|\\(\W)|\[(\w)\3\])$/i;
+
+/** Each match of an anchored pattern begins with one of these, in lower case: `^(?:a: )?b+` gives `a: b` and `b`. */
+export function literalPrefixes(pattern: RegExp): string[] {
+  return [...new Set(expand("", ["(", ...(pattern.source.match(TOKEN) ?? []), ")"]))];
+}
+
+function expand(before: string, tokens: readonly string[]): string[] {
+  let prefix = before;
+  for (const [at, token] of tokens.entries()) {
+    if (prefix.length === PREFIX_CHARS) break;
+    if (token === "^") continue;
+    if (/^\((?:\?:|\?<\w+>)?$/.test(token)) {
+      const { choices, rest } = splitGroup(tokens.slice(at + 1));
+      if (/^[*+{]/.test(rest[0] ?? "")) break;
+      const [all, after] = rest[0] === "?" ? [[...choices, []], rest.slice(1)] : [choices, rest];
+      return all.flatMap((choice) => expand(prefix, [...choice, ...after]));
+    }
+    const literal = LITERAL.exec(token)?.slice(1).join("");
+    if (literal === undefined || /^[?*{]/.test(tokens[at + 1] ?? "")) break;
+    prefix += literal.toLowerCase();
+  }
+  return [prefix];
+}
+
+/** The alternatives of the group that these tokens are inside of, and what follows the group. */
+function splitGroup(tokens: readonly string[]): { choices: string[][]; rest: readonly string[] } {
+  const choices: string[][] = [[]];
+  let depth = 0;
+  for (const [at, token] of tokens.entries()) {
+    if (token.startsWith("(")) depth += 1;
+    if (token === ")" && depth-- === 0) return { choices, rest: tokens.slice(at + 1) };
+    if (token === "|" && depth === 0) choices.push([]);
+    else choices.at(-1)?.push(token);
+  }
+  return { choices, rest: [] };
+}

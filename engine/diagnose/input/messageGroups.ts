@@ -1,0 +1,191 @@
+/** Counts a text's log messages by their catalog entry and their causes. `diagnose` and `explain` both read the result. */
+import { hideSecretsOf } from "../../base/hideSecrets.ts";
+import { detached } from "../../base/json.ts";
+import type { CatalogEntry, Cause } from "../catalog/entry.ts";
+import type { Match } from "../catalog/lookup.ts";
+import type { TextLine } from "../evidence/evidence.ts";
+import { timeIn, type LogLine } from "./logLine.ts";
+
+/** What the catalog knows of a message. */
+export interface Meaning {
+  /** Undefined if no entry matches the whole message. */
+  readonly match: Match<CatalogEntry> | undefined;
+  readonly causes: readonly Match<Cause>[];
+}
+
+/** One message, without its secrets. */
+export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | "product"> {
+  /** First and last line in the text, from 1. */
+  readonly line: number;
+  readonly lineEnd: number;
+  /** The first line of the message, without time, level and logger. */
+  readonly text: string;
+  /** The other lines of the message, and the error where the format has a field for it. */
+  readonly more: readonly string[];
+}
+
+/** Messages with the same entry and the same causes; unknown ones with the same level and the same words. */
+export interface MessageGroup extends Meaning {
+  readonly key: string;
+  readonly first: LogMessage;
+  readonly count: number;
+  /** The first few messages, to quote. */
+  readonly lines: readonly TextLine[];
+  /** The first few members that the messages are about. */
+  readonly members: readonly string[];
+  /** Times of the first and the last message in the text's order; undefined without one. */
+  readonly firstAtMs: number | undefined;
+  readonly lastAtMs: number | undefined;
+  /** It is about gossip, joins, rings or Raft. */
+  readonly isAboutPool: boolean;
+}
+
+export interface MessageSummary {
+  /** In the order in which they first appear. */
+  readonly groups: readonly MessageGroup[];
+  readonly count: number;
+  /** Messages with neither an entry nor a cause. */
+  readonly unknown: number;
+  /** Some unknown messages are in no group. If one of those is a warning about the pool, so is one in a group. */
+  readonly isCutOff: boolean;
+}
+
+/** Whether the catalog says that these messages are part of normal work. */
+export function isHarmless({ match }: Meaning): boolean {
+  return match?.of.weight === "routine";
+}
+
+/** Whether this is a warning or an error about the pool that the catalog has no entry for. */
+export function isUnknownWarning({ match, first, isAboutPool }: MessageGroup): boolean {
+  return match === undefined && isAboutPool && WARNING.test(first.level);
+}
+
+const WARNING = /^(?:WARN|ERR|CRIT|FATAL|PANIC)/;
+const POOL_WORDS =
+  /memberlist|serf|raft|gossip|autopilot|join|leader|quorum|\b(?:ring|member|peer|cluster)s?\b/i;
+
+/** Most groups of unknown warnings about the pool, and of other unknown messages: there each line may be new. */
+const UNKNOWN_GROUPS_MAX = 5_000;
+const LINES_MAX = 3;
+const MEMBERS_MAX = 9;
+/** So much of an unknown message tells its group. */
+const KEY_CHARS = 200;
+
+/** Where a message stands in its text. */
+export interface Position {
+  readonly line: number;
+  readonly lineEnd: number;
+  /** The lines above it, which may say that it is a secret. */
+  readonly above: () => string;
+}
+
+interface OpenGroup extends Omit<MessageGroup, "lastAtMs"> {
+  count: number;
+  readonly lines: TextLine[];
+  readonly members: string[];
+  lastTime: string;
+}
+
+export class MessageCounter {
+  private readonly groups = new Map<string, OpenGroup>();
+  private readonly room = { warnings: UNKNOWN_GROUPS_MAX, others: UNKNOWN_GROUPS_MAX };
+  private count = 0;
+  private unknown = 0;
+
+  constructor(private readonly from: string) {}
+
+  add(message: LogLine, meaning: Meaning, position: Position): void {
+    const { match, causes } = meaning;
+    this.count += 1;
+    if (match === undefined && causes.length === 0) this.unknown += 1;
+    let key = match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\d+/g, "#")}`;
+    for (const { of } of causes) key += `|${of.id}`;
+    const group = this.groups.get(key) ?? this.open(key, message, meaning, position);
+    if (group === undefined) return;
+    group.count += 1;
+    group.lastTime = message.time;
+    if (group.lines.length < LINES_MAX) {
+      const text = group.count === 1 ? group.first.text : hiderFor(message, position)(message.text);
+      group.lines.push({ from: this.from, line: position.line, text: detached(text) });
+    }
+    const member = group.members.length < MEMBERS_MAX ? match?.names["member"] : undefined;
+    if (member !== undefined && !group.members.includes(member)) group.members.push(detached(member));
+  }
+
+  end(): MessageSummary {
+    const groups = [...this.groups.values()].map(({ lastTime, ...group }) => ({
+      ...group,
+      lastAtMs: timeIn(lastTime),
+    }));
+    const { count, unknown, room } = this;
+    return { groups, count, unknown, isCutOff: Math.min(room.warnings, room.others) < 0 };
+  }
+
+  private open(key: string, message: LogLine, { match, causes }: Meaning, position: Position) {
+    const { host, level, logger, product, text, more, time } = message;
+    const isAboutPool = POOL_WORDS.test([logger, text, ...more, match?.of.saidBy].join(" "));
+    const room = isAboutPool && WARNING.test(level) ? "warnings" : "others";
+    if (match === undefined && --this.room[room] < 0) return undefined;
+    const hide = hiderFor(message, position);
+    const { line, lineEnd } = position;
+    const first = detached({
+      line,
+      lineEnd,
+      host,
+      level,
+      logger,
+      product,
+      text: hide(text),
+      more: more.map(hide),
+    });
+    // By itself, a node ID looks like a token. The message shows which it is.
+    const hideName = (name = ""): string => detached(first.text.includes(name) ? name : hide(name));
+    const hideNames = <Of extends CatalogEntry | Cause>({ of, names }: Match<Of>): Match<Of> => ({
+      of,
+      names: Object.fromEntries(Object.entries(names).map(([name, value]) => [name, hideName(value)])),
+    });
+    const group: OpenGroup = {
+      key: detached(key),
+      match: match && hideNames(match),
+      causes: causes.map(hideNames),
+      first,
+      count: 0,
+      lines: [],
+      members: [],
+      firstAtMs: timeIn(time),
+      lastTime: time,
+      isAboutPool,
+    };
+    this.groups.set(group.key, group);
+    return group;
+  }
+}
+
+function hiderFor({ text, more }: LogLine, { above }: Position): (text: string) => string {
+  return hideSecretsOf([[above(), text, ...more].join("\n  ")]);
+}
+
+/** The messages of several texts together. */
+export function joinSummaries(summaries: readonly MessageSummary[]): MessageSummary {
+  const groups = new Map<string, MessageGroup>();
+  for (const group of summaries.flatMap((summary) => summary.groups)) {
+    const before = groups.get(group.key);
+    groups.set(group.key, before === undefined ? group : joinGroups(before, group));
+  }
+  return {
+    groups: [...groups.values()],
+    count: summaries.reduce((sum, { count }) => sum + count, 0),
+    unknown: summaries.reduce((sum, { unknown }) => sum + unknown, 0),
+    isCutOff: summaries.some(({ isCutOff }) => isCutOff),
+  };
+}
+
+function joinGroups(one: MessageGroup, other: MessageGroup): MessageGroup {
+  return {
+    ...one,
+    count: one.count + other.count,
+    lines: [...one.lines, ...other.lines].slice(0, LINES_MAX),
+    members: [...new Set([...one.members, ...other.members])].slice(0, MEMBERS_MAX),
+    lastAtMs: other.lastAtMs,
+  };
+}

@@ -1,0 +1,51 @@
+/** Puts the names of one log message into the sentences that the catalog has for it. */
+import { msg, type Message, type Sentence } from "../../base/message.ts";
+import type { CatalogEntry, Cause } from "../catalog/entry.ts";
+import type { Match } from "../catalog/lookup.ts";
+import type { LogMessage } from "../input/messageGroups.ts";
+import { FIRST } from "./steps.ts";
+
+export interface Filled<Of extends CatalogEntry | Cause> {
+  readonly of: Of;
+  readonly means: Message;
+  readonly todo: Message;
+}
+
+export function fillIn<Of extends CatalogEntry | Cause>(
+  { of, names }: Match<Of>,
+  { product, logger }: LogMessage,
+): Filled<Of> {
+  const valueOf = (name: string): Message => {
+    if (name === "saveRaft") return FIRST[/^nomad\b/.test(logger) ? "saveNomadRaft" : "saveRaft"];
+    const found = names[name]?.trim() ?? "";
+    return name.startsWith("url") ? addressInUrl(found) : found;
+  };
+  const todo = (product === "ring" ? of.todoInRing : undefined) ?? of.todo;
+  return { of, means: sentenceOf(of.means, valueOf), todo: sentenceOf(todo, valueOf) };
+}
+
+/** `{from}`, `{from|A program}`, or `{member}{old}` for whichever the message has. */
+const PLACEHOLDER = /(?:\{\w+(?:\|[\w ]+)?\})+/g;
+
+/** A text of the catalog as a sentence; `valueOf` gives what a message has under a name. */
+export function sentenceOf(text: string, valueOf: (name: string) => Message = () => ""): Sentence {
+  const facts: Message[] = [];
+  const pattern = text.replace(PLACEHOLDER, (placeholder) => {
+    const [names = "", otherwise] = placeholder.slice(1, -1).split("|");
+    const found = names
+      .split("}{")
+      .map(valueOf)
+      .find((value) => value !== "");
+    facts.push(
+      found ?? (otherwise === undefined ? msg`(not in this line)` : { pattern: otherwise, facts: [] }),
+    );
+    return `{${facts.length - 1}}`;
+  });
+  return { pattern, facts };
+}
+
+/** `10.2.0.1%3A4648` as it was typed. Anything that is no address stays as the log has it. */
+function addressInUrl(text: string): string {
+  const typed = text.replace(/%3A/gi, ":").replace(/%5B/gi, "[").replace(/%5D/gi, "]");
+  return /^[\w.:[\]-]+$/.test(typed) ? typed : text;
+}
