@@ -27,9 +27,10 @@ const INNER_LAYERS = {
 /** Only these folders touch sockets, files, the clock or the process. */
 const IMPURE = "^engine/(io|simulate/testCluster|workers|cli)/";
 
-/** The pure code that may use packages: parsers, schemas of foreign files, globs and addresses. */
+/** The pure code that may use packages: parsers, schemas of foreign files, globs, addresses and RE2. */
 const USES_PACKAGES = [
   "^engine/base/address\\.ts$",
+  "^engine/protocol/serf/tagPattern\\.ts$",
   "^engine/lint/(parse/|report/|config/judge\\.ts$)",
   "^engine/observe/recording/(line|reader)\\.ts$",
   "^engine/remediate/firewall/formats/",
@@ -69,7 +70,10 @@ export default {
     forbid(
       "packages-only-where-listed",
       { path: "^engine/", pathNot: [IMPURE, ...USES_PACKAGES] },
-      { dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"] },
+      {
+        dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"],
+        pathNot: "node_modules/@noble/hashes/",
+      },
     ),
     forbid(
       "engine-has-no-user-interface",

@@ -1,6 +1,6 @@
 /** A gossip key or token that cannot be printed by accident: as text or JSON it is always `•••`. */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes } from "./bytes.ts";
-import { sha256 } from "./sha256.ts";
 
 /** A gossip key or token that cannot be printed by accident: as text or JSON it is always `•••`. */
 export class Secret {

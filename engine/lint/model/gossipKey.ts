@@ -1,8 +1,8 @@
 /** A gossip key found in a file: compared, measured, never shown. */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
-import { sha256 } from "../../base/sha256.ts";
 import { memoizeByText } from "../../base/collections.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
 import type { Located, Scalar, SettingPlace } from "./source.ts";

@@ -2,9 +2,9 @@
  * Gives the same text always the same pseudonym, and no way back: a hash with a salt that is stored nowhere. What tells
  * strangers nothing stays as it is: ports, versions, and the tag keys and roles of Consul, Nomad and Serf.
  */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import { bytesFromText, concatBytes, hexFromBytes } from "../../base/bytes.ts";
-import { sha256 } from "../../base/sha256.ts";
 
 /** Source: the tags that consul, nomad and serf set. */
 const KEPT = new Set([

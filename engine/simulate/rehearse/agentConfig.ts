@@ -1,7 +1,7 @@
 /** How the agents of a rehearsal are configured: their product's defaults, the gossip settings of their files, their keys. */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromText } from "../../base/bytes.ts";
 import { Secret } from "../../base/secret.ts";
-import { sha256 } from "../../base/sha256.ts";
 import type { Agent } from "../../lint/model/agent.ts";
 import { parseGoDurationMs } from "../../lint/model/assignments.ts";
 import type { GossipSeal } from "../../lint/model/gossip.ts";

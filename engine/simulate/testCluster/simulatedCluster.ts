@@ -1,9 +1,9 @@
 /** A cluster in virtual time: it binds and sends nothing, and the same seed gives the same run. */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromText } from "../../base/bytes.ts";
 import { SeededRandom } from "../../base/random.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { sha256 } from "../../base/sha256.ts";
 import { Network, plainLink } from "../world/network.ts";
 import { SerfWorld } from "../world/serfWorld.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";

@@ -2,6 +2,7 @@
  * Turns a specification into the agents of a cluster: names, addresses and ids as Consul or Serf would have them. Pure:
  * the same specification gives the same agents on every machine.
  */
+import { sha256 } from "@noble/hashes/sha2.js";
 import {
   cidrContains,
   ipFromBytes,
@@ -13,7 +14,6 @@ import {
 import { bytesFromText, hexFromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
-import { sha256 } from "../../base/sha256.ts";
 import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";

@@ -27,18 +27,29 @@ it.each([
   ["x{0}y", "y", true],
   ["(a|ab)(c|bcd)$", "abcd", true],
   ["größer|kleiner", "größer", true],
+  [String.raw`^\pL+$`, "größer", true],
+  [String.raw`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`, "40e4a748-2192-161a-0510-9bf59fe950b5", true],
   ["[]a]", "]", true],
   ["a{,3}", "a{,3}", true],
 ])("%j finds %j: %s", (expression, subject, isFound) => {
   expect(matchesPattern(expression, subject)).toEqual({ ok: true, value: isFound });
 });
 
-it.each(["(", ")", "[a", "*a", "a**", "(?=x)", String.raw`\1`, String.raw`\pL`, "a{1001}", "[z-a]", "(?P<n"])(
-  "%j is no expression here",
-  (expression) => {
-    expect(matchesPattern(expression, "x")).toMatchObject({ ok: false });
-  },
-);
+it.each([
+  "(",
+  ")",
+  "[a",
+  "*a",
+  "a**",
+  "(?=x)",
+  String.raw`\1`,
+  "a{1001}",
+  "((a{100}){100})",
+  "[z-a]",
+  "(?P<n",
+])("%j is no expression here", (expression) => {
+  expect(matchesPattern(expression, "x")).toMatchObject({ ok: false });
+});
 
 it("answers at once what makes a backtracking engine think for ever", () => {
   const subject = `${"a".repeat(400)}!`;
@@ -46,11 +57,11 @@ it("answers at once what makes a backtracking engine think for ever", () => {
     expect(matchesPattern(expression, subject)).toEqual({ ok: true, value: false });
 });
 
-it("refuses what would not fit", () => {
-  expect(matchesPattern("((((a{100}){100}){100}){100})", "a")).toEqual({
-    ok: false,
-    error: "the expression is too large",
-  });
+it.each([
+  ["too large to run", "a{1000}".repeat(5)],
+  ["too large to compile", `(?:${"a.".repeat(500)}){1000}`],
+])("refuses an expression that is %s", (_why, expression) => {
+  expect(matchesPattern(expression, "a")).toEqual({ ok: false, error: "the expression is too large" });
 });
 
 it("agrees with JavaScript's engine where both know the syntax", () => {
