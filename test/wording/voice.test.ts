@@ -10,6 +10,7 @@ import { wordsIn } from "./words.ts";
 const FOLDERS = [
   "engine/cli",
   "engine/diagnose/detectors",
+  "engine/diagnose/catalog",
   "engine/diagnose/explain",
   "engine/diagnose/verdict",
   "engine/io",

@@ -23,7 +23,7 @@ const ENGLISH_ONLY = [
   /\/firewall\/(formats\/|ports\.ts)|\/runbook\/(leaveStyles|forceLeaveScript)\.ts/,
   /\/recording\/(writer|redact)\.ts|\/testCluster\/export\.ts/,
   // The catalog of log lines, whose texts `allPatterns` takes as data.
-  /\/explain\/(families\/|explanation\.ts)/,
+  /\/diagnose\/catalog\//,
   // Keys of maps, and names of ports.
   /^engine\/lint\/(sources\/(?!readFacts)|model\/(clusters|contacts|lane|nomadDiscovery|relation)\.ts)/,
 ];

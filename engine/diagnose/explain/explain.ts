@@ -32,7 +32,7 @@ export interface ExplainedText {
 
 /** Explains all messages of a text, in the order in which their kinds appear. Never throws. */
 export function explain(text: string): ExplainedText {
-  return explainMessages(readPaste(text, "the text").messages);
+  return explainMessages(readPaste(text, "").messages);
 }
 
 export function explainMessages({ groups, count, unknown, isCutOff }: MessageSummary): ExplainedText {

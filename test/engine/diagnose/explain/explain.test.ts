@@ -115,7 +115,7 @@ it("reads a text that comes in pieces as it reads the whole, and keeps only its 
     '\t* Failed to join 10.77.2.12: No installed keys could decrypt the message\n\n"\n' +
     "the kettle is on\n";
   const text = log.repeat(5_000);
-  const stream = new PasteStream("the text");
+  const stream = new PasteStream("");
   for (let at = 0; at < text.length; at += 60_007) stream.add(text.slice(at, at + 60_007));
   const whole = explainMessages(stream.end().messages);
   expect(whole).toMatchObject({ messages: 15_000, unknown: 5_000, isCutOff: false });
