@@ -22,7 +22,7 @@ export const accidentalJoin: ClusterScenario = {
     run.next(t`dc1-client-1 joins through dc2-server-1`);
     run.cluster.joinThrough(run.agent("dc1-client-1"), run.agent("dc2-server-1"));
     yield* run.until(t`every member lists all 16 members`, () => run.allSee(both, both, "alive"), 60_000);
-    run.expect(t`Lanekeeper reports merged pools`, run.findings("lan/dc1").includes("pools certain"));
+    run.expect(t`Lanekeeper reports merged pools`, run.reports("lan/dc1", "pools", "certain"));
 
     run.next(t`firewall rules separate the two sides`);
     const heal = run.inject({ kind: "partition", from: ["dc1"], to: ["dc2"], isOneWay: false });

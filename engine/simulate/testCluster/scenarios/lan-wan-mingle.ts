@@ -26,7 +26,7 @@ export const lanWanMerge: ClusterScenario = {
     yield* run.until(t`each LAN pool lists every other server twice`, isLanWanMerged, 240_000);
     run.expect(
       t`Lanekeeper reports merged LAN and WAN pools`,
-      run.findings("lan/dc1").some((finding) => finding.startsWith("M ")),
+      run.reports("lan/dc1", "lan-wan"),
     );
   },
 };

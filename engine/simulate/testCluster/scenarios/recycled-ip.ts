@@ -29,6 +29,6 @@ export const recycledIp: ClusterScenario = {
 
     run.next(t`dc1 tries to reconnect to its failed member`);
     yield* run.until(t`dc1 and dc2 have become one pool`, () => run.allSee(rest, b, "alive"), 1_800_000);
-    run.expect(t`Lanekeeper reports merged pools`, run.findings("lan/dc1").includes("pools certain"));
+    run.expect(t`Lanekeeper reports merged pools`, run.reports("lan/dc1", "pools", "certain"));
   },
 };

@@ -10,6 +10,7 @@ import { t, textOf, type Message } from "../../../base/message.ts";
 import type { SerfStatus } from "../../../protocol/serf/tags.ts";
 import type { ClusterAgent } from "../agent.ts";
 import type { Cluster } from "../cluster.ts";
+import type { FindingRow, MergeKind } from "../../../view/view.ts";
 
 export interface ClusterScenario {
   readonly id: string;
@@ -104,11 +105,11 @@ export class ScenarioRun {
     return this.cluster.agents.filter(({ plan }) => plan.datacenter === datacenter).map(({ name }) => name);
   }
 
-  /** The kinds of mix that Lanekeeper finds in a pool now. */
-  findings(pool: string): string[] {
+  /** Whether Lanekeeper reports a merge of this kind in the pool now, optionally with a given certainty. */
+  reports(pool: string, kind: MergeKind, certainty?: FindingRow["certainty"]): boolean {
     const source = this.cluster.pools.get(pool);
     source?.read();
-    return source?.snapshot().findings.map(({ kind, certainty }) => `${kind} ${certainty}`) ?? [];
+    return (source?.snapshot().findings ?? []).some((finding) => finding.kind === kind && (certainty === undefined || finding.certainty === certainty));
   }
 }
 

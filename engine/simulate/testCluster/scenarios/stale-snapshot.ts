@@ -30,6 +30,6 @@ export const staleSnapshot: ClusterScenario = {
     run.cluster.restart(heir);
     const isOne = (): boolean => run.allSee(rest, b, "alive") && run.allSee(b, rest, "alive");
     yield* run.until(t`dc1 and dc2 have become one pool`, isOne, 120_000);
-    run.expect(t`Lanekeeper reports merged pools`, run.findings("lan/dc2").includes("pools certain"));
+    run.expect(t`Lanekeeper reports merged pools`, run.reports("lan/dc2", "pools", "certain"));
   },
 };

@@ -26,7 +26,7 @@ export const twoNetworks: ClusterScenario = {
     run.expect(t`dc2 lists no member of dc1`, run.allSee(b, a, undefined));
     run.expect(
       t`Lanekeeper names the bridging agent`,
-      run.findings("lan/dc1").some((finding) => finding.startsWith("B ")),
+      run.reports("lan/dc1", "bridge"),
     );
 
     run.next(t`the bridging agent leaves`);
