@@ -42,7 +42,7 @@ export function allPatterns(sources: readonly FileWords[]): string[] {
   const explained = [...CATALOG, ...CAUSES]
     .flatMap(({ means, todo, todoInRing = "" }) => [means, todo, todoInRing])
     .map((text) => sentenceOf(text))
-    .flatMap((sentence) => [sentence, ...sentence.facts.filter(isSentence)]);
+    .flatMap((sentence) => [sentence, ...sentence.args.filter(isSentence)]);
   const written = sources.flatMap(({ keys }) => keys.map(({ text }) => text));
   const all = new Set([...written, ...explained.map(({ pattern }) => pattern)]);
   return [...all].filter((pattern) => /\p{L}/u.test(pattern)).sort();

@@ -29,19 +29,19 @@ const PLACEHOLDER = /(?:\{\w+(?:\|[\w ]+)?\})+/g;
 
 /** A text of the catalog as a sentence; `valueOf` gives what a message has under a name. */
 export function sentenceOf(text: string, valueOf: (name: string) => Message = () => ""): Sentence {
-  const facts: Message[] = [];
+  const args: Message[] = [];
   const pattern = text.replace(PLACEHOLDER, (placeholder) => {
     const [names = "", otherwise] = placeholder.slice(1, -1).split("|");
     const found = names
       .split("}{")
       .map(valueOf)
       .find((value) => value !== "");
-    facts.push(
-      found ?? (otherwise === undefined ? msg`(not in this line)` : { pattern: otherwise, facts: [] }),
+    args.push(
+      found ?? (otherwise === undefined ? msg`(not in this line)` : { pattern: otherwise, args: [] }),
     );
-    return `{${facts.length - 1}}`;
+    return `{${args.length - 1}}`;
   });
-  return { pattern, facts };
+  return { pattern, args };
 }
 
 /** `10.2.0.1%3A4648` as it was typed. Anything that is no address stays as the log has it. */

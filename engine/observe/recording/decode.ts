@@ -1,6 +1,6 @@
 /** Decodes lines of a recording to entries of a tape. Checks every index in them before it is used. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/message.ts";
+import { type Sentence, t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
@@ -11,6 +11,7 @@ import {
   type EventLine,
   type LineColumns,
   type LineReporter,
+  type LineSentence,
   type ViewLine,
 } from "./line.ts";
 import { fromPublicKind, fromPublicFields } from "../../view/publicNames.ts";
@@ -175,6 +176,10 @@ const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(
 
 function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
   return { ...fromPublicFields(rest), encrypted };
+}
+
+export function decodeSentence({ pattern, facts }: LineSentence): Sentence {
+  return { pattern, args: facts.map((arg) => (typeof arg === "object" ? decodeSentence(arg) : arg)) };
 }
 
 function decodeFinding(finding: FindingRow): FindingRow {

@@ -3,7 +3,6 @@
  * these schemas check them, and the types are derived from the schemas.
  */
 import * as v from "valibot";
-import { isSentence, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
 
@@ -26,17 +25,26 @@ const states = v.pipe(v.string(), v.regex(new RegExp(`^[0-${MEMBER_STATES.length
 
 const DEPTH_MAX = 16;
 
-/** Each fact stands in its pattern once, so that the text is hardly longer than the data. */
-function isStored(value: unknown, depth = 0): value is Sentence {
-  if (!isSentence(value)) return false;
-  const places = value.pattern.match(/\{\d+\}/g) ?? [];
-  const isFact = (fact: unknown): boolean =>
-    typeof fact === "string" || typeof fact === "number" || (depth < DEPTH_MAX && isStored(fact, depth + 1));
-  return places.every((place, at) => place === `{${at}}`) && value.facts.every(isFact);
+/** A `Sentence` as it is stored. */
+export interface LineSentence {
+  readonly pattern: string;
+  readonly facts: readonly (LineSentence | string | number)[];
+}
+
+/** Each argument may appear only once in its pattern, so that a small line can't expand to a huge text. */
+function isLineSentence(value: unknown, depth = 0): value is LineSentence {
+  const { pattern, facts } = (value ?? {}) as Partial<Record<keyof LineSentence, unknown>>;
+  if (typeof pattern !== "string" || !Array.isArray(facts)) return false;
+  const placeholders = pattern.match(/\{\d+\}/g) ?? [];
+  const isArgument = (arg: unknown): boolean =>
+    typeof arg === "string" ||
+    typeof arg === "number" ||
+    (depth < DEPTH_MAX && isLineSentence(arg, depth + 1));
+  return placeholders.every((placeholder, at) => placeholder === `{${at}}`) && facts.every(isArgument);
 }
 
 /** The texts of a line once more, as data. */
-const sentences = v.optional(v.array(v.custom<Sentence>((value) => isStored(value))));
+const sentences = v.optional(v.array(v.custom<LineSentence>((value) => isLineSentence(value))));
 
 /** The first line. */
 export const headerLine = v.object({

@@ -14,7 +14,7 @@ import {
   type AnyLine,
   type HeaderLine,
 } from "./line.ts";
-import { LineDecoder } from "./decode.ts";
+import { decodeSentence, LineDecoder } from "./decode.ts";
 import { withWords, type RecordedUpdate } from "./updateSink.ts";
 
 const NO_RECORDING = msg`it isn't a Lanekeeper recording`;
@@ -82,7 +82,7 @@ export class RecordingReader {
     if (entry === undefined || line.output.kind === "end") return undefined;
     this.entries += 1;
     const sentences = new Map<Message, Message>(
-      line.output.sentences?.map((each) => [textOf(each, ENGLISH), each]),
+      line.output.sentences?.map(decodeSentence).map((each) => [textOf(each, ENGLISH), each]),
     );
     return sentences.size === 0 ? entry : withWords(entry, (text) => sentences.get(text) ?? text);
   }

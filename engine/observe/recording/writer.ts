@@ -13,6 +13,7 @@ import {
   type HeaderLine,
   type LineColumns,
   type LineReporter,
+  type LineSentence,
   type ViewLine,
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
@@ -112,7 +113,7 @@ export class LineEncoder {
           : [plain.kind === "view" ? this.view(plain.view) : this.delta(plain.delta)];
       return sentences.size === 0
         ? lines
-        : lines.map((line) => ({ ...line, sentences: [...sentences.values()] }));
+        : lines.map((line) => ({ ...line, sentences: [...sentences.values()].map(encodeSentence) }));
     });
   }
 
@@ -170,6 +171,10 @@ export class LineEncoder {
     this.answers = new Map(reporters.map(({ address, states }) => [address, states]));
     return lines;
   }
+}
+
+function encodeSentence({ pattern, args }: Sentence): LineSentence {
+  return { pattern, facts: args.map((arg) => (typeof arg === "object" ? encodeSentence(arg) : arg)) };
 }
 
 function encodeFinding(finding: FindingRow): FindingRow {

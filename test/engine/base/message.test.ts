@@ -52,7 +52,7 @@ it("lists names, and counts those that don't fit", () => {
   expect(distinct([members(1), members(2), members(1)])).toEqual([members(1), members(2)]);
 });
 
-it("changes facts at any depth, and no word of ours", () => {
+it("changes arguments at any depth, and no word of ours", () => {
   const said = msg`${listed(["here", "pool"])} in the ${term("LAN")} pool, ${2} times`;
   expect(textOf(mapArguments(said, (name) => name.toUpperCase()))).toBe(
     "HERE and POOL in the LAN pool, 2 times",
@@ -64,6 +64,6 @@ it("is text in JSON", () => {
 });
 
 it("takes no tags of a member for a sentence", () => {
-  const tags = { pattern: "x", facts: "y" };
+  const tags = { pattern: "x", args: "y" };
   expect(JSON.parse(jsonText({ tags }))).toEqual({ tags });
 });

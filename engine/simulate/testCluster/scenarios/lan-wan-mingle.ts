@@ -24,9 +24,6 @@ export const lanWanMerge: ClusterScenario = {
         ),
       );
     yield* run.until(t`each LAN pool lists every other server twice`, isLanWanMerged, 240_000);
-    run.expect(
-      t`Lanekeeper reports merged LAN and WAN pools`,
-      run.reports("lan/dc1", "lan-wan"),
-    );
+    run.expect(t`Lanekeeper reports merged LAN and WAN pools`, run.reports("lan/dc1", "lan-wan"));
   },
 };

@@ -109,7 +109,9 @@ export class ScenarioRun {
   reports(pool: string, kind: MergeKind, certainty?: FindingRow["certainty"]): boolean {
     const source = this.cluster.pools.get(pool);
     source?.read();
-    return (source?.snapshot().findings ?? []).some((finding) => finding.kind === kind && (certainty === undefined || finding.certainty === certainty));
+    return (source?.snapshot().findings ?? []).some(
+      (finding) => finding.kind === kind && (certainty === undefined || finding.certainty === certainty),
+    );
   }
 }
 

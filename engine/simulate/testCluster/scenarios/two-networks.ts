@@ -24,10 +24,7 @@ export const twoNetworks: ClusterScenario = {
     yield* run.wait(60_000);
     run.expect(t`dc1 lists no member of dc2`, run.allSee(a, b, undefined));
     run.expect(t`dc2 lists no member of dc1`, run.allSee(b, a, undefined));
-    run.expect(
-      t`Lanekeeper names the bridging agent`,
-      run.reports("lan/dc1", "bridge"),
-    );
+    run.expect(t`Lanekeeper names the bridging agent`, run.reports("lan/dc1", "bridge"));
 
     run.next(t`the bridging agent leaves`);
     leave();
