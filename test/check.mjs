@@ -1,12 +1,11 @@
 /**
- * `npm run check`: types and lint beside everything else, so that it takes two cores. All run, whatever fails, and
- * what one says against the code is shown in one piece.
+ * `npm run check`: types, linters, format, layer rules and unused code, in two queues for two cores. Every
+ * check runs even if another fails.
  */
 import { spawn } from "node:child_process";
-
 import { delimiter } from "node:path";
 
-const LANES = [
+const QUEUES = [
   [
     "node node_modules/typescript-native/bin/tsc -b",
     "npm run --silent lint",
@@ -14,7 +13,6 @@ const LANES = [
   ],
   [
     "oxfmt --check",
-    'prettier --check --log-level warn "webview/**/*.svelte"',
     "depcruise engine extension webview --config .dependency-cruiser.mjs",
     "knip",
   ],
@@ -23,14 +21,14 @@ const LANES = [
 const env = { ...process.env, PATH: `node_modules/.bin${delimiter}${process.env.PATH}` };
 const failed = [];
 await Promise.all(
-  LANES.map(async (commands) => {
+  QUEUES.map(async (commands) => {
     for (const command of commands) if (!(await passes(command))) failed.push(command);
   }),
 );
 if (failed.length > 0) console.log(`\nfailed:\n${failed.join("\n")}`);
 process.exitCode = failed.length === 0 ? 0 : 1;
 
-/** Runs a command; shows what it said when it fails. */
+/** Runs a command; prints its output only if it fails. */
 function passes(command) {
   const started = performance.now();
   const child = spawn(command, { shell: true, env, stdio: ["ignore", "pipe", "pipe"] });

@@ -109,11 +109,11 @@
   {#if pool.playback === undefined && moment.atMs !== undefined}
     {@const { atMs } = moment}
     <div class="past" role="group" aria-label={t`Time shown`} use:passFocus>
-      <span role="status"
-        >{t`Showing`} <strong>{clockText(atMs)}</strong><span class="quiet" aria-hidden="true"
-          >, {t`${durationText(nowMs - atMs)} ago`}</span
-        ></span
-      >
+      <span role="status">
+        {t`Showing`} <strong>{clockText(atMs)}</strong><span class="quiet" aria-hidden="true">
+          , {t`${durationText(nowMs - atMs)} ago`}
+        </span>
+      </span>
       <Button
         label={t`◂ Previous Event`}
         look="tool"

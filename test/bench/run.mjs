@@ -8,7 +8,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { buildSync } from "esbuild";
-import { format, resolveConfig } from "prettier";
 
 const PROGRAMS = [
   "codec",
@@ -36,7 +35,7 @@ for (const name of PROGRAMS) {
   if (chosen.length > 0 && !chosen.includes(name)) continue;
   console.log(`\n== ${name}`);
   const rows = measured(name, single === undefined ? [] : words);
-  if (words.length === 0 || single === undefined) await keep(name, rows);
+  if (words.length === 0 || single === undefined) keep(name, rows);
 }
 
 /** Builds and runs one benchmark, which writes its rows to a file. */
@@ -70,7 +69,7 @@ function measured(name, argv) {
 }
 
 /** Replaces a benchmark's old rows in RESULTS.md. */
-async function keep(name, rows) {
+function keep(name, rows) {
   if (rows.length === 0) return;
   const page = readFileSync(PAGE, "utf8");
   const [head, rest] = page.split(BEGIN);
@@ -79,8 +78,8 @@ async function keep(name, rows) {
   const lines = [...old, ...rows.map(lineOf)].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const titles = "| row | what | measured | beside it | from |\n| - | - | - | - | - |";
   const text = `${head}${BEGIN}\n\n${titles}\n${lines.join("\n")}\n\n${END}${tail}`;
-  const options = await resolveConfig(PAGE);
-  writeFileSync(PAGE, await format(text, { ...options, parser: "markdown" }));
+  writeFileSync(PAGE, text);
+  spawnSync("npx", ["oxfmt", PAGE]);
 }
 
 /** Goals are only printed: a slower processor misses many of them by itself. */

@@ -12,8 +12,8 @@
 
 <div class="choices" role="group" aria-label={label}>
   {#each keys as key (key)}
-    <button type="button" class="choice" aria-pressed={chosen === key} onclick={() => (chosen = key)}
-      >{choices[key]}</button
-    >
+    <button type="button" class="choice" aria-pressed={chosen === key} onclick={() => (chosen = key)}>
+      {choices[key]}
+    </button>
   {/each}
 </div>

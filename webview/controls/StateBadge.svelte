@@ -6,8 +6,8 @@
   let { state, suffix = "" }: { state: MemberState; suffix?: string } = $props();
 </script>
 
-<span class="state state-{state}"
-  ><span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span>{STATE_WORDS[
+<span class="state state-{state}">
+  <span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span>{STATE_WORDS[
     state
-  ]}{#if suffix !== ""}<span class="quiet since">{suffix}</span>{/if}</span
->
+  ]}{#if suffix !== ""}<span class="quiet since">{suffix}</span>{/if}
+</span>

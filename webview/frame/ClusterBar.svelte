@@ -34,17 +34,19 @@
       {/if}
     </span>
     {#if scenario !== undefined && scenario.verdict === undefined}
-      <button type="button" class="tool is-primary" onclick={() => steer("nextStep")} use:passFocus
-        >{t`Next Step`}</button
-      >
+      <button type="button" class="tool is-primary" onclick={() => steer("nextStep")} use:passFocus>
+        {t`Next Step`}
+      </button>
     {/if}
     {#if fault !== undefined}
       <button
         type="button"
         class="tool"
         onclick={() => dashboard.send("undoFault", { id: fault.id })}
-        use:passFocus>{t`Undo Fault`}</button
+        use:passFocus
       >
+        {t`Undo Fault`}
+      </button>
     {/if}
     {#if cluster.runs === "simulated"}
       <Button

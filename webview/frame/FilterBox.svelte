@@ -64,8 +64,10 @@
       class="clear"
       title={t`Clear filter`}
       aria-label={t`Clear filter`}
-      onclick={() => take("")}>✕</button
+      onclick={() => take("")}
     >
+      ✕
+    </button>
   {/if}
   {#if offers.length > 0}
     <p class="unseen" role="status">
@@ -75,9 +77,9 @@
     </p>
     <div class="offered" role="listbox" aria-label={t`Suggestions`}>
       {#each offers as { word, hint, text } (word)}
-        <button type="button" role="option" aria-selected="false" tabindex="-1" onclick={() => take(text)}
-          ><span>{word}</span><span class="quiet">{hint}</span></button
-        >
+        <button type="button" role="option" aria-selected="false" tabindex="-1" onclick={() => take(text)}>
+          <span>{word}</span><span class="quiet">{hint}</span>
+        </button>
       {/each}
     </div>
   {/if}

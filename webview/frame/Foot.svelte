@@ -38,9 +38,9 @@
 </script>
 
 <footer class="foot">
-  <span
-    >{t`${wholeText(counts.alive)} alive · ${counts.suspect} suspect · ${counts.failed} failed · ${counts.left} left`}</span
-  >
+  <span>
+    {t`${wholeText(counts.alive)} alive · ${counts.suspect} suspect · ${counts.failed} failed · ${counts.left} left`}
+  </span>
   <span class="reporter" title={whose}>{whose} {answered}</span>
   <span class="quiet">{trafficText(view)}</span>
   <Button label={t`Shortcuts`} look="link" title={t`Keyboard shortcuts (?)`} onclick={onhelp} />

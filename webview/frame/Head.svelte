@@ -54,22 +54,24 @@
         type="button"
         class="trouble"
         title={t`Show the findings`}
-        onclick={() => dashboard.goTo("overview")}>⚠ {trouble}</button
+        onclick={() => dashboard.goTo("overview")}
       >
+        ⚠ {trouble}
+      </button>
     {/if}
-    {#if view.info.environment !== "unknown"}<span class="chip environment-{view.info.environment}"
-        >{ENVIRONMENTS[view.info.environment]}</span
-      >{/if}
-    {#if playback !== undefined}<span class="chip"
-        >{playback.isRedacted ? t`recording, names redacted` : t`recording`}</span
-      >{/if}
+    {#if view.info.environment !== "unknown"}<span class="chip environment-{view.info.environment}">
+        {ENVIRONMENTS[view.info.environment]}
+      </span>{/if}
+    {#if playback !== undefined}<span class="chip">
+        {playback.isRedacted ? t`recording, names redacted` : t`recording`}
+      </span>{/if}
     <span class="quiet" title={how}>{how}</span>
     <span class="age" class:warning={isStale}>
       {age}
       {#if pool.isLive && pool.lack?.kind !== "detached"}
-        <button type="button" class="tool" title={t`Pause all pages (Space)`} onclick={onpause} use:passFocus
-          >{t`Pause`}</button
-        >
+        <button type="button" class="tool" title={t`Pause all pages (Space)`} onclick={onpause} use:passFocus>
+          {t`Pause`}
+        </button>
       {/if}
     </span>
   {/if}

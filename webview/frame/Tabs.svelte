@@ -33,7 +33,9 @@
       aria-selected={page === tab}
       aria-controls="page"
       tabindex={page === tab ? 0 : -1}
-      onclick={() => dashboard.goTo(tab)}>{PAGE_TITLES[tab]}</button
+      onclick={() => dashboard.goTo(tab)}
     >
+      {PAGE_TITLES[tab]}
+    </button>
   {/each}
 </div>

@@ -53,11 +53,11 @@
           <div class="measure">
             <code>{fingerprint}</code>
             <progress value={installed} max={members} aria-label={fingerprint}></progress>
-            <span
-              >{primary === undefined
+            <span>
+              {primary === undefined
                 ? t`installed on ${installed} of ${members}`
-                : t`installed on ${installed} of ${members}, primary on ${primary}`}</span
-            >
+                : t`installed on ${installed} of ${members}, primary on ${primary}`}
+            </span>
           </div>
         {/each}
       {/each}

@@ -55,8 +55,10 @@
       class="close"
       title={t`Close (Esc)`}
       aria-label={t`Close details`}
-      onclick={() => dashboard.selection.clear()}>✕</button
+      onclick={() => dashboard.selection.clear()}
     >
+      ✕
+    </button>
   </header>
   <p>
     <StateBadge
@@ -122,8 +124,9 @@
   {#if events.length > 0}
     <h3>
       {t`Events`}{#if refutes > 0}
-        <span class="quiet">{refutes === 1 ? t`refuted 1 suspicion` : t`refuted ${refutes} suspicions`}</span
-        >{/if}
+        <span class="quiet">
+          {refutes === 1 ? t`refuted 1 suspicion` : t`refuted ${refutes} suspicions`}
+        </span>{/if}
     </h3>
     <ul class="latest">
       {#each events as event, index (events.length - index)}
@@ -134,10 +137,11 @@
             title={t`Show all pages as they were at this time`}
             onclick={() => dashboard.moment.moveTo(event.atMs)}
           />
-          <span class="latest-words"
-            >{eventWords(event)}{#if event.by !== ""}<span class="quiet">, {t`reported by ${event.by}`}</span
-              >{/if}</span
-          >
+          <span class="latest-words">
+            {eventWords(event)}{#if event.by !== ""}<span class="quiet">
+                , {t`reported by ${event.by}`}
+              </span>{/if}
+          </span>
         </li>
       {/each}
     </ul>
@@ -148,11 +152,11 @@
       {#each beliefs as { by, state, incarnation, answeredAtMs } (by)}
         <li>
           {by}: {state === "unknown" ? t`not listed` : STATE_WORDS[state]}
-          <span class="quiet"
-            >{incarnation > 0
+          <span class="quiet">
+            {incarnation > 0
               ? t`incarnation ${incarnation}, as of ${clockText(answeredAtMs)}`
-              : t`as of ${clockText(answeredAtMs)}`}</span
-          >
+              : t`as of ${clockText(answeredAtMs)}`}
+          </span>
         </li>
       {/each}
     </ul>

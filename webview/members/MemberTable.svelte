@@ -149,11 +149,14 @@
                 {#if isForeign(view, id)}<span
                     class="foreign"
                     title={t`A member of another datacenter or cluster, in this pool`}
-                    >{foreignText(view)}</span
-                  >{:else if isFound(view, id)}<span
+                  >
+                    {foreignText(view)}
+                  </span>{:else if isFound(view, id)}<span
                     class="foreign"
-                    title={t`A finding names this member. See Overview.`}>{t`⚠ finding`}</span
-                  >{/if}
+                    title={t`A finding names this member. See Overview.`}
+                  >
+                    {t`⚠ finding`}
+                  </span>{/if}
               </div>
             {:else if key === "accusers"}
               <div role="gridcell" class="number">{accusers.get(id) ?? "–"}</div>

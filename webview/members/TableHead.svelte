@@ -48,11 +48,11 @@
         title={t`Sort. Hold Shift to add this column to the order`}
         onclick={(event) => onsort(key, event.shiftKey)}
       >
-        {label}<span aria-hidden="true" class="sort"
-          >{sorted === "none" ? "" : sorted === "descending" ? "▼" : "▲"}{place > 0 && sorts.length > 1
+        {label}<span aria-hidden="true" class="sort">
+          {sorted === "none" ? "" : sorted === "descending" ? "▼" : "▲"}{place > 0 && sorts.length > 1
             ? place
-            : ""}</span
-        >
+            : ""}
+        </span>
       </button>
     </div>
   {/each}

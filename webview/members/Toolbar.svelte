@@ -51,8 +51,10 @@
         type="button"
         class="choice choice-{key}"
         aria-pressed={filter.text.trim() === text}
-        onclick={() => filter.set(text)}>{label} <span class="number">{wholeText(members)}</span></button
+        onclick={() => filter.set(text)}
       >
+        {label} <span class="number">{wholeText(members)}</span>
+      </button>
     {/each}
   </div>
   <Menu label={t`Columns`}>
@@ -78,8 +80,10 @@
           onclick={() => {
             dashboard.copy(membersText(view, ids, columns, form));
             close();
-          }}>{COPY_FORMS[form]}</button
+          }}
         >
+          {COPY_FORMS[form]}
+        </button>
       {/each}
       {#if command !== undefined}
         <button
@@ -88,8 +92,10 @@
           onclick={() => {
             dashboard.copy(command.text);
             close();
-          }}>{t`The filter as ${command.text.split(" | ")[0] ?? ""}`}</button
+          }}
         >
+          {t`The filter as ${command.text.split(" | ")[0] ?? ""}`}
+        </button>
         {#if command.leftOut.length > 0}
           <p class="quiet menu-title">
             {t`Left out ${command.leftOut.join(", ")}, because agents don't list it.`}

@@ -41,9 +41,15 @@
 <aside class="details message-details" aria-label={t`Details of a message: ${line.type}`}>
   <header>
     <h2>{line.type}</h2>
-    <button type="button" class="close" title={t`Close (Esc)`} aria-label={t`Close details`} onclick={onclose}
-      >✕</button
+    <button
+      type="button"
+      class="close"
+      title={t`Close (Esc)`}
+      aria-label={t`Close details`}
+      onclick={onclose}
     >
+      ✕
+    </button>
   </header>
   <dl>
     <dt>{t`Time`}</dt>

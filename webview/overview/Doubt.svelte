@@ -21,8 +21,9 @@
         use:passFocus
         title={t`Ends this alarm in this workspace. You can undo that.`}
         onclick={() => dashboard.send("sayOnePool", { finding: finding.id, isMeant: true })}
-        >{t`They Are Meant to Be One Pool`}</button
       >
+        {t`They Are Meant to Be One Pool`}
+      </button>
     {/if}
   </p>
 {/if}

@@ -27,11 +27,9 @@
       {#each latest as event, index (latest.length - index)}
         <li>
           <span class="quiet">{clockText(event.atMs)}</span>
-          <span class="latest-words" title={event.by === "" ? undefined : t`reported by ${event.by}`}
-            >{event.member === "" || event.kind === "mixFound" ? "" : `${event.member} `}{eventWords(
-              event,
-            )}</span
-          >
+          <span class="latest-words" title={event.by === "" ? undefined : t`reported by ${event.by}`}>
+            {event.member === "" || event.kind === "mixFound" ? "" : `${event.member} `}{eventWords(event)}
+          </span>
         </li>
       {/each}
     </ul>

@@ -25,9 +25,9 @@
   {#if mode === "charts"}
     <div class="choices" role="group" aria-label={t`Time range`}>
       {#each SPANS_MS as ms (ms)}
-        <button type="button" class="choice" aria-pressed={spanMs === ms} onclick={() => (spanMs = ms)}
-          >{t`${ms / 60_000} min`}</button
-        >
+        <button type="button" class="choice" aria-pressed={spanMs === ms} onclick={() => (spanMs = ms)}>
+          {t`${ms / 60_000} min`}
+        </button>
       {/each}
       <span class="quiet">{t`limited to the time observed`}</span>
     </div>

@@ -49,18 +49,18 @@
           <span class="state-alive"><span class="shape" aria-hidden="true">✔</span></span>
           {t`No findings in the answers received.`}
         {/if}
-        {#if isPartial}<span class="quiet"
-            >{t`The answers are incomplete: hidden members weren't checked.`}</span
-          >{/if}
+        {#if isPartial}<span class="quiet">
+            {t`The answers are incomplete: hidden members weren't checked.`}
+          </span>{/if}
       </p>
     {:else}
       <Later><Findings {view} /></Later>
     {/if}
     {#each meant as { finding, sides } (finding)}
       <p use:passFocus>
-        <span class="quiet"
-          >{t`You said that ${sides[0] ?? ""} and ${sides[1] ?? ""} are meant to be one pool.`}</span
-        >
+        <span class="quiet">
+          {t`You said that ${sides[0] ?? ""} and ${sides[1] ?? ""} are meant to be one pool.`}
+        </span>
         <Button
           label={t`Undo`}
           look="tool"
@@ -104,12 +104,12 @@
           {/each}
         </tbody>
       </table>
-      <Later
-        ><ChartCanvas
+      <Later>
+        <ChartCanvas
           chart={statesChart(stateHistory(view, dashboard.pool.log, SPAN_MS))}
           sentence={t`Members by state: ${summary}`}
-        /></Later
-      >
+        />
+      </Later>
       <p class="quiet">{t`Members that weren't alive, in the last 15 minutes of observing.`}</p>
     </section>
     <Later><ChartCard chart={troublesChart(view, dashboard.pool.log, SPAN_MS)} hasSwitch /></Later>

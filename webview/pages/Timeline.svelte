@@ -98,14 +98,14 @@
     <div class="verdict">
       <p>
         {summary}
-        {#if log.dropped > 0}<span class="quiet"
-            >{log.dropped === 1
+        {#if log.dropped > 0}<span class="quiet">
+            {log.dropped === 1
               ? t`The oldest event was removed to save memory.`
-              : t`The oldest ${wholeText(log.dropped)} events were removed to save memory.`}</span
-          >{/if}
-        {#if view.info.attach === "api"}<span class="quiet"
-            >{t`An agent's API doesn't report suspicions.`}</span
-          >{/if}
+              : t`The oldest ${wholeText(log.dropped)} events were removed to save memory.`}
+          </span>{/if}
+        {#if view.info.attach === "api"}<span class="quiet">
+            {t`An agent's API doesn't report suspicions.`}
+          </span>{/if}
       </p>
       <div class="tools">
         {#if !isTable}
@@ -114,15 +114,19 @@
             class="tool"
             aria-label={t`Show less time`}
             title={t`Show less time (+)`}
-            onclick={() => zoomAround(0.5, atMs ?? shown.toMs)}>+</button
+            onclick={() => zoomAround(0.5, atMs ?? shown.toMs)}
           >
+            +
+          </button>
           <button
             type="button"
             class="tool"
             aria-label={t`Show more time`}
             title={t`Show more time (-)`}
-            onclick={() => zoomAround(2, atMs ?? shown.toMs)}>−</button
+            onclick={() => zoomAround(2, atMs ?? shown.toMs)}
           >
+            −
+          </button>
           <Button
             label={t`All, Live`}
             onclick={() => {

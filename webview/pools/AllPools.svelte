@@ -43,16 +43,17 @@
           <tr class="pool-{looks.level}">
             <th scope="row">
               {pool.name}
-              {#if pool.environment === "production"}<span class="chip environment-production"
-                  >{t`production`}</span
-                >{/if}
+              {#if pool.environment === "production"}<span class="chip environment-production">
+                  {t`production`}
+                </span>{/if}
               {#if !pool.name.includes(pool.address)}<span class="quiet address">{pool.address}</span>{/if}
               <span class="quiet address">{encryptionText(pool.isEncrypted)}</span>
             </th>
             <td>
-              <span class="pool-state"
-                ><span aria-hidden="true">{looks.shape}</span> {statusText(pool, nowMs) || looks.word}</span
-              >
+              <span class="pool-state">
+                <span aria-hidden="true">{looks.shape}</span>
+                {statusText(pool, nowMs) || looks.word}
+              </span>
               {#if pool.mix !== undefined}<span class="quiet sentence">{pool.mix.sentence}</span>{/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
@@ -64,8 +65,9 @@
                 role="presentation"
                 appearance={looks.level === "merged" ? "primary" : "secondary"}
                 onclick={() => dashboard.send("openPool", { pool: pool.id, page: next.page })}
-                >{next.label}<span class="unseen">: {pool.name}</span></vscode-button
               >
+                {next.label}<span class="unseen">: {pool.name}</span>
+              </vscode-button>
             </td>
           </tr>
         {/each}

@@ -75,9 +75,9 @@
       aria-label={isPlaying ? t`Pause` : t`Play`}
       onclick={() => play(isPlaying ? 0 : chosenSpeed)}
     >
-      <svg viewBox="0 0 16 16" aria-hidden="true"
-        ><path d={isPlaying ? "M4 3h3v10H4zM9 3h3v10H9z" : "M4 3l9 5-9 5z"} /></svg
-      >
+      <svg viewBox="0 0 16 16" aria-hidden="true">
+        <path d={isPlaying ? "M4 3h3v10H4zM9 3h3v10H9z" : "M4 3l9 5-9 5z"} />
+      </svg>
     </button>
     <button
       type="button"

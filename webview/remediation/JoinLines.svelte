@@ -28,11 +28,9 @@
     {#if count === 0}
       {t`No address found in this workspace that joins the two sides. A change counts only after you save and deploy it.`}
     {:else}
-      <strong
-        >{count === 1
-          ? t`This line joins the two sides:`
-          : t`These ${count} addresses join the two sides:`}</strong
-      >
+      <strong>
+        {count === 1 ? t`This line joins the two sides:` : t`These ${count} addresses join the two sides:`}
+      </strong>
     {/if}
   </p>
   {#each lines as line, index (index)}

@@ -37,15 +37,15 @@
     rows={asked}
     columns={disputed.shown}
   >
-    {#snippet aside({ answeredAtMs }: Reporter)}<span class="quiet number">{clockText(answeredAtMs)}</span
-      >{/snippet}
+    {#snippet aside({ answeredAtMs }: Reporter)}<span class="quiet number">
+        {clockText(answeredAtMs)}
+      </span>{/snippet}
     {#snippet cell({ name, states }: Reporter & { name: string }, member: MatrixMember)}
       {@const state = stateOf(states[member.id])}
       {@const word = state === "unknown" ? t`not listed` : STATE_WORDS[state]}
-      <td class="state-{state}" title={t`${name} reports ${member.name} as ${word}`}
-        ><span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span><span class="unseen">{word}</span
-        ></td
-      >
+      <td class="state-{state}" title={t`${name} reports ${member.name} as ${word}`}>
+        <span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span><span class="unseen">{word}</span>
+      </td>
     {/snippet}
   </MatrixTable>
   <p class="quiet key">

@@ -30,20 +30,20 @@
       <tr>
         <th scope="col" class="corner quiet">{corner}</th>
         {#each columns as { id, name } (id)}
-          <th scope="col" class="across"
-            ><button type="button" class="link" title={name} onclick={() => dashboard.openMember(id)}
-              ><span>{name}</span></button
-            ></th
-          >
+          <th scope="col" class="across">
+            <button type="button" class="link" title={name} onclick={() => dashboard.openMember(id)}>
+              <span>{name}</span>
+            </button>
+          </th>
         {/each}
       </tr>
     </thead>
     <tbody>
       {#each rows as row (row.name)}
         <tr>
-          <th scope="row"
-            >{row.name}{#if aside !== undefined}{@render aside(row)}{/if}</th
-          >
+          <th scope="row">
+            {row.name}{#if aside !== undefined}{@render aside(row)}{/if}
+          </th>
           {#each columns as column (column.id)}{@render cell(row, column)}{/each}
         </tr>
       {/each}

@@ -21,9 +21,9 @@
 <Table heads={[t`Suspected member`, t`Time left to refute`, t`Suspected by, since`]}>
   {#each rows.slice(0, most) as row (row.accused)}
     <tr>
-      <th scope="row"
-        ><Button label={row.name} look="link" onclick={() => dashboard.openMember(row.accused)} /></th
-      >
+      <th scope="row">
+        <Button label={row.name} look="link" onclick={() => dashboard.openMember(row.accused)} />
+      </th>
       <td><SuspicionBar {view} sinceMs={row.sinceMs} /></td>
       <td>
         {#each row.accusers.slice(0, NAMED_MAX) as { id, name, sinceMs } (id)}

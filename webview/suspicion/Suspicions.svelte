@@ -30,11 +30,13 @@
     {#if sinceMs === undefined}
       <td><span class="unseen">{t`no suspicion seen`}</span></td>
     {:else}
-      <td title={t`${accuser.name} suspects ${name} since ${clockText(sinceMs)}`}
-        ><span class="accusation" style:opacity={shade(sinceMs)} aria-hidden="true">◐</span><span
-          class="unseen">{t`has suspected it for ${durationText(view.atMs - sinceMs)}`}</span
-        ></td
-      >
+      <td title={t`${accuser.name} suspects ${name} since ${clockText(sinceMs)}`}>
+        <span class="accusation" style:opacity={shade(sinceMs)} aria-hidden="true">◐</span><span
+          class="unseen"
+        >
+          {t`has suspected it for ${durationText(view.atMs - sinceMs)}`}
+        </span>
+      </td>
     {/if}
   {/snippet}
 </MatrixTable>

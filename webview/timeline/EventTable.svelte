@@ -32,9 +32,9 @@
   {#each rows as event, index (events.length - index)}
     <tr class:is-current={event.atMs === atMs}>
       <td>
-        <button type="button" class="link" onclick={() => onmoment(event.atMs)}
-          >{clockText(event.atMs)}<span class="quiet">{millisText(event.atMs)}</span></button
-        >
+        <button type="button" class="link" onclick={() => onmoment(event.atMs)}>
+          {clockText(event.atMs)}<span class="quiet">{millisText(event.atMs)}</span>
+        </button>
       </td>
       <td>
         {#if event.member !== ""}

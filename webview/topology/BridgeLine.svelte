@@ -26,10 +26,12 @@
 
 <div class="bridge" class:expected={edge.expected}>
   <p class="bridge-label">
-    <span class={edge.expected ? "quiet" : "foreign"}
-      >{edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.poolType.toUpperCase()}</span
-    >
-    {#if !edge.expected}<span class="quiet">{start === undefined ? t`since before observing began` : t`since ${clockText(start.atMs)}`}</span>{/if}
+    <span class={edge.expected ? "quiet" : "foreign"}>
+      {edge.expected ? "" : "⚠ "}{countText(edge.members.length, "member")} · {edge.poolType.toUpperCase()}
+    </span>
+    {#if !edge.expected}<span class="quiet">
+        {start === undefined ? t`since before observing began` : t`since ${clockText(start.atMs)}`}
+      </span>{/if}
   </p>
   <div
     class="bridge-line"
@@ -43,15 +45,17 @@
         look="link"
         onclick={() => dashboard.openMember(id)}
       />{/each}{bridge.more > 0 ? ` ${t`and ${bridge.more} more`}` : ""}
-    {#if start !== undefined && start.address !== ""}<span class="quiet">{t`first seen at ${start.address}`}</span>{/if}
+    {#if start !== undefined && start.address !== ""}<span class="quiet">
+        {t`first seen at ${start.address}`}
+      </span>{/if}
   </p>
   {#if bridge.finding !== undefined}
     {@const { finding } = bridge}
     <details class="evidence" open={isOpen}>
-      <summary
-        ><span class="certainty certainty-{finding.certainty}">{CERTAINTY_LABELS[finding.certainty]}</span>
-        {t`Evidence and first step`}</summary
-      >
+      <summary>
+        <span class="certainty certainty-{finding.certainty}">{CERTAINTY_LABELS[finding.certainty]}</span>
+        {t`Evidence and first step`}
+      </summary>
       <ul>
         {#each finding.evidence as line, at (at)}<li><Sentence text={line} /></li>{/each}
       </ul>

@@ -18,19 +18,19 @@
   {#each bridges as { edge, named: members, more, finding, isRing, start } (edge.id)}
     <tr>
       <th scope="row">{datacenterText(edge.from)} ↔ {datacenterText(edge.to)}</th>
-      <td
-        >{#if edge.expected}<span class="quiet">{t`expected`}</span>{:else}<span class="foreign"
-            >{t`⚠ unexpected`}</span
-          >{finding === undefined ? "" : `, ${CERTAINTY_LABELS[finding.certainty]}`}{/if}</td
-      >
+      <td>
+        {#if edge.expected}<span class="quiet">{t`expected`}</span>{:else}<span class="foreign">
+            {t`⚠ unexpected`}
+          </span>{finding === undefined ? "" : `, ${CERTAINTY_LABELS[finding.certainty]}`}{/if}
+      </td>
       <td>{edge.poolType.toUpperCase()}</td>
-      <td
-        >{#each members as { id, name }, index (id)}{index === 0 ? "" : ", "}<Button
+      <td>
+        {#each members as { id, name }, index (id)}{index === 0 ? "" : ", "}<Button
             label={name}
             look="link"
             onclick={() => dashboard.openMember(id)}
-          />{/each}{more > 0 ? ` ${t`and ${more} more`}` : ""}</td
-      >
+          />{/each}{more > 0 ? ` ${t`and ${more} more`}` : ""}
+      </td>
       <td>{start === undefined ? t`before observing began` : clockText(start.atMs)}</td>
       <td>{start?.address || "–"}</td>
       <td>

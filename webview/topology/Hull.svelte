@@ -26,9 +26,9 @@
 
 <section class="hull" class:is-foreign={block.isForeign} aria-label={datacenterText(block.datacenter)}>
   <h3>
-    {#if block.isForeign}<span class="foreign" title={t`Another datacenter, which shouldn't be in this pool`}
-        >⚠</span
-      >{/if}
+    {#if block.isForeign}<span class="foreign" title={t`Another datacenter, which shouldn't be in this pool`}>
+        ⚠
+      </span>{/if}
     <Button
       label={datacenterText(block.datacenter)}
       look="link"
@@ -53,16 +53,16 @@
           role="img"
           aria-label={states.map(({ state, count }) => `${count} ${STATE_WORDS[state]}`).join(", ")}
         >
-          {#each ids as id (id)}{@const state = stateOf(view.columns.state[id])}<span class="state-{state}"
-              ><span class="shape">{STATE_SHAPES[state]}</span></span
-            >{/each}
+          {#each ids as id (id)}{@const state = stateOf(view.columns.state[id])}<span class="state-{state}">
+              <span class="shape">{STATE_SHAPES[state]}</span>
+            </span>{/each}
         </span>
       {:else}
         <span class="shapes">
-          {#each states as { state, count } (state)}<span class="state-{state}"
-              ><span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span>{wholeText(count)}
-              {STATE_WORDS[state]}</span
-            >{/each}
+          {#each states as { state, count } (state)}<span class="state-{state}">
+              <span class="shape" aria-hidden="true">{STATE_SHAPES[state]}</span>{wholeText(count)}
+              {STATE_WORDS[state]}
+            </span>{/each}
         </span>
       {/if}
     </div>

@@ -32,9 +32,9 @@
   {/each}
   {#each drawing.hulls as { datacenter, members, isForeign, x, y, radius } (datacenter)}
     <circle class="hull-circle" class:is-foreign={isForeign} cx={x} cy={y} r={radius} />
-    <text class="hull-name" {x} y={y - 4} text-anchor="middle"
-      >{isForeign ? "⚠ " : ""}{datacenterText(datacenter)}</text
-    >
+    <text class="hull-name" {x} y={y - 4} text-anchor="middle">
+      {isForeign ? "⚠ " : ""}{datacenterText(datacenter)}
+    </text>
     <text class="hull-count" {x} y={y + 16} text-anchor="middle">{countText(members, "member")}</text>
   {/each}
 </svg>

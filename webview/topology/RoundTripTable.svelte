@@ -28,11 +28,11 @@
     <h2>{t`Between datacenters`} <span class="quiet">{t`estimated median round-trip time`}</span></h2>
     <div class="scroll-x">
       <table class="plain numbers">
-        <thead
-          ><tr
-            ><td></td>{#each trips.datacenters as to (to)}<th scope="col">{datacenterText(to)}</th>{/each}</tr
-          ></thead
-        >
+        <thead>
+          <tr>
+            <td></td>{#each trips.datacenters as to (to)}<th scope="col">{datacenterText(to)}</th>{/each}
+          </tr>
+        </thead>
         <tbody>
           {#each trips.datacenters as from (from)}
             <tr>
