@@ -1,16 +1,38 @@
+/** One project for each kind of test. `test/run.mjs` runs them side by side, `npx vitest run` one after the other. */
 import { defineConfig } from "vitest/config";
 
 const isFull = process.env["LK_FULL"] === "1";
+const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";
+
+const projects = [
+  {
+    name: "unit",
+    include: ["test/**/*.test.ts"],
+    exclude: ["test/{netns,interop,e2e}/**", PACKAGE_TEST],
+  },
+  // Real agents mostly wait for each other, so more files than cores can run at a time.
+  { name: "netns", include: ["test/netns/**/*.test.ts"], maxWorkers: 6 },
+  { name: "interop", include: ["test/interop/**/*.test.ts"], maxWorkers: 6 },
+  { name: "e2e", include: ["test/e2e/**/*.test.ts"], maxWorkers: 3 },
+  // Comes last, because it rebuilds the `dist/` that the others run.
+  { name: "package", include: [PACKAGE_TEST] },
+];
 
 export default defineConfig({
   test: {
-    include: ["test/**/*.test.ts"],
-    exclude: [...(isFull ? [] : ["test/**/*.full.test.ts"]), "node_modules/**"],
-    // Larger groups and more seeds, on machines that have other things to do as well.
-    testTimeout: isFull ? 600_000 : 240_000,
-    hookTimeout: 240_000,
     maxWorkers: 2,
-    // Each kind of test is a run of its own, and all load the engine.
-    experimental: { fsModuleCache: true, fsModuleCachePath: "out/cache/vitest" },
+    projects: projects.map(({ exclude = [], ...project }, index) => ({
+      test: {
+        ...project,
+        exclude: isFull ? exclude : [...exclude, "**/*.full.test.ts"],
+        sequence: { groupOrder: index + 1 },
+        // Loading the engine again for each file would take longer than most files run.
+        isolate: false,
+        experimental: { fsModuleCache: true, fsModuleCachePath: "out/cache/vitest" },
+        // Generous, because tests share the machine with agents and browsers.
+        testTimeout: isFull ? 600_000 : 240_000,
+        hookTimeout: 240_000,
+      },
+    })),
   },
 });

@@ -11,11 +11,7 @@ const QUEUES = [
     "npm run --silent lint",
     "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings",
   ],
-  [
-    "oxfmt --check",
-    "depcruise engine extension webview --config .dependency-cruiser.mjs",
-    "knip",
-  ],
+  ["oxfmt --check", "depcruise engine extension webview --config .dependency-cruiser.mjs", "knip"],
 ];
 
 const env = { ...process.env, PATH: `node_modules/.bin${delimiter}${process.env.PATH}` };
