@@ -11,6 +11,8 @@ export { explainMarkdown } from "./diagnose/explain/explainText.ts";
 export { firewallFormatOf, FIREWALL_FORMATS } from "./remediate/firewall/formats/index.ts";
 export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";
 export { setReadme } from "./remediate/runbook/ruleSet.ts";
+export { generatedFile } from "./io/files/generatedFiles.ts";
+export { writeFiles } from "./io/files/writeFiles.ts";
 export { diagnose } from "./diagnose/verdict/diagnosis.ts";
 export { diagnosisMarkdown } from "./diagnose/verdict/diagnosisText.ts";
 export { parseLane } from "./diagnose/verdict/lane.ts";

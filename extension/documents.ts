@@ -5,6 +5,7 @@ import { homedir } from "node:os";
 import * as vscode from "vscode";
 import { t } from "../webview/l10n.ts";
 import { HCL } from "./contributions.ts";
+import { loadTools } from "./tools.ts";
 
 interface MadeFile {
   /** Such as `rules.sh`: the tab's title, and the file name that VS Code suggests when the user saves. */
@@ -61,12 +62,38 @@ export async function saveFiles(
   let folder = vscode.Uri.joinPath(parent, name);
   for (let count = 2; await exists(folder); count += 1)
     folder = vscode.Uri.joinPath(parent, `${name}-${count}`);
-  for (const file of files)
-    await vscode.workspace.fs.writeFile(vscode.Uri.joinPath(folder, file.name), Buffer.from(file.text));
+  await writeInFolder(folder, files);
   void vscode.window.showInformationMessage(
     t`Saved ${files.map((file) => file.name).join(", ")} in ${folder.fsPath}.`,
   );
   return folder;
+}
+
+interface FileToWrite extends Pick<MadeFile, "name" | "text"> {
+  /** The text that the file has now, if it is meant to be replaced. */
+  readonly replaces?: string | undefined;
+}
+
+/** Writes all files or none, and throws rather than replace one that the caller didn't expect. */
+export async function writeInFolder(folder: vscode.Uri, files: readonly FileToWrite[]): Promise<void> {
+  const located = files.map((file) => ({ ...file, uri: vscode.Uri.joinPath(folder, file.name) }));
+  if (folder.scheme !== "file") {
+    // A virtual workspace is out of Node's reach, and its provider decides how a file is written.
+    for (const { uri, replaces } of located)
+      if (replaces === undefined && (await exists(uri))) throw new Error(t`${uri.path} exists already.`);
+    for (const { uri, text } of located) await vscode.workspace.fs.writeFile(uri, Buffer.from(text));
+    return;
+  }
+  const { generatedFile, writeFiles } = await loadTools();
+  const written = writeFiles(
+    located.map(({ uri, text, replaces }) => ({
+      ...generatedFile(uri.fsPath, text),
+      whyKeep: (existing) =>
+        new TextDecoder().decode(existing) === replaces ? undefined : t`there is a file already`,
+    })),
+    { createFolders: true },
+  );
+  if (!written.ok) throw new Error(written.error.message);
 }
 
 function usualFolder(): vscode.Uri {

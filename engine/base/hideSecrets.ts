@@ -68,11 +68,15 @@ const FORMS: readonly RegExp[] = [
     String.raw`(?<=secret[ _-]?id\W{1,40}|(?:token|secret|agent|default|dns|master|recovery|replication|management|registration)\W{1,5})${UUID}(?![\w-])`,
     "gi",
   ),
+  new RegExp(
+    String.raw`(?<=\b(?:token|secret)(?: (?:is|was|now|here|used|to be)){1,3}\W{1,5})${UUID}(?![\w-])`,
+    "gi",
+  ),
   new RegExp(String.raw`(?<=^[ \t]*(?:-[ \t]+)?["']?)${UUID}(?=["']?[ \t\r]*$)`, "gim"),
 ];
 
-/** A quote as HTML has it, or JSON within JSON. */
-const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;)`;
+/** A quote as it is escaped in HTML, in a URL, or in JSON within JSON. */
+const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;|%22|\\u0022)`;
 
 /** Secrets that their place gives away: what stands before one, and what it may look like. */
 const PLACES: readonly RegExp[] = [
@@ -83,12 +87,14 @@ const PLACES: readonly RegExp[] = [
   [String.raw`[?&](?:key|sig|[\w-]{0,20}signature)=`, String.raw`[^\s"'&]{1,1000}`],
   [String.raw`%(?:3F|26)${SECRET_NAME}%3D`, String.raw`(?:(?!%26)[^\s"'&]){1,1000}`],
   [
-    String.raw`hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot`,
+    String.raw`hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot|/module/httptrap/`,
     String.raw`[^\s"']{1,400}`,
   ],
   // Before Consul 1.4, the id of a token was its secret.
   ["/v1/acl/(?:info|clone|destroy)/", String.raw`[^\s"'?]{1,400}`],
-  // In commands.
+  // In commands: a flag's value on the next line, and the default of a shell variable.
+  [String.raw`(?<![\w.-])-${SECRET_NAME}[ =]{0,20}\\\r?\n[ \t]{0,60}["']?`, String.raw`(?!-)[^\s"']{1,400}`],
+  [String.raw`\$\{${SECRET_NAME}:?[-=]["']?`, String.raw`[^\s"'}]{1,400}`],
   [String.raw`\s(?:-u|--user)[ =]?["']?[\w.@-]{1,100}:|sshpass\s{1,5}-p\s?["']?`, String.raw`[^\s"']{1,400}`],
   [
     String.raw`\b(?:set-agent-token(?: +-\S{1,200}){0,9} +\w{1,40}|vault login|operator unseal) +["']?`,
@@ -126,7 +132,19 @@ const PLACES: readonly RegExp[] = [
     String.raw`[^\n"']{1,4000}`,
   ],
   [`<${SECRET_NAME}>`, String.raw`[^\n<]{1,4000}(?=</)`],
-  [`${ESCAPED_QUOTE}${SECRET_NAME}${ESCAPED_QUOTE} ?: ?${ESCAPED_QUOTE}`, String.raw`[^\n\\"&]{1,4000}`],
+  [
+    `${ESCAPED_QUOTE}${SECRET_NAME}${ESCAPED_QUOTE} ?(?::|%3A)(?: |%20)?${ESCAPED_QUOTE}`,
+    String.raw`(?:(?!%22)[^\n\\"&]){1,4000}`,
+  ],
+  // The body of a heredoc, and the new value in a plan of Terraform.
+  [
+    String.raw`(?<![\w.-])${SECRET_NAME}"? {0,40}= {0,20}<<[-~]?(?<tag>\w{1,40})\r?\n[ \t]{0,60}`,
+    String.raw`[\s\S]{1,4000}?(?=\r?\n[ \t]{0,60}\k<tag>\b)|[^\r\n]{1,4000}`,
+  ],
+  [
+    String.raw`(?<![\w.-])${SECRET_NAME}"? {0,80}[=:] {0,20}(?:"[^"\n]{0,4000}"|null) [-=]> "`,
+    String.raw`[^"\n]{1,4000}`,
+  ],
   // A plain value of YAML or of an environment file ends with its line.
   [
     String.raw`^[ \t]{0,60}(?:export )?${SECRET_NAME}(?:: |=)`,
@@ -135,7 +153,8 @@ const PLACES: readonly RegExp[] = [
 ].map(([before, value]) => new RegExp(`(?<before>${before})(?<value>${value})`, "gim"));
 
 /** Consul's `acl { tokens { agent = "…" } }`: the names in it are ordinary words. */
-const TOKENS_BLOCK = /(?<![\w.-])tokens["']?\s{0,20}[=:]?\s{0,20}\{[^{}]{0,2000}/gi;
+const TOKENS_BLOCK =
+  /(?<![\w.-])tokens["']?\s{0,20}[=:]?\s{0,20}\{(?:\$\{[^{}]{0,200}\}|\{\{[^{}]{0,200}\}\}|[^{}]){0,2000}/gi;
 const BLOCK_VALUE = /(?<=[=:]\s{0,20}["'])[^"'\n]{1,400}/g;
 
 /** A list behind such a name, one plain value a line. */
@@ -154,8 +173,40 @@ export function hideSecrets(text: string): string {
     .replace(LIST, (list, name: string) =>
       list.replace(LIST_VALUE, (value) => (isOpen(name, value) ? value : HIDDEN)),
     );
+  shown = hideEscapedForms(shown);
   for (const form of FORMS) shown = shown.replace(form, HIDDEN);
   return shown.replace(APART, withoutValue).replace(NAMED, withoutValue);
+}
+
+/** One character as URLs, JSON or HTML escape it, once or several times. */
+const ESCAPE =
+  /%(?:25){0,3}(?<url>[0-9a-f]{2})|\\{1,8}(?:(?:u00|x)(?<json>[0-9a-f]{2})|(?<plain>[/nrt]))|&#(?:x(?<html>[0-9a-f]{2})|(?<decimal>\d{2,3}));/gi;
+
+/** Looks for the forms of secrets in the unescaped text, and hides them in the text as it is. */
+function hideEscapedForms(text: string): string {
+  if (text.search(ESCAPE) < 0) return text;
+  const escapes: { readonly at: number; readonly removedAfter: number }[] = [];
+  let removed = 0;
+  const unescaped = text.replace(ESCAPE, (escape, ...rest: readonly unknown[]) => {
+    const at = (rest.at(-3) as number) - removed;
+    removed += escape.length - 1;
+    escapes.push({ at, removedAfter: removed });
+    const { url, json, html, decimal, plain } = rest.at(-1) as Partial<Record<string, string>>;
+    if (plain !== undefined) return plain === "/" ? "/" : " ";
+    return String.fromCharCode(Number(decimal ?? `0x${url ?? json ?? html ?? ""}`));
+  });
+  const matches = FORMS.flatMap((form) => [...unescaped.matchAll(form)]).sort((a, b) => a.index - b.index);
+  let passed = 0;
+  const offsetInText = (offset: number): number => {
+    while ((escapes[passed]?.at ?? Infinity) < offset) passed += 1;
+    return offset + (escapes[passed - 1]?.removedAfter ?? 0);
+  };
+  let [shown, end] = ["", 0];
+  for (const { 0: secret, index } of matches) {
+    if (index >= end) shown += text.slice(offsetInText(end), offsetInText(index)) + HIDDEN;
+    end = Math.max(end, index + secret.length);
+  }
+  return shown + text.slice(offsetInText(end));
 }
 
 function withoutPlaced(all: string, ...rest: readonly unknown[]): string {

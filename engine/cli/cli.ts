@@ -2,6 +2,7 @@
 import { Command, Help, Option } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { exitWith } from "./terminal.ts";
+import { watchOutputStreams } from "./outputStreams.ts";
 import { addExamples } from "./examples.ts";
 import { VERSION } from "../base/version.ts";
 
@@ -31,10 +32,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<{ addCommand(program: Comm
 };
 
 export async function lanekeeper(): Promise<void> {
-  // Readers of our output may stop early, as `head` does.
-  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    process.exit(error.code === "EPIPE" ? undefined : exitWith(2, `cannot print: ${reasonOf(error)}`));
-  });
+  watchOutputStreams();
   const command = new Command("lanekeeper")
     .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
     .version(VERSION, "-V, --version", "print the version")

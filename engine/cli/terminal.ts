@@ -30,26 +30,31 @@ export function terminalOf({
   return { colours: isTTY && !process.env["NO_COLOR"], width: isTTY ? columns : undefined };
 }
 
-// For commands that run until Ctrl-C.
-
-/** Exit code after Ctrl-C and a clean end. */
+/** The exit codes that a shell reports for SIGINT and SIGPIPE. */
 const INTERRUPTED = 130;
+const OUTPUT_CLOSED = 141;
 
-/** Runs a command until it ends by itself or is interrupted, and returns the exit code. */
-export async function untilStopped(run: (stopped: Promise<void>) => Promise<number>): Promise<number> {
-  let interrupted = false;
+/**
+ * Runs a command that may go on for long, and returns its exit code. `stopped` resolves on Ctrl-C, and when nobody
+ * reads the output any more, unless `ignoresClosedOutput` lets a short check reach its verdict.
+ */
+export async function untilStopped(
+  run: (stopped: Promise<void>) => Promise<number>,
+  { ignoresClosedOutput = false } = {},
+): Promise<number> {
+  let stoppedWith: number | undefined;
   const stopped = new Promise<void>((resolve) => {
-    for (const signal of ["SIGINT", "SIGTERM"] as const) {
-      process.once(signal, () => {
-        interrupted = true;
-        resolve();
-      });
-    }
+    const stopWith = (code: number) => (): void => {
+      stoppedWith ??= code;
+      resolve();
+    };
+    process.once("SIGINT", stopWith(INTERRUPTED)).once("SIGTERM", stopWith(INTERRUPTED));
+    if (!ignoresClosedOutput) process.stdout.once("error", stopWith(OUTPUT_CLOSED));
   });
   const code = await run(stopped);
   // A leftover signal listener must not keep the process alive.
   process.removeAllListeners("SIGINT").removeAllListeners("SIGTERM");
-  return interrupted ? INTERRUPTED : code;
+  return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
 }
 
 // Says why a pool cannot be seen, with the command line option that would help.

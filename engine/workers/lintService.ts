@@ -5,8 +5,8 @@
 import path from "node:path";
 import { readFile } from "node:fs/promises";
 import { unreachable } from "../base/assert.ts";
+import { markdownText } from "../base/markdown.ts";
 import { t } from "../base/message.ts";
-
 import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { readBaseline, writeBaseline, type BaselineEntry } from "../lint/config/baseline.ts";
@@ -38,7 +38,7 @@ import { rehearsalMarkdown, verdict } from "../simulate/rehearse/report.ts";
 import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
-import { discover } from "../io/files/workspaceFiles.ts";
+import { decodedText, discover } from "../io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../io/files/rulePages.ts";
 
 /** Longest pause between an edit and its findings, ms. */
@@ -49,6 +49,8 @@ export class LintService {
   private readonly texts = new Map<string, string>();
   /** Versions of open documents; a file on disk has none. */
   private readonly versions = new Map<string, number | undefined>();
+  /** Files and folders that may configure an agent, and could not be read from disk. */
+  private readonly unreadable = new Set<string>();
   private start = NOTHING;
   private config: LintConfig = DEFAULT_CONFIG;
   private refine = refiner(DEFAULT_CONFIG, RULE_NAMES);
@@ -122,6 +124,7 @@ export class LintService {
     this.isChosen = start.files.length === 0 ? () => true : globs(start.files);
     const open = new Map([...this.texts].filter(([name]) => this.versions.has(name)));
     this.texts.clear();
+    this.unreadable.clear();
     this.readConfig(open.get(start.configFile) ?? (await this.textOnDisk(start.configFile)) ?? "");
     await this.readBaseline();
     for (const root of start.roots) this.readRoot(root);
@@ -133,8 +136,12 @@ export class LintService {
     if (folder === undefined) return;
     const isLeftOut = (name: string): boolean =>
       name.endsWith("/") ? this.isIgnored(prefix + name) : !this.isWanted(prefix + name);
-    const { texts } = discover([folder], isLeftOut);
+    const { texts, unreadable } = discover([folder], isLeftOut);
     for (const [name, text] of texts) this.texts.set(prefix + name, text);
+    for (const { path: name, reason } of unreadable) {
+      this.unreadable.add(prefix + name);
+      this.reply({ kind: "trouble", message: t`${prefix + name} was not checked: ${reason}.` });
+    }
   }
 
   private isWanted(name: string): boolean {
@@ -274,7 +281,14 @@ export class LintService {
   private rehearse(id: number): void {
     const texts = new Map([...this.texts].filter(([name]) => this.isWanted(name)));
     const twice = rehearseWithFixes(texts, { rules: RULES, settings: this.config.settings }, this.refine);
-    this.reply({ kind: "rehearsal", id, markdown: rehearsalMarkdown(twice), verdict: verdict(twice.asIs) });
+    const missing = [...this.unreadable].filter((name) => !texts.has(name));
+    const caveat = missing.length === 0 ? "" : t`Not read, and so not rehearsed: ${missing.join(", ")}.`;
+    this.reply({
+      kind: "rehearsal",
+      id,
+      markdown: (caveat === "" ? "" : `> ${markdownText(caveat)}\n\n`) + rehearsalMarkdown(twice),
+      verdict: `${verdict(twice.asIs)} ${caveat}`.trimEnd(),
+    });
   }
 
   private rehearseUnmix(id: number, text: string): void {
@@ -312,7 +326,7 @@ export class LintService {
     const root = this.start.roots.find(({ prefix }) => name.startsWith(prefix));
     if (name === "" || root?.folder === undefined) return undefined;
     const file = path.resolve(root.folder, name.slice(root.prefix.length));
-    return await readFile(file, "utf8").catch(() => undefined);
+    return await readFile(file).then(decodedText, () => undefined);
   }
 }
 

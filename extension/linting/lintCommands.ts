@@ -4,7 +4,7 @@ import type { FindingPlace, FindingStart, LaneConflict } from "../../engine/inde
 import { t, textOf } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { COMMANDS, CONTEXTS, LINT_ACTIONS, SETTINGS, VIEWS } from "../contributions.ts";
-import { exists, type ReportPages } from "../documents.ts";
+import { exists, writeInFolder, type ReportPages } from "../documents.ts";
 import { NeedsFirst, onCommand, setContext } from "../log.ts";
 import { askText, mention, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
@@ -107,7 +107,7 @@ async function chooseRule(): Promise<string | undefined> {
 
 async function createConfig(): Promise<void> {
   const uri = inWorkspace(readLintSettings().configFile);
-  if (!(await exists(uri))) await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(NEW_CONFIG));
+  if (!(await exists(uri))) await writeFile(uri, NEW_CONFIG);
   await vscode.window.showTextDocument(uri);
 }
 
@@ -119,10 +119,13 @@ async function createBaseline(linting: Linting, add?: FindingStart): Promise<voi
   const { baseline } = readLintSettings();
   const name = baseline === "" ? BASELINE : baseline;
   const uri = inWorkspace(name);
-  const problem = await keptBaseline(uri, add !== undefined);
+  const before = (await exists(uri))
+    ? new TextDecoder().decode(await vscode.workspace.fs.readFile(uri))
+    : undefined;
+  const problem = before === undefined ? undefined : await keptBaseline(before, add !== undefined);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
   if (baseline === "" && !(await maySetBaseline(name))) return;
-  await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
+  await writeFile(uri, text, before);
   const section = vscode.workspace.getConfiguration("lanekeeper");
   if (baseline === "")
     await section.update(SETTINGS.lintBaseline, name, vscode.ConfigurationTarget.Workspace);
@@ -139,10 +142,13 @@ async function maySetBaseline(name: string): Promise<boolean> {
   return (await pickOne([create, { label: t`Cancel` }], { placeHolder })) === create;
 }
 
-/** Why the present baseline must stay: a newer release wrote it, or its entries would be lost when some are added. */
-async function keptBaseline(uri: vscode.Uri, isAddedTo: boolean): Promise<string | undefined> {
-  if (!(await exists(uri))) return undefined;
-  const text = new TextDecoder().decode(await vscode.workspace.fs.readFile(uri));
+function writeFile(uri: vscode.Uri, text: string, replaces?: string): Promise<void> {
+  const name = uri.path.slice(uri.path.lastIndexOf("/") + 1);
+  return writeInFolder(vscode.Uri.joinPath(uri, ".."), [{ name, text, replaces }]);
+}
+
+/** Why the file must stay: it is no baseline that this release wrote, or adding to it would lose its entries. */
+async function keptBaseline(text: string, isAddedTo: boolean): Promise<string | undefined> {
   const { whyKeepBaseline, readBaseline } = await loadTools();
   const known = readBaseline(text);
   return isAddedTo && !known.ok ? known.error : whyKeepBaseline(text);

@@ -5,6 +5,7 @@ import * as vscode from "vscode";
 import { isTest, sizeText, type RecordedUpdate } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS, RECORDING_EDITOR } from "../contributions.ts";
+import { writeInFolder } from "../documents.ts";
 import { onCommand, type Log } from "../log.ts";
 import { choosePool, noPool, type PoolArgument } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -191,8 +192,7 @@ export function registerIncidentReport({ sessions, pasts, remediations }: Servic
     );
     if (summary === undefined)
       throw new Error(t`Nothing was saved: the kept history of ${session.pool.name} shows no merge.`);
-    for (const file of [summary, ...others, { name, text: recording }])
-      await vscode.workspace.fs.writeFile(vscode.Uri.joinPath(folder, file.name), Buffer.from(file.text));
+    await writeInFolder(folder, [summary, ...others, { name, text: recording }]);
     await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, summary.name));
   });
 }

@@ -119,3 +119,23 @@ it("what is written for a pool has no secret of its members' tags", async () => 
   expect(written.length).toBeGreaterThan(4);
   expect(written.filter((file) => isIn(readFileSync(file, "utf8")))).toEqual([]);
 });
+
+it("a log's secret is hidden where it is escaped, and where it stands without its name", async () => {
+  const key = "FCBJFk4Ps2REO+KAMdIPHSmzX5K9KZa0CNL/tQzsadE=";
+  const [token, newToken] = ["8fc5764a-c7cb-4215-8795-c61726dda046", "047c5fa5-e61a-42ff-9e9b-4112210f58f1"];
+  const lines = [
+    `2026-11-01T00:00:00.000Z [ERROR] agent.http: Request error: method=DELETE url=/v1/operator/keyring?k=${encodeURIComponent(key)} error="EOF"`,
+    `2026-11-01T00:00:00.000Z [DEBUG] deploy: POST body={"Key":"${key.replace("/", "\\/")}"}`,
+    `2026-11-01T00:00:00.000Z [WARN]  deploy: could not join with ${token}`,
+    `~ acl_token = "the-old-one" -> "${newToken}"`,
+    `+ '[' -z ${token} ']'`,
+    `+ export CONSUL_HTTP_TOKEN=${token}`,
+    `+ login ${token}`,
+  ];
+  writeFileSync(path.join(folder, "deploy.log"), lines.join("\n"));
+  for (const command of ["explain --all", "explain --format json", "diagnose", "diagnose --format json"]) {
+    const { out } = await commands.run(folder, [...command.split(" "), "deploy.log"]);
+    expect(out, command).toMatch(/deploy\.log|•••/);
+    expect(out, command).not.toMatch(/FCBJFk4P|KAMdIPHS|8fc5764a|047c5fa5/);
+  }
+});

@@ -135,14 +135,23 @@ main() {
   folder=$(pwd)
   [ -w "$folder" ] || folder=/tmp
   name=lanekeeper-$host.txt
+  # An earlier file may be the only record from before a merge.
+  count=1
+  while [ -e "$folder/$name" ] || [ -L "$folder/$name" ]; do
+    count=$((count + 1))
+    name=lanekeeper-$host-$count.txt
+  done
   file=$folder/$name
-  rm -f "$file"
   # The file is new and its owner's alone, also in a folder where others can write.
   umask 077
   set -C
-  gather "$@" | LC_ALL=C sed -E "$secrets" >"$file"
+  if ! gather "$@" | LC_ALL=C sed -E "$secrets" >"$file"; then
+    echo "$file is incomplete. Run this in a folder with free space." >&2
+    return 1
+  fi
   if ! grep -q '^\[.*\]\$ ' "$file"; then
     cat "$file" >&2
+    rm -f "$file"
     echo 'Nothing could be read here. Run this where consul, nomad or serf runs, or name a log file or a page.' >&2
     return 1
   fi

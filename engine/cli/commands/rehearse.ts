@@ -7,7 +7,7 @@ import { jsonText } from "../../base/json.ts";
 import type { Writable } from "node:stream";
 import { rehearsalJson, rehearsalText } from "../../simulate/rehearse/report.ts";
 import { rehearseWithFixes } from "../../simulate/rehearse/rehearse.ts";
-import { prepareReading } from "./lint/prepareRun.ts";
+import { prepareReading, unreadPathsText } from "./lint/prepareRun.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
 
@@ -40,9 +40,9 @@ export async function runRehearse(
     return 2;
   }
   const { workspace, options, refine } = run.value;
-  for (const line of workspace.unreadable) stderr.write(`cannot read ${line}\n`);
   const twice = rehearseWithFixes(workspace.texts, options, refine);
   stdout.write(output === "json" ? `${jsonText(rehearsalJson(twice))}\n` : rehearsalText(twice));
+  stderr.write(unreadPathsText(workspace));
   if (workspace.unreadable.length > 0) return 2;
   return twice.asIs.crossings.length === 0 ? 0 : 1;
 }

@@ -29,8 +29,8 @@ export async function readConfigRoster(
   const run = await prepareReading([options.from]);
   if (!run.ok) return run;
   const { workspace, options: session } = run.value;
-  for (const line of workspace.unreadable)
-    warn(`note: cannot read ${line}, so its agents are missing in the rules`);
+  for (const { path, reason } of workspace.unreadable)
+    warn(`note: the rules lack any agents of ${path}, which was not read: ${reason}`);
   const configs = sessionOf(workspace.texts, session).fleet;
   const lanes = lanesOfSides(configs, [a.value, b.value], options.product);
   if (!lanes.ok) return lanes;

@@ -3,6 +3,7 @@
  * lines that were not understood. Never throws; bounded by `LINES_MAX` and the limits of the readers.
  */
 import { detached } from "../../base/json.ts";
+import { RepeatedSecrets } from "../../base/repeatedSecrets.ts";
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import type { Block, BlockReader, Rows } from "./block.ts";
 import { readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
@@ -14,6 +15,7 @@ import { findCauses, findEntry } from "../catalog/lookup.ts";
 import { continuationEnd, isJsonPart, openEnvelope, withoutEnvelope } from "./envelope.ts";
 import { takeMarksAway } from "./marks.ts";
 import { PasteReader } from "./pasteReader.ts";
+import { hideInQuotes } from "./quotedSecrets.ts";
 import { readRingPage } from "./ringPages.ts";
 import { readMembers, readPeers } from "./tables.ts";
 import { plainPrompts } from "./terminal.ts";
@@ -71,6 +73,7 @@ export class PasteStream {
   private readonly readLog = logReader();
   private readonly unread: TextLine[] = [];
   private readonly counter: MessageCounter;
+  private readonly secrets = new RepeatedSecrets();
   private counted = 0;
   private unreadCount = 0;
   private open = "";
@@ -109,7 +112,7 @@ export class PasteStream {
     this.read(this.open);
     this.open = "";
     if (this.isCutOff) this.reader.breakOff(this.linesBefore);
-    return {
+    const paste = {
       evidence: this.reader.evidence(),
       messages: this.counter.end(),
       lines: this.linesBefore,
@@ -117,9 +120,11 @@ export class PasteStream {
       unreadCount: this.unreadCount,
       isCutOff: this.isCutOff || this.reader.hasMoreLists,
     };
+    return this.secrets.isEmpty ? paste : hideInQuotes(paste, this.secrets.hide);
   }
 
   private read(text: string): void {
+    this.secrets.collect(text);
     const { lines, isCutOff } = splitLines(text);
     for (const own of [...takeDiffApart(lines), ...takeHostsApart(lines)])
       this.reader.takeHost(own, this.linesBefore);

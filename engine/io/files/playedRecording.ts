@@ -1,6 +1,6 @@
 /** A recording that somebody looks at: it is read once for its index, and then shows any moment, or plays. */
 import { t } from "../../base/message.ts";
-import type { LineCursor } from "./files.ts";
+import type { LineCursor } from "./lineCursor.ts";
 import { Player, type Move } from "../../observe/recording/player.ts";
 import { RecordingIndex } from "../../observe/recording/recordingIndex.ts";
 import type { RecordingReply } from "../../observe/recording/recordingProtocol.ts";

@@ -2,7 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, t, textOf } from "../../base/message.ts";
-import { LineCursor, LineFile, type WriteBytes } from "./files.ts";
+import { LineCursor } from "./lineCursor.ts";
+import { LineFile, type WriteBytes } from "./lineFile.ts";
 import { LINE_LENGTH_MAX } from "../../observe/recording/line.ts";
 import { RecordingReader } from "../../observe/recording/reader.ts";
 import { Redactor } from "../../observe/recording/redact.ts";
@@ -165,7 +166,10 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
   // Without an end line, the copy also reads as cut off.
   if (reader.report === undefined) copy.writer.end("redacted");
   copy.file.end();
-  return problem === undefined ? ok(reader.report) : fail(problem);
+  if (problem === undefined) return ok(reader.report);
+  // Half a copy would be in the way of the next attempt.
+  copy.file.discard();
+  return fail(problem);
 }
 
 /** Opens a recording's lines. The error says what is wrong and where. */

@@ -1,6 +1,15 @@
 /** Finds and reads the files that may configure an agent, and reports those that can't be read. */
 import { isUtf8 } from "node:buffer";
-import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync, type Stats } from "node:fs";
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+  type Stats,
+} from "node:fs";
 import path from "node:path";
 import { reasonOf } from "./fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/model/snapshot.ts";
@@ -12,36 +21,41 @@ import { decoderFor, encodeText, encodingOf } from "./decodeText.ts";
 const FILE_BYTES_MAX = 2 * 1_048_576;
 const FILES_MAX = 50_000;
 const DEPTH_MAX = 40;
+export const NOT_TEXT = "not a text file";
+/** How much of a larger file is searched for signs of an agent's config. */
+const SEARCHED_BYTES_MAX = 64 * 1_048_576;
+const AGENT_SETTING = /\b(?:(?:retry|start)[-_]join|join_members|memberlist\.join)/;
 
 export interface Workspace {
   /** What all paths are relative to: the first folder that was named, else the current one. */
   readonly root: string;
   /** By path relative to the root, with forward slashes, in order. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Those of them that were named one by one, so that what stands around them was not read. */
+  /** The files that were named one by one, so that their neighbors were not read. */
   readonly named: ReadonlySet<string>;
-  /** Files and folders that could not be read. */
-  readonly unreadable: readonly string[];
-  /** Files that were left out on purpose, with the reason. */
-  readonly skipped: readonly string[];
-  /** Whether an agent's file may be among those that were left out. */
-  readonly lacksAgents: boolean;
+  /** Files and folders that were not read and may configure an agent. No check may pass while there are any. */
+  readonly unreadable: readonly UnreadPath[];
+  /** Files that were not read and configure no agent. */
+  readonly skipped: readonly UnreadPath[];
+}
+
+export interface UnreadPath {
+  readonly path: string;
+  readonly reason: string;
 }
 
 /** Reads files and folders; a file that is named itself is read whatever its name. */
 export function discover(
-  places: readonly string[],
+  paths: readonly string[],
   isIgnored: (path: string) => boolean,
-  {
-    root = rootOf(places),
-    depthMax = DEPTH_MAX,
-  }: { readonly root?: string; readonly depthMax?: number } = {},
+  { root = rootOf(paths), depthMax = DEPTH_MAX }: { readonly root?: string; readonly depthMax?: number } = {},
 ): Workspace {
   const walk = new Walk(root, isIgnored, depthMax);
-  for (const place of places) walk.visit(path.resolve(place), 0, true);
+  for (const given of paths) walk.visit(path.resolve(given), 0, true);
+  walk.followLinks();
   const texts = new Map([...walk.texts].sort(([a], [b]) => (a < b ? -1 : 1)));
-  const { named, unreadable, skipped, lacksAgents } = walk;
-  return { root, texts, named, unreadable, skipped, lacksAgents };
+  const { named, unreadable, skipped } = walk;
+  return { root, texts, named, unreadable, skipped };
 }
 
 /** The first folder among the places; for files alone, the current folder. */
@@ -68,9 +82,13 @@ function isRepository(folder: string): boolean {
 class Walk {
   readonly texts = new Map<string, string>();
   readonly named = new Set<string>();
-  readonly unreadable: string[] = [];
-  readonly skipped: string[] = [];
-  lacksAgents = false;
+  readonly unreadable: UnreadPath[] = [];
+  readonly skipped: UnreadPath[] = [];
+  /** The real paths of the folders that were read. */
+  private readonly visited = new Set<string>();
+  private readonly folderLinks: { readonly link: string; readonly depth: number }[] = [];
+  private isFollowingLinks = false;
+  private isFull = false;
 
   constructor(
     private readonly root: string,
@@ -78,64 +96,85 @@ class Walk {
     private readonly depthMax: number,
   ) {}
 
-  visit(place: string, depth: number, isNamed: boolean, isKnownFolder = false): void {
+  visit(file: string, depth: number, isNamed: boolean, isKnownFolder = false): void {
     try {
-      const found = isKnownFolder ? undefined : statSync(place);
-      if (found === undefined || found.isDirectory()) this.visitFolder(place, depth);
-      else if (found.isFile()) this.visitFile(place, found.size, isNamed);
+      const stats = isKnownFolder ? undefined : statSync(file);
+      if (stats === undefined || stats.isDirectory()) this.visitFolder(file, depth);
+      else if (stats.isFile()) this.visitFile(file, stats.size, isNamed);
+      else if (isNamed || (stats.isFIFO() && mayMatter(this.relative(file))))
+        this.leaveOut(
+          file,
+          "it is a pipe or device, whose name doesn't tell the format. Use `lanekeeper lint - --stdin-filename NAME`",
+        );
     } catch (cause) {
-      // A link that leads nowhere, or to itself, is only skipped, unless the user named it.
-      const isLost = isNamed || !["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));
-      if (isLost) this.unreadable.push(`${this.relative(place)}: ${reasonOf(cause)}`);
-      else this.skipped.push(`${this.relative(place)}: leads nowhere`);
+      const isDangling = ["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));
+      if (isDangling && !isNamed) this.leaveOut(file, "leads nowhere", this.skipped);
+      else this.leaveOut(file, reasonOf(cause));
     }
+  }
+
+  /** Links come last, so that a folder that is reached both ways is read once, under its own name. */
+  followLinks(): void {
+    this.isFollowingLinks = true;
+    for (const { link, depth } of this.folderLinks) this.visit(link, depth, false, true);
   }
 
   private visitFolder(folder: string, depth: number): void {
-    if (depth > this.depthMax) {
-      this.lacksAgents = true;
-      this.skipped.push(`${this.relative(folder)}: more than ${this.depthMax} folders deep`);
-      return;
+    const real = realpathSync.native(folder);
+    if (this.isFollowingLinks) {
+      if (this.visited.has(real)) return;
+      // Following a link to a parent folder could read the whole disk.
+      if (realpathSync.native(path.dirname(folder)).startsWith(path.join(real, path.sep)))
+        return this.leaveOut(
+          folder,
+          `it is a link to a parent folder. Name ${real} too, or ignore the link in lanekeeper.yaml`,
+        );
     }
-    const inside = folder === this.root ? "" : `${this.relative(folder)}/`;
+    if (depth > this.depthMax) return this.leaveOut(folder, `more than ${this.depthMax} folders deep`);
+    this.visited.add(real);
+    const prefix = folder === this.root ? "" : `${this.relative(folder)}/`;
     const entries = readdirSync(folder, { withFileTypes: true });
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-      const place = path.join(folder, entry.name);
-      // A link to a folder may lead round in a circle; what it points to inside is visited anyway.
-      if (entry.isSymbolicLink() && isFolder(place)) continue;
-      const name = inside + entry.name;
-      const wanted = entry.isDirectory()
-        ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${name}/`)
-        : (mayMatter(name) || isUnnamed(name)) && !this.isIgnored(name);
-      if (wanted) this.visit(place, depth + 1, false, entry.isDirectory());
+      const file = path.join(folder, entry.name);
+      const name = prefix + entry.name;
+      const isFolderLink = entry.isSymbolicLink() && isFolder(file);
+      const isWanted =
+        isFolderLink || entry.isDirectory()
+          ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${name}/`)
+          : (mayMatter(name) || isUnnamed(name)) && !this.isIgnored(name);
+      if (!isWanted) continue;
+      if (isFolderLink) this.folderLinks.push({ link: file, depth: depth + 1 });
+      else this.visit(file, depth + 1, false, entry.isDirectory());
     }
   }
 
-  private visitFile(place: string, sizeBytes: number, isNamed: boolean): void {
-    const name = this.relative(place);
+  private visitFile(file: string, sizeBytes: number, isNamed: boolean): void {
+    const name = this.relative(file);
     if (isNamed) this.named.add(name);
-    if (this.texts.has(name)) return;
+    if (this.texts.has(name) || this.isFull) return;
     if (sizeBytes > FILE_BYTES_MAX) {
-      // A program or a log: only a script would have been read.
+      // Of the files without a known extension only scripts are read, and this is a program or a log.
       if (!isNamed && isUnnamed(name)) return;
-      this.skipped.push(`${name}: larger than ${FILE_BYTES_MAX / 1_048_576} MiB`);
-      this.lacksAgents ||= isNamed || mayBeAgents(place);
+      const list = isNamed || mayConfigureAgent(file, sizeBytes) ? this.unreadable : this.skipped;
+      this.leaveOut(file, `larger than ${FILE_BYTES_MAX / 1_048_576} MiB`, list);
     } else if (this.texts.size >= FILES_MAX) {
-      this.lacksAgents = true;
-      if (this.texts.size === FILES_MAX)
-        this.skipped.push(`${name} and what follows: more than ${FILES_MAX} files`);
+      this.isFull = true;
+      this.leaveOut(file, `there are more than ${FILES_MAX} files, so it and all after it were left out`);
     } else {
-      const bytes = readFileSync(place);
+      const bytes = readFileSync(file);
       // After a crash, a snapshot may have zero bytes in it. Serf skips such a line and reads on.
       const text = decodedText(
         SNAPSHOT_PATH.test(name) ? Buffer.from(bytes.map((byte) => byte || 0x20)) : bytes,
       );
-      if (text !== undefined && (isNamed || isToldByText(name, text))) this.texts.set(name, text);
-      else if (text === undefined && (isNamed || (!isUnnamed(name) && /[-_]join\b/.test(bytes.toString())))) {
-        this.skipped.push(`${name}: not a text file`);
-        this.lacksAgents ||= !isNamed;
-      }
+      if (text !== undefined) {
+        if (isNamed || isToldByText(name, text)) this.texts.set(name, text);
+      } else if (isNamed || (!isUnnamed(name) && /[-_]join\b|\bdatacenter\b/.test(bytes.toString())))
+        this.leaveOut(file, NOT_TEXT);
     }
+  }
+
+  private leaveOut(file: string, reason: string, list = this.unreadable): void {
+    list.push({ path: this.relative(file), reason });
   }
 
   private relative(place: string): string {
@@ -145,16 +184,15 @@ class Walk {
   }
 }
 
-/** What large files hold that are no agent's: charts of monitoring, schemas, data. HCL is written by hand, for programs. */
-function mayBeAgents(place: string): boolean {
-  if (/\.hcl$/i.test(place)) return true;
-  const file = openSync(place, "r");
+/** Most large files are monitoring dashboards, schemas or data. A rendered Helm chart may be large and start agents. */
+function mayConfigureAgent(file: string, sizeBytes: number): boolean {
+  if (/\.hcl$/i.test(file)) return true;
+  const descriptor = openSync(file, "r");
   try {
-    const buffer = Buffer.alloc(FILE_BYTES_MAX);
-    const bytesRead = readSync(file, buffer);
-    return /\b(?:retry_join|start_join|join_members)\b/.test(buffer.toString("latin1", 0, bytesRead));
+    const buffer = Buffer.allocUnsafe(Math.min(sizeBytes, SEARCHED_BYTES_MAX));
+    return AGENT_SETTING.test(buffer.toString("latin1", 0, readSync(descriptor, buffer)));
   } finally {
-    closeSync(file);
+    closeSync(descriptor);
   }
 }
 

@@ -44,7 +44,8 @@ function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint,
 /** Says that nothing was found only where nothing is hidden, left out or not understood. */
 function summary(report: LintReport): string {
   const { findings, files, agents, known = 0, minor = 0, excused = 0, unread = [], computed = [] } = report;
-  if (files === 0) return "No agent config was found there.";
+  if (files === 0)
+    return unread.length === 0 ? "No agent config was found there." : `Not read: ${placesText(unread)}.`;
   const read = `${files} ${files === 1 ? "file" : "files"}`;
   const rest = [
     // The baseline only hides findings; they can still merge pools.

@@ -1,4 +1,4 @@
-/** The differences of two texts as `diff -u` prints them. */
+/** The differences of two texts as `diff -U0` prints them: unchanged lines may hold secrets that no pattern knows. */
 import { formatPatch, OMIT_HEADERS, structuredPatch } from "diff";
 
 /** `show` prints a line, and hides the secrets in it. */
@@ -8,7 +8,7 @@ export function unifiedDiff(
   after: string,
   show: (line: string) => string = (line) => line,
 ): string {
-  const patch = structuredPatch(path, path, before, after, undefined, undefined, { context: 3 });
+  const patch = structuredPatch(path, path, before, after, undefined, undefined, { context: 0 });
   if (patch.hunks.length === 0) return "";
   // Each line begins with its mark; a backslash marks the note about a missing last line end.
   const showLine = (line: string): string =>

@@ -60,6 +60,13 @@ const PLACES = [
   "password    SECRET",
   "secret_key\tSECRET",
   "CONSUL_LICENSE=SECRET",
+  "token = <<EOT\nfirst-line\nSECRET\nEOT",
+  'tokens {\n  agent = "${AGENT}"\n  default = "SECRET"\n}',
+  "consul members -token \\\n  SECRET",
+  'CONSUL_HTTP_TOKEN="${CONSUL_HTTP_TOKEN:-SECRET}"',
+  'circonus_submission_url = "https://trap.example/module/httptrap/37abfd9e/SECRET"',
+  '~ acl_token = "the-old-one" -> "SECRET"',
+  "body=%7B%22token%22%3A%22SECRET%22%7D",
 ];
 
 describe("a secret is hidden", () => {
@@ -75,6 +82,35 @@ describe("a secret is hidden", () => {
       }),
       { seed: 1, numRuns: 500 },
     );
+  });
+
+  it("in each of these places", () => {
+    const shown = PLACES.map((place) => hideSecrets(place.replace("SECRET", "ZqMadeUp7x")));
+    expect(shown.filter((text) => text.includes("ZqMadeUp7x"))).toEqual([]);
+  });
+
+  it.each<[string, (text: string) => string]>([
+    ["a URL", encodeURIComponent],
+    ["a URL in a URL", (text) => encodeURIComponent(encodeURIComponent(text))],
+    ["PHP's JSON", (text) => text.replaceAll("/", "\\/")],
+    ["JSON in JSON", (text) => JSON.stringify(text.replaceAll("/", "\\/"))],
+    ["the JSON of .NET and Gson", (text) => text.replaceAll("+", "\\u002B").replaceAll("=", "\\u003d")],
+    ["HTML", (text) => text.replaceAll("+", "&#43;").replaceAll("/", "&#x2F;")],
+  ])("as a gossip key that is escaped for %s, and nothing around it changes", (_, escape) => {
+    const keys = fc.constantFrom(16, 32).chain((size) => fc.uint8Array({ minLength: size, maxLength: size }));
+    fc.assert(
+      fc.property(keys, (bytes) => {
+        const key = Buffer.from(bytes).toString("base64");
+        expect(hideSecrets(escape(`a/b "${key}" c+d "${key}"`))).toBe(
+          escape('a/b "KEY" c+d "KEY"').replaceAll("KEY", "•••"),
+        );
+      }),
+      { seed: 1, numRuns: 200 },
+    );
+  });
+
+  it("in a sentence about a token", () => {
+    expect(hideSecrets(`# the bootstrap token was ${TOKEN}`)).toBe("# the bootstrap token was •••");
   });
 
   it("in an address of S3, whose keys have slashes, and as the only word of a login", () => {
@@ -149,7 +185,7 @@ it("a setting is secret by its name", () => {
 });
 
 it("time grows with the text, not with its square", () => {
-  for (const word of ["abc.def-ghi_token", "token ", "password:\n ", "tokens {"]) {
+  for (const word of ["abc.def-ghi_token", "token ", "password:\n ", "tokens {", "%2B", "token = <<A\n"]) {
     const words = word.repeat(60_000);
     expect(hideSecrets(words).length).toBeLessThanOrEqual(words.length);
   }

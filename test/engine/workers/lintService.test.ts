@@ -201,3 +201,11 @@ it("answers what is known about a setting", async () => {
     hover: { title: "datacenter" },
   });
 });
+
+it("says which config it could not read, also in a rehearsal", async () => {
+  write("dc3/c.hcl", 'datacenter = "dc3"\0');
+  await start();
+  await service.handle({ kind: "rehearse", id: 1 });
+  const naming = replies.filter((reply) => JSON.stringify(reply).includes("dc3/c.hcl"));
+  expect(naming.map(({ kind }) => kind)).toEqual(["trouble", "rehearsal"]);
+});

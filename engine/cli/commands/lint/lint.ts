@@ -14,7 +14,7 @@ import type { LintFinding, Severity } from "../../../lint/finding.ts";
 import { computedJoins } from "../../../lint/model/fleet.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { sessionOf, type FleetSession } from "../../../lint/session.ts";
-import { prepareRun, type LintArguments, type LintRun } from "./prepareRun.ts";
+import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
 import { render, shownFrom } from "./render.ts";
@@ -112,8 +112,7 @@ async function report(
   const shown = [...causes.keys()];
   const fingerprints = new Map([...causes].map(([shown, made]) => [shown, prints.get(made) ?? ""]));
   if (stale.length > 0) stderr.write(staleText(stale, args.baseline ?? ""));
-  for (const line of workspace.skipped) stderr.write(`skipped ${line}\n`);
-  for (const line of workspace.unreadable) stderr.write(`cannot read ${line}\n`);
+  stderr.write(unreadPathsText(workspace));
   if (args.writeBaseline !== undefined) {
     const kept = all.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]);
     const written = writeFiles([
@@ -125,7 +124,7 @@ async function report(
     ]);
     if (!written.ok) return misuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
     stderr.write(`${kept.length} findings written to ${args.writeBaseline}\n`);
-    return workspace.unreadable.length > 0 || workspace.lacksAgents ? 2 : 0;
+    return workspace.unreadable.length > 0 ? 2 : 0;
   }
   const { shownPath = (name: string) => name } = run.options;
   const unread = session
@@ -139,7 +138,10 @@ async function report(
     minor: fresh.filter(({ severity }) => severity !== "hint" && LOUDNESS[severity] < LOUDNESS[args.show])
       .length,
     excused,
-    unread: unread.map(({ place }) => place),
+    unread: [
+      ...workspace.unreadable.map(({ path }) => escapeControlChars(shownPath(path))),
+      ...unread.map(({ place }) => place),
+    ],
     computed: computedJoins(session.fleet).map(escapeControlChars),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
@@ -161,9 +163,9 @@ function staleText(stale: readonly BaselineEntry[], file: string): string {
 
 function exitCode(
   shown: readonly LintFinding[],
-  { unreadable, lacksAgents }: Workspace,
+  { unreadable }: Workspace,
   { failOn }: LintArguments,
 ): number {
-  if (unreadable.length > 0 || lacksAgents) return 2;
+  if (unreadable.length > 0) return 2;
   return shown.some(({ severity }) => LOUDNESS[severity] >= LOUDNESS[failOn]) ? 1 : 0;
 }

@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Readable } from "node:stream";
+import { escapeControlChars } from "../../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { readBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
@@ -14,7 +15,15 @@ import { parseYaml } from "../../../lint/parse/yaml.ts";
 import { RULES } from "../../../lint/rules/index.ts";
 import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
 import { readStream } from "../../../io/files/decodeText.ts";
-import { discover, foldersAbove, rootOf, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import {
+  decodedText,
+  discover,
+  foldersAbove,
+  NOT_TEXT,
+  rootOf,
+  statOf,
+  type Workspace,
+} from "../../../io/files/workspaceFiles.ts";
 import type { Format } from "./render.ts";
 import { RULE_NAMES } from "../../../io/files/rulePages.ts";
 
@@ -89,6 +98,16 @@ export async function prepareRun(
   });
 }
 
+/** One line for each file or folder that was not read. */
+export function unreadPathsText({ skipped, unreadable }: Workspace): string {
+  return [
+    ...skipped.map(({ path, reason }) => `skipped ${path}: ${reason}`),
+    ...unreadable.map(({ path, reason }) => `cannot read ${path}: ${reason}`),
+  ]
+    .map((line) => `${escapeControlChars(line)}\n`)
+    .join("");
+}
+
 /** Globs are relative to the folder of lanekeeper.yaml, file names to the linted folder. */
 function globPathOf({ folder }: ConfigFile, root: string): (name: string) => string {
   const prefix = path.relative(folder, root).split(path.sep).join("/");
@@ -105,9 +124,11 @@ async function loadBaseline(file: string | undefined): Promise<Result<readonly B
 
 /** Adds standard input as one file, in place of the one on disk: an editor may send an unsaved text. */
 async function withStdin(workspace: Workspace, filename: string, stdin: Readable): Promise<Workspace> {
-  const text = (await readStream(stdin)).toString("utf8");
-  const { texts, root, named } = workspace;
+  const text = decodedText(await readStream(stdin));
+  const { texts, root, named, unreadable } = workspace;
   const name = path.relative(root, path.resolve(filename)).split(path.sep).join("/");
+  if (text === undefined)
+    return { ...workspace, unreadable: [...unreadable, { path: name, reason: NOT_TEXT }] };
   return { ...workspace, texts: new Map([...texts, [name, text]]), named: new Set([...named, name]) };
 }
 

@@ -34,6 +34,7 @@ export async function serveMcp(places: readonly string[], access: PoolAccess): P
   const closed = new Promise<void>((resolve) => (server.onclose = resolve));
   // The client ends the server by closing its standard input.
   process.stdin.once("end", () => void server.close());
+  process.stdout.once("error", () => void server.close());
   await server.connect(new StdioServerTransport());
   await closed;
 }

@@ -33,6 +33,8 @@ export function addCommand(program: Command): void {
     .addOption(formatOption())
     .action(async (places: string[], options: ObserveOptions) => {
       const { runObserve } = await import("./observe.ts");
-      process.exitCode = await untilStopped((stopped) => runObserve(places, options, stopped));
+      process.exitCode = await untilStopped((stopped) => runObserve(places, options, stopped), {
+        ignoresClosedOutput: options.once === true,
+      });
     });
 }

@@ -146,8 +146,8 @@ async function writtenLoops(
   if (places.length === 0) return ok([]);
   const run = await prepareReading(places);
   if (!run.ok) return run;
-  for (const line of run.value.workspace.unreadable)
-    warn(`note: cannot read ${line}, so its join addresses are unknown`);
+  for (const { path, reason } of run.value.workspace.unreadable)
+    warn(`note: the join addresses in ${path} are unknown, because it was not read: ${reason}`);
   const session = new FleetSession(run.value.options);
   for (const [path, text] of run.value.workspace.texts) session.open(path, text);
   session.update();

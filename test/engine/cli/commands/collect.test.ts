@@ -81,6 +81,13 @@ describe("the script of `lanekeeper collect`", () => {
     },
   );
 
+  it("keeps the file of an earlier run", () => {
+    writeFileSync(path.join(folder, FILE), "before the merge");
+    standIn("serf", "echo 'fir-1  10.1.0.4:7946  alive'");
+    expect(collect().out).toContain(`lanekeeper diagnose ${FILE.replace(/\.txt$/, "-2.txt")}`);
+    expect(readFileSync(path.join(folder, FILE), "utf8")).toBe("before the merge");
+  });
+
   it("says so where nothing can be read", () => {
     expect(collect()).toMatchObject({
       status: 1,

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { LineFile } from "../../../../engine/io/files/files.ts";
+import { LineFile } from "../../../../engine/io/files/lineFile.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-lines-"));
 const isRoot = process.platform === "linux" && process.getuid?.() === 0;

@@ -1,16 +1,57 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { expect, it, onTestFinished } from "vitest";
-import { discover } from "../../../../engine/io/files/workspaceFiles.ts";
+import { describe, expect, it } from "vitest";
+import { discover, type Workspace } from "../../../../engine/io/files/workspaceFiles.ts";
+import { ShellFolder } from "../../../support/shell.ts";
 
-it("names a file with a join that a zero byte makes unreadable, and no other binary file", () => {
-  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-discover-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(path.join(folder, "a.service"), "[Service]\0\nExecStart=consul agent -join=10.7.0.2\n");
-  writeFileSync(path.join(folder, "b.json"), "data\0");
-  expect(discover([folder], () => false)).toMatchObject({
-    skipped: ["a.service: not a text file"],
-    lacksAgents: true,
+const CONFIG = 'datacenter = "dc1"\n';
+
+function discoverIn(folder: ShellFolder, name = "."): Workspace {
+  return discover([`${folder.path}/${name}`], () => false);
+}
+
+const unreadableIn = (...where: Parameters<typeof discoverIn>): string[] =>
+  discoverIn(...where).unreadable.map(({ path }) => path.replace(/.*\//, ""));
+
+it("reports a config that a zero byte makes unreadable, and another binary file only if it is named", () => {
+  const folder = new ShellFolder({
+    "a.service": "[Service]\0\nExecStart=consul agent -join=10.7.0.2\n",
+    "b.json": "data\0",
+    "c.hcl": `${CONFIG}\0`,
+  });
+  expect(unreadableIn(folder)).toEqual(["a.service", "c.hcl"]);
+  expect(unreadableIn(folder, "b.json")).toEqual(["b.json"]);
+});
+
+it("reports a large file as unreadable if it starts an agent, however far down", () => {
+  const padding = "# a comment\n".repeat(200_000);
+  const folder = new ShellFolder({ "chart.yaml": `${padding}args: [-retry-join=a]`, "data.yaml": padding });
+  expect(discoverIn(folder)).toMatchObject({
+    unreadable: [{ path: "chart.yaml" }],
+    skipped: [{ path: "data.yaml" }],
+  });
+});
+
+describe.skipIf(process.platform === "win32")("links and pipes", () => {
+  it("reads a linked folder once, and under its own name if it has one", () => {
+    const folder = new ShellFolder({ "shared/consul.hcl": CONFIG });
+    folder.run(
+      "mkdir prod; ln -s ../shared prod/consul.d; ln -s ../shared prod/twice; ln -s ../prod shared/back",
+    );
+    expect(discoverIn(folder, "prod")).toMatchObject({
+      texts: new Map([["consul.d/consul.hcl", CONFIG]]),
+      unreadable: [],
+    });
+    expect([...discoverIn(folder).texts.keys()]).toEqual(["shared/consul.hcl"]);
+  });
+
+  it("reports a link to a parent folder instead of following it", () => {
+    const folder = new ShellFolder({ "consul.hcl": CONFIG });
+    folder.run("mkdir prod; ln -s .. prod/up");
+    expect([unreadableIn(folder, "prod"), unreadableIn(folder)]).toEqual([["up"], []]);
+  });
+
+  it("reports a pipe that is named or has a config's name, without waiting for it", () => {
+    const folder = new ShellFolder();
+    folder.run("mkfifo consul.hcl control");
+    expect([unreadableIn(folder), unreadableIn(folder, "control")]).toEqual([["consul.hcl"], ["control"]]);
   });
 });

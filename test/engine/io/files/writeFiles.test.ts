@@ -114,7 +114,9 @@ it("leaves a read-only file, which is no failure if it has the content already",
 it("undoes the earlier files if another program changes a later one meanwhile", () => {
   const [created, contested] = [path.join(folder, "created"), path.join(folder, "contested")];
   writeFileSync(contested, "ours");
-  const whyKeep = (): undefined => void writeFileSync(contested, "theirs");
+  const whyKeep = (): undefined => {
+    writeFileSync(contested, "theirs");
+  };
   const written = writeFiles([
     replacing(file),
     replacing(created),

@@ -5,10 +5,10 @@ const lines = (...numbers: readonly (number | string)[]): string =>
   numbers.map((each) => `${each}\n`).join("");
 const TWELVE = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12];
 
-it("shows distant changes as two pieces, with three lines around each", () => {
+it("shows distant changes as two pieces, and no unchanged line", () => {
   const after = lines("one", ...TWELVE.slice(1, 10), 12);
   expect(unifiedDiff("a.hcl", lines(...TWELVE), after)).toBe(
-    `--- a/a.hcl\n+++ b/a.hcl\n@@ -1,4 +1,4 @@\n-1\n+one\n 2\n 3\n 4\n@@ -8,5 +8,4 @@\n 8\n 9\n 10\n-11\n 12\n`,
+    `--- a/a.hcl\n+++ b/a.hcl\n@@ -1,1 +1,1 @@\n-1\n+one\n@@ -11,1 +10,0 @@\n-11\n`,
   );
 });
 

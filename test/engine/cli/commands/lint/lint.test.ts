@@ -7,6 +7,7 @@ import { runLint } from "../../../../../engine/cli/commands/lint/lint.ts";
 import type { LintArguments } from "../../../../../engine/cli/commands/lint/prepareRun.ts";
 import { runRules } from "../../../../../engine/cli/commands/rules.ts";
 import { VERSION } from "../../../../../engine/base/version.ts";
+import { configWithErrors, ShellFolder } from "../../../../support/shell.ts";
 
 const made: string[] = [];
 afterEach(() => {
@@ -211,7 +212,7 @@ it.skipIf(process.getuid?.() === 0)("says which file inside a folder it could no
 
 it("says which files it left out for their size", async () => {
   const root = workspace({ "big.hcl": `# ${"x".repeat(2_100_000)}` });
-  expect((await lint({ places: [root] })).err).toBe("skipped big.hcl: larger than 2 MiB\n");
+  expect((await lint({ places: [root] })).err).toBe("cannot read big.hcl: larger than 2 MiB\n");
 });
 
 it("ends with 2 if a file was left out for its size", async () => {
@@ -268,9 +269,46 @@ it("--dry-run prints what --fix would do, without secrets, and writes nothing", 
   const root = workspace({ "a.hcl": text });
   const { out } = await lint({ places: [root], fix: true, dryRun: true, format: "stylish" });
   expect(out).toContain(
-    '--- a/a.hcl\n+++ b/a.hcl\n@@ -1,2 +1,2 @@\n-datacenter = "OSL"\n+datacenter = "osl"\n',
+    '--- a/a.hcl\n+++ b/a.hcl\n@@ -1,1 +1,1 @@\n-datacenter = "OSL"\n+datacenter = "osl"\n',
   );
+  expect(out).not.toContain("encrypt =");
   expect(out).not.toContain("LfS0OlMy");
   expect(readFileSync(path.join(root, "a.hcl"), "utf8")).toBe(text);
   expect((await lint({ places: [root], dryRun: true })).code).toBe(2);
+});
+
+it("--dry-run hides a secret in a line that changes", async () => {
+  const root = workspace({
+    "a.json": '{"datacenter":"OSL","acl":{"tokens":{"agent":"${A}","default":"ZqMadeUp7x"}}}',
+  });
+  const { out } = await lint({ places: [root], fix: true, dryRun: true, format: "stylish" });
+  expect(out).toContain('+{"datacenter":"osl"');
+  expect(out).not.toContain("ZqMadeUp7x");
+});
+
+it.skipIf(process.platform === "win32")(
+  "neither lint nor rehearse passes a pipe, which they don't read",
+  () => {
+    const folder = new ShellFolder({ "consul.hcl": configWithErrors(1) });
+    expect(folder.run("lanekeeper lint <(cat consul.hcl)")).toMatchObject({
+      code: 2,
+      out: expect.stringMatching(/^Not read: /m),
+      err: expect.stringContaining("--stdin-filename"),
+    });
+    expect(folder.run("lanekeeper rehearse <(cat consul.hcl)").code).toBe(2);
+  },
+);
+
+it("does not pass standard input that is no text", async () => {
+  expect((await lint({ places: ["-"] }, "\u001f\u008b\0\0\0")).code).toBe(2);
+});
+
+it.each([
+  ["another JSON file", '{"version": 1, "findings": [{"code": "GM102"}]}', 2],
+  ["a truncated baseline", '{\n  "version": 1,\n  "findings": [\n    {\n      "path": "a', 0],
+])("--write-baseline onto %s", async (_, text, code) => {
+  const root = workspace({ ...FLEET, base: text });
+  const writeBaseline = path.join(root, "base");
+  expect((await lint({ places: [root], writeBaseline })).code).toBe(code);
+  expect(readFileSync(writeBaseline, "utf8") === text).toBe(code === 2);
 });

@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { configWithErrors, mergedMembers, ShellFolder } from "../../support/shell.ts";
+
+const INPUTS = {
+  "consul.hcl": configWithErrors(1_000),
+  "members.txt": mergedMembers(6),
+  "pool.lkrec": readFileSync("test/fixtures/stored/v1/pool.lkrec", "utf8"),
+};
+
+describe.skipIf(process.platform === "win32")("standard output", () => {
+  // `true` has closed the pipe long before Node has started.
+  it.each([
+    ["lint . | head -n 1", 1],
+    ["lint . | true", 1],
+    ["lint . nowhere 2>&1 | true", 2],
+    ["diagnose members.txt | true", 1],
+    ["explain 'no agent writes this' | true", 1],
+    ["replay pool.lkrec --assert 'finally state:alive = 999' 2>&- | true", 1],
+    ["rules | true", 0],
+    ["--help | true", 0],
+  ])("%s exits with the command's own code, %i, and says nothing", (command, code) => {
+    expect(new ShellFolder(INPUTS).run(`lanekeeper ${command}`)).toMatchObject({ code, err: "" });
+  });
+
+  it("a command that has no verdict yet stops with 141", () => {
+    expect(new ShellFolder(INPUTS).run("lanekeeper replay pool.lkrec | true").code).toBe(141);
+  });
+
+  it("a file that has room for only a part of the output is a failure", () => {
+    const command = "ulimit -f 1; lanekeeper firewall --a dc1 --b dc2 --from members.txt > rules.sh";
+    expect(new ShellFolder(INPUTS).run(command)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining("cannot print"),
+    });
+  });
+});
