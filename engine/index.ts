@@ -1,4 +1,4 @@
-/** The door: all of the engine that the extension may use. What only commands need is behind `tools.ts`. */
+/** The engine's entry point for the extension. What only commands need is in `tools.ts`. */
 export { formatAddress, parseCidr, parseHostPort } from "./base/address.ts";
 export { unreachable } from "./base/assert.ts";
 export { keyFingerprint } from "./base/secret.ts";

@@ -1,6 +1,6 @@
 /**
- * The second door: what only commands need, and activation doesn't. The extension loads it when one of them runs
- * (`extension/tools.ts`); the bundle is one with the threads', so that what they have in common is packed once.
+ * The engine's second entry point: what the extension's commands need and activation doesn't. It is loaded
+ * when the first of them runs (`extension/tools.ts`).
  */
 export { utcText } from "./base/time.ts";
 export { markdownSentence, markdownText } from "./base/markdown.ts";

@@ -1,4 +1,4 @@
-/** Socket addresses and address ranges: parsed, printed, compared. ipaddr.js reads and writes the IPs. */
+/** Parses, formats and compares socket addresses and address ranges. ipaddr.js handles the IPs. */
 import ipaddr from "ipaddr.js";
 import { HIDDEN } from "./hideSecrets.ts";
 import { fail, ok, type Result } from "./result.ts";
@@ -21,10 +21,15 @@ export function formatAddress({ ip, port }: Address): string {
   return ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-/** Nearly all addresses are written so, and ipaddr.js takes many times as long to say that they stay as they are. */
+/**
+ * A fast path: nearly all addresses are canonical IPv4, and ipaddr.js takes many times longer to confirm
+ * that.
+ */
 const CANONICAL_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
-/** Reads an IP literal into its canonical spelling; brackets are taken off, v4-mapped IPv6 becomes IPv4. */
+/**
+ * Parses an IP literal into its canonical spelling. Brackets are removed, and v4-mapped IPv6 becomes IPv4.
+ */
 export function parseIp(text: string): Result<string, string> {
   if (CANONICAL_IPV4.test(text)) return ok(text);
   const bare = text.startsWith("[") && text.endsWith("]") ? text.slice(1, -1) : text;
@@ -54,12 +59,12 @@ export function parseHostPort(
   defaultPort: number,
 ): Result<{ host: string; port: number }, string> {
   const trimmed = text.trim();
-  // The library throws and catches for each `ip:port`, which is slow.
+  // Count the colons first: ipaddr.js throws and catches for every `ip:port`, which is slow.
   if (trimmed.indexOf(":") < trimmed.lastIndexOf(":") && ipaddr.IPv6.isValid(trimmed))
     return ok({ host: trimmed, port: defaultPort });
   const match = /^(\[[^\]]+\]|[^:[\]\s/;,=]+)(?::(\d{1,5}))?$/.exec(trimmed);
   const host = match?.[1];
-  // What stands before an @ may be a password.
+  // The text before an @ may be a password.
   if (match === null || host === undefined)
     return fail(t`"${text.replace(/.*@/, `${HIDDEN}@`)}" is not HOST:PORT, such as 10.0.0.1:${defaultPort}`);
   const port = match[2] === undefined ? defaultPort : Number(match[2]);
@@ -102,7 +107,10 @@ export function networkBase(ip: string, prefixBits: number): string {
   return ipaddr.fromByteArray([...bytes]).toString();
 }
 
-/** What kind of network an address belongs to, in ipaddr.js's words (`private`, `loopback`, `linkLocal`, …). */
+/**
+ * The kind of network that an address belongs to, as ipaddr.js names it: `private`, `loopback`, `linkLocal`,
+ * …
+ */
 export function addressRange(ip: string): string {
   return ipaddr.parse(ip).range();
 }

@@ -1,6 +1,6 @@
 /** Checks for mistakes in our own code: these throw. Bad bytes from the network give a `Result` instead. */
 
-/** Throws unless `condition` holds; `promise` says what should have been true. */
+/** Throws unless `condition` holds; `invariant` says what should have been true. */
 export function assert(condition: boolean, promise: string): asserts condition {
   if (!condition) throw new Error(`Broken invariant: ${promise}`);
 }

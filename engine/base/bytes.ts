@@ -112,7 +112,8 @@ export function bytesFromBase64(text: string): Result<Uint8Array, string> {
   return ok(bytes);
 }
 
-// Cuts small byte arrays from a shared slab: allocating a buffer per packet costs more than copying its few bytes.
+// Small byte arrays are slices of a shared slab, because allocating a buffer per packet costs more than
+// copying it.
 
 const SLAB_BYTES = 65_536;
 /** Longer copies get a buffer of their own: one of them could fill a slab, or keep a whole slab in memory. */
@@ -121,7 +122,7 @@ const SHARED_BYTES_MAX = 4_096;
 let slab = new Uint8Array(0);
 let used = 0;
 
-/** `size` zeros that nobody else writes to. */
+/** A new array of `size` zeros. */
 export function newBytes(size: number): Uint8Array {
   if (size > SHARED_BYTES_MAX) return new Uint8Array(size);
   if (used + size > slab.length) {
@@ -132,7 +133,7 @@ export function newBytes(size: number): Uint8Array {
   return slab.subarray(used - size, used);
 }
 
-/** A copy of `bytes[start, end)` that nobody else writes to. */
+/** A copy of `bytes[start, end)`. */
 export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
   if (end - start > SHARED_BYTES_MAX) return bytes.slice(start, end);
   const copy = newBytes(end - start);

@@ -1,4 +1,4 @@
-/** Lists by key, majorities, and groups of things that are connected. */
+/** Helpers for collections: grouping, memoizing, comparing lists, and connected components. */
 
 /** Appends to the key's list in place, because copying lists is slow in large fleets. */
 export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
@@ -7,14 +7,14 @@ export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
-/** As `flatMap`, which is slow in V8; for what is done to all files or agents after each edit. */
+/** Like `flatMap`, which is slow in V8. For work on all files or agents after each edit. */
 export function flattened<T, Part>(items: readonly T[], partsOf: (item: T) => readonly Part[]): Part[] {
   const all: Part[] = [];
   for (const item of items) for (const part of partsOf(item)) all.push(part);
   return all;
 }
 
-/** Works it out once for each thing, which must never change: an agent, a fleet, a file's text. */
+/** Caches the result for each object, which must be immutable. */
 export function memoize<K extends object, T>(of: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, { readonly value: T }>();
   return (key) => {
@@ -24,7 +24,7 @@ export function memoize<K extends object, T>(of: (key: K) => T): (key: K) => T {
   };
 }
 
-/** Works it out once for each text, and forgets all when it has `most` of them. */
+/** Caches the result for each text. The cache is cleared when it has `most` entries. */
 export function memoizeByText<T>(most: number, of: (text: string) => T): (text: string) => T {
   const known = new Map<string, { readonly value: T }>();
   return (text) => {
@@ -37,7 +37,7 @@ export function memoizeByText<T>(most: number, of: (text: string) => T): (text: 
   };
 }
 
-/** Works it out again only if the lists have other items than the last time. */
+/** Caches the last result, and recomputes it only if the lists have different items. */
 export function memoizeLast<Lists extends (readonly unknown[])[], T>(
   of: (...lists: Lists) => T,
 ): (...lists: Lists) => T {
@@ -48,7 +48,7 @@ export function memoizeLast<Lists extends (readonly unknown[])[], T>(
   };
 }
 
-/** Whether both have the very same items, or ones that `isSame` takes for that, in one order. */
+/** Whether both lists have equal items in the same order; by default, identical ones. */
 export function areSame<T>(
   one: readonly T[],
   other: readonly T[],
@@ -59,7 +59,7 @@ export function areSame<T>(
   );
 }
 
-/** The items that went and came. Where others changed their order, they count as gone and come again. */
+/** The items that were removed and added. Items that changed their order count as both. */
 export function changeBetween<T>(
   old: readonly T[],
   now: readonly T[],
@@ -107,7 +107,7 @@ export class UnionFind {
   }
 }
 
-/** Groups of items that all lead to each other, in the order of their first items. Kosaraju's two passes. */
+/** Groups of items that can all reach each other, in the order of their first items. Kosaraju's algorithm. */
 export function stronglyConnectedComponents<T>(items: readonly T[], next: (item: T) => Iterable<T>): T[][] {
   const into = new Map<T, T[]>(items.map((item) => [item, []]));
   const outOf = new Map(items.map((item) => [item, [...next(item)].filter((other) => into.has(other))]));
@@ -124,7 +124,7 @@ export function stronglyConnectedComponents<T>(items: readonly T[], next: (item:
     .sort((a, b) => first(a) - first(b));
 }
 
-/** What can be reached from an item and was not seen before, each after all that it leads to. */
+/** The items that are reachable from `start` and not in `seen`, in post-order. */
 function reached<T>(start: T, next: ReadonlyMap<T, readonly T[]>, seen: Set<T>): T[] {
   if (seen.has(start)) return [];
   seen.add(start);

@@ -13,7 +13,7 @@ export function parseJson(text: string): Result<unknown, string> {
   }
 }
 
-/** An object that is no list; undefined for anything else. */
+/** The value if it is an object but not an array. */
 export function asRecord(value: unknown): JsonRecord | undefined {
   const isRecord = typeof value === "object" && value !== null && !Array.isArray(value);
   return isRecord ? (value as JsonRecord) : undefined;

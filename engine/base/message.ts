@@ -1,15 +1,18 @@
 /**
- * What Lanekeeper says, as data: a pattern of our own words, and the arguments of one case. Words are made only where they are
- * shown, in the reader's language; redaction replaces args and never reads a pattern.
+ * Messages for users, as data: an English pattern and its arguments. A message becomes text only where it is
+ * shown, in the reader's language. Redaction replaces the arguments and never reads the pattern.
+ *
  *
  *     msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in this pool.`
  *
- * A number before `{…|…}` is not printed: it chooses the first form if it is 1, and stands for `#`.
+ * A number before `{…|…}` selects the first form if it is 1 and the second otherwise, and replaces `#`.
  */
 import { escapeControlChars } from "./controlChars.ts";
 
 export interface Sentence {
-  /** English, with `{0}` for the first arg. It is the key of its translation, as with `vscode.l10n.t`. */
+  /**
+   * English, with `{0}` for the first argument. It is the key of its translation, as with `vscode.l10n.t`.
+   */
   readonly pattern: string;
   readonly args: readonly MessageArgument[];
 }
@@ -46,19 +49,19 @@ export function msg(parts: TemplateStringsArray, ...args: readonly MessageArgume
   return { pattern, args };
 }
 
-/** The same, for text that is shown right away. */
+/** Like `msg`, for text that is shown right away. */
 export function t(parts: TemplateStringsArray, ...args: readonly MessageArgument[]): string {
   return textOf(msg(parts, ...args));
 }
 
-/** A word of the field that no language translates and no redaction hides, such as `LAN`. Only known words compile. */
+/** A technical term that is neither translated nor redacted, such as `LAN`. Only literal types compile. */
 export function term<Word extends string>(word: string extends Word ? never : Word): Sentence {
   return { pattern: word, args: [] };
 }
 
 const PLACE = /\{(\d+)\}(?:\{([^{}|]*)\|([^{}|]*)\})?/g;
 
-/** Facts come from the network: a mark that turns the writing direction would let two names change places. */
+/** The text of a message. Arguments come from the network, so their control characters are replaced. */
 export function textOf(words: Message, bundle = language): string {
   if (typeof words === "string") return words;
   const { pattern, args } = words;
@@ -71,7 +74,7 @@ export function textOf(words: Message, bundle = language): string {
   });
 }
 
-/** The same words with each name and foreign text changed. */
+/** A copy of the message with `change` applied to each string argument, at any depth. */
 export function mapArguments(words: Message, change: (text: string) => string): Message {
   if (typeof words === "string") return change(words);
   const args = words.args.map((arg) => (typeof arg === "number" ? arg : mapArguments(arg, change)));
@@ -83,19 +86,19 @@ export function isSentence(value: unknown): value is Sentence {
   return typeof pattern === "string" && Array.isArray(args);
 }
 
-/** Whole sentences one after the other, or the items of a list. Those that are "" are left out. */
+/** Joins sentences, or the items of a list. Empty ones are left out. */
 export function joinMessages(all: readonly MessageArgument[], between = " "): Message {
   const args = all.filter((each) => each !== "");
   return args.length === 0 ? "" : { pattern: args.map((_, at) => `{${at}}`).join(between), args };
 }
 
-/** `a, b, c`; of more than `max`, `a, b, c and 4 more`. */
+/** `a, b, c`; with more than `max` items, `a, b, c and 4 more`. */
 export function series(all: readonly MessageArgument[], max = Infinity): Message {
   const shown = joinMessages(all.slice(0, max), ", ");
   return all.length > max ? msg`${shown} and ${all.length - max} more` : shown;
 }
 
-/** The same as `a, b and c`. */
+/** Like `series`, but with "and" before the last item: `a, b and c`. */
 export function listed(all: readonly MessageArgument[], max = 3): Message {
   const last = all.at(-1) ?? "";
   return all.length < 2 || all.length > max ? series(all, max) : msg`${series(all.slice(0, -1))} and ${last}`;
@@ -106,7 +109,7 @@ export function either([first = "", ...others]: readonly Message[]): Message {
   return others.reduce((before, next) => msg`${before} or ${next}`, first);
 }
 
-/** Each once, in their order. */
+/** The messages without duplicates, in their order. */
 export function distinct(all: readonly Message[]): Message[] {
   return [...new Map(all.map((each) => [textOf(each, ENGLISH), each])).values()];
 }

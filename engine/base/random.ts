@@ -1,8 +1,11 @@
 /**
- * Random numbers as a port: live from the system's entropy (`host/clock.ts`), in tests and simulations from a seed.
+ * The interface for random numbers: live from the system's entropy (`io/clock.ts`), seeded in tests and
+ * simulations.
  */
 
-/** Draws for protocol decisions (probe order, gossip targets, staggering). Never for keys or nonces. */
+/**
+ * Random numbers for protocol decisions (probe order, gossip targets, staggering). Never for keys or nonces.
+ */
 export interface Random {
   /** A float, 0 ≤ x < 1. */
   float(): number;

@@ -1,4 +1,7 @@
-/** A gossip key or token that cannot be printed by accident: as text or JSON it is always `•••`. */
+/**
+ * Keeps gossip keys and tokens out of all output: a wrapper for their bytes, and fingerprints to show
+ * instead.
+ */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes } from "./bytes.ts";
 
@@ -28,9 +31,10 @@ export class Secret {
   }
 }
 
-// A short name for a gossip key, safe to show. Keys in config files, live pools and storage all get it here.
 
-/** Without a salt, the name would be the start of any plain SHA-256 of the same key that is published elsewhere. */
+/**
+ * Without a salt, a fingerprint could be matched with a plain SHA-256 of the key that is published elsewhere.
+ */
 const SALT = new TextEncoder().encode("lanekeeper gossip key\0");
 const SHOWN_BYTES = 4;
 

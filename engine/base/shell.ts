@@ -1,4 +1,4 @@
-/** Words for a shell. Names come from the network and may hold quotes, newlines or `$()`. */
+/** Quotes words for a shell. Names come from the network and may contain quotes, newlines or `$()`. */
 import { bytesFromText } from "./bytes.ts";
 import { escapeControlChars } from "./controlChars.ts";
 
@@ -8,12 +8,12 @@ export function quoteIfNeeded(text: string): string {
 }
 
 /**
- * A word that any POSIX shell takes literally, between single quotes. NUL, which no argument can hold, is refused. What
- * would turn the line around, or not be seen in it, is written as its bytes.
+ * Quotes a word so that any POSIX shell takes it literally. NUL is dropped, since no argument can contain it.
+ * Invisible and direction-changing characters are written as octal bytes.
  */
 export function shellWord(text: string): string {
   const word = text.replaceAll("\0", "");
-  // `$(…)` takes line ends away.
+  // `$(…)` would strip a trailing newline.
   if (escapeControlChars(word) === word || word.endsWith("\n")) return `'${word.replaceAll("'", "'\\''")}'`;
   const written = Array.from(word, (character) => {
     if (character === "'") return "'\\''";

@@ -10,10 +10,10 @@ export const PIPE: Terminal = { colours: false };
 
 /** With fewer columns left for the text, the terminal wraps it by itself. */
 const COLUMNS_MIN = 40;
-/** A word and the blanks before it. A command in backticks is one word, so that it can be copied. */
+/** A word and the spaces before it. A command in backticks is one word, so that it can be copied. */
 const WORD = / *(?:`[^`]*`|[^ ])+/g;
 
-/** `text` behind `label`, continued below its first word. Not for commands: a line break would end them. */
+/** `label` and `text`, wrapped with a hanging indent. Not for commands, which a line break would end. */
 export function wrapped(label: string, text: string, { width }: Terminal): string {
   const columns = (width ?? 0) - label.length;
   if (columns < COLUMNS_MIN) return `${label}${text}`;
@@ -29,7 +29,7 @@ export function wrapped(label: string, text: string, { width }: Terminal): strin
   return `${label}${[...rows, row].join(`\n${" ".repeat(label.length)}`)}`;
 }
 
-/** The line that has the answer. */
+/** Formats the line that has the answer: wrapped, and bold in a terminal. */
 export function headline(text: string, terminal: Terminal): string {
   const rows = wrapped("", text, terminal);
   return terminal.colours ? `\u001b[1m${rows}\u001b[0m` : rows;

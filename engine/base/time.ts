@@ -1,4 +1,6 @@
-/** Time as the pure layers see it: an argument, never a clock; and as text in UTC. */
+/**
+ * Time in the pure layers, where it is always an argument and never read from a clock; and UTC dates as text.
+ */
 
 /** Milliseconds on a monotonic clock with an arbitrary zero; `Infinity` is "never". */
 export type Instant = number;
@@ -19,7 +21,7 @@ export function utcMs(
   [year, month, day]: readonly [number, number, number],
   [hour, minute, second]: readonly [number, number, number],
 ): number | undefined {
-  // `Date.UTC` takes the years 0 to 99 for 1900 and later. The calendar repeats after 400 years.
+  // `Date.UTC` maps the years 0 to 99 to 1900 and later, so shift by one calendar cycle of 400 years.
   const atMs = Date.UTC(year + 400, month - 1, day) - 146_097 * 86_400_000;
   const isDay = month >= 1 && month <= 12 && day >= 1 && (day <= 28 || new Date(atMs).getUTCDate() === day);
   const isTime = hour < 24 && minute < 60 && second < 61;
@@ -40,7 +42,7 @@ export function isoMs(text: string): number | undefined {
 
 const YEARS_MS = [-62_167_219_200_000, 253_402_300_799_999] as const;
 
-/** `2026-11-23 01:36:48Z`; years 0 to 9999, and the nearest of them for any other time. */
+/** `2026-11-23 01:36:48Z`. Times outside the years 0 to 9999 are clamped. */
 export function utcText(atMs: number): string {
   const [first, last] = YEARS_MS;
   return `${new Date(Math.min(Math.max(atMs, first), last)).toISOString().slice(0, 19).replace("T", " ")}Z`;

@@ -1,4 +1,6 @@
-/** Time and chance for live pools: a monotonic clock to measure with, wall-clock time for people, and random numbers. */
+/**
+ * Clocks and randomness for live pools: a monotonic clock for measuring, wall-clock time, and random numbers.
+ */
 import { randomInt } from "node:crypto";
 import type { Random } from "../base/random.ts";
 import type { Instant } from "../base/time.ts";
@@ -12,8 +14,8 @@ export function now(): Instant {
 const CORRECTION_MS_MIN = 500;
 
 /**
- * Wall-clock time that advances with a monotonic clock. It jumps ahead when the system's time did: after a sleep, or when
- * somebody set it. It never goes back, because events are ordered by these times.
+ * Wall-clock time that advances with a monotonic clock. It follows the system's time when that jumps ahead,
+ * such as after a sleep. It never goes back, because events are ordered by these times.
  */
 export class WallClock {
   private epochMs: number;

@@ -1,4 +1,4 @@
-/** What each asked member believes about another. Gossip has no global truth, so their beliefs may differ. */
+/** What each reporter believes about one member. Their beliefs may differ. */
 import { memberRow, stateOf, type MemberId, type MemberState, type PoolView } from "./view.ts";
 
 /** What one asked member said about a member in its last answer. */
@@ -13,9 +13,7 @@ export interface ReporterBelief {
   readonly answeredAtMs: number;
 }
 
-/**
- * What each member that answered says about member `id`. A filtered list that lacks the member says nothing about it.
- */
+/** What each reporter says about member `id`. A filtered list that lacks the member is left out. */
 export function beliefsOf(view: PoolView, id: MemberId): ReporterBelief[] {
   return view.reporters.flatMap(({ member, address, answeredAtMs, states, incarnations, partial }) => {
     const state = stateOf(states[id]);

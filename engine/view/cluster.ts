@@ -13,7 +13,6 @@ export interface DatacenterSpec {
   readonly clients: number;
 }
 
-/** The specification of a cluster. */
 export interface ClusterSpec {
   readonly name: string;
   /** Consul: one LAN pool per datacenter, and one WAN pool of all servers. Serf: one pool per datacenter. */
@@ -44,21 +43,21 @@ interface OnMembers {
   readonly targets: FaultTargets;
 }
 
-/** A fault that we can cause in a cluster. Probabilities from 0 to 1. */
+/** A fault that can be injected into a cluster. Probabilities are from 0 to 1. */
 export type Fault =
-  /** Stopped at once, without telling anybody; undone by a restart. */
+  /** Stopped at once, without notice; undone by a restart. */
   | ({ readonly kind: "kill" } & OnMembers)
-  /** Stopped as by SIGSTOP: packets that arrive must wait. */
+  /** Stopped as by SIGSTOP: incoming packets are queued. */
   | ({ readonly kind: "pause" } & OnMembers)
-  /** Short of processor time: stopped and running by turns. */
+  /** Starved of CPU: alternately stopped and running. */
   | ({ readonly kind: "slow"; readonly stoppedMs: number; readonly runningMs: number } & OnMembers)
-  /** Its clock runs slow: in each second, only `rate` seconds pass for it, less than 1. */
+  /** Its clock runs slow: only `rate` (less than 1) seconds pass for it in each second. */
   | ({ readonly kind: "clockSlow"; readonly rate: number } & OnMembers)
-  /** Leaves gracefully; undone by a return. */
+  /** Leaves gracefully; undone by rejoining. */
   | ({ readonly kind: "leave" } & OnMembers)
   /** Restarted with a gossip key that nobody else has. */
   | ({ readonly kind: "wrongKey" } & OnMembers)
-  /** A stranger joins the LAN pool of each target. */
+  /** An unknown member joins the LAN pool of each target. */
   | ({ readonly kind: "rogueJoin" } & OnMembers)
   | ({ readonly kind: "partition" } & Between)
   | ({ readonly kind: "loss"; readonly probability: number } & Between)
@@ -106,18 +105,17 @@ export interface ScenarioStatus {
   readonly step: number;
   readonly steps: number;
   readonly words: string;
-  /** Undefined while it goes on. */
+  /** Undefined while the scenario is running. */
   readonly verdict: { readonly isPassed: boolean; readonly words: string } | undefined;
 }
 
-/** The status of a cluster. */
 export interface ClusterStatus {
   readonly name: string;
   readonly runs: ClusterSpec["runs"];
   readonly state: "starting" | "running" | "paused" | "stopped";
   /** The speed that was asked for, in virtual seconds per second; 1 on sockets. */
   readonly speed: number;
-  /** The speed that this machine reached lately, to two digits. */
+  /** The speed that this machine has recently reached, to two digits. */
   readonly reachedSpeed: number;
   readonly agents: readonly AgentStatus[];
   readonly pools: readonly ClusterPoolStatus[];
@@ -148,7 +146,7 @@ export type ClusterCommand =
   | { readonly kind: "cancel" }
   /** What one member believes about all others of its LAN pool. */
   | { readonly kind: "table"; readonly agent: string }
-  /** Joins one member over the LAN to another, of any pool: this is the accident itself. It can't be undone. */
+  /** Joins one member over the LAN to a member of any pool, which can merge pools. It can't be undone. */
   | { readonly kind: "join"; readonly agent: string; readonly through: string }
   /** What `force-leave` does on that agent, in its LAN pool. */
   | {
@@ -165,8 +163,6 @@ export type ClusterAnswer =
   | { readonly isDone: true; readonly text: string; readonly status: ClusterStatus }
   | { readonly isDone: false; readonly text: string };
 
-// The messages between the extension and the worker thread of one test cluster. Each pool of the cluster is watched
-// like any other.
 
 export type ClusterWorkerCommand =
   /** Starts the cluster. With a guided `scenario`, starts the scenario's cluster and then plays it. */
@@ -200,9 +196,8 @@ export interface ScenarioChoice {
   readonly rules: readonly string[];
 }
 
-// A fault in a few words, the same on every surface.
 
-/** Such as `partition dc1 | dc2, one way` or `30 % loss dc1 ⇄ dc2`. */
+/** Describes a fault, the same on every surface: `partition dc1 | dc2`, `30 % loss dc1 ⇄ dc2`. */
 export function faultText(fault: Fault): Message {
   switch (fault.kind) {
     case "kill":

@@ -1,6 +1,6 @@
 /**
- * The columns of a pool's members. Types, copies, deltas, the page's checks and the recording format all follow from
- * `COLUMNS`: a new column is one line here, and one where its values come from.
+ * The columns that store a pool's members. Types, copies, deltas, the page's checks and the recording format
+ * are all derived from `COLUMNS`, so a new column needs one line here and one where it is filled.
  */
 
 export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float32Array | Float64Array;
@@ -23,7 +23,7 @@ export const COLUMNS = {
   state: { array: Uint8Array, holds: "state" },
   incarnation: { array: Uint32Array, holds: "number" },
   tags: { array: Uint32Array, holds: "tagSet" },
-  /** By tag or by WAN name; for a member of a ring, its product. "" when unknown. */
+  /** From the tags or the WAN name; for a member of a ring, its product. "" if unknown. */
   datacenter: { array: Uint32Array, holds: "text" },
   /** pMin pMax pCur dMin dMax dCur, zeros when unknown. */
   versions: { array: Uint8Array, holds: "number", width: 6 },
@@ -39,10 +39,15 @@ export const COLUMNS = {
 } as const satisfies Record<string, ColumnKind>;
 
 /**
- * `here`: it joined this pool. `elsewhere`: it was in another one, which came as a whole. `unheard`: gossip has just named it,
- * and the next answer tells when it joined. `bridge`: it was in the other one, and joined this one for all. `either`: it
- * joined when the two were one already. `inviter`: it was here, and joined the other one. `brought`: it did not join this pool,
- * and came with a member that joined this pool. `ahead`: it came when the pool's clock jumped by more than all joins.
+ * Where a member came from. Recordings store the position, so add new values at the end.
+ * - `here`: it joined this pool.
+ * - `elsewhere`: it was in another pool, which merged with this one.
+ * - `unheard`: it has just appeared, and the next answer will show when it joined.
+ * - `bridge`: it was in the other pool, and its join to this one caused the merge.
+ * - `either`: it joined after the merge.
+ * - `inviter`: it was in this pool, and its join to the other one caused the merge.
+ * - `brought`: it didn't join this pool itself, but arrived with a member that did.
+ * - `ahead`: it appeared when the pool's clock jumped by more than the joins explain.
  */
 export const ORIGINS = [
   "unknown",
@@ -71,12 +76,12 @@ export function textColumns(columns: MemberColumns): Numbers[] {
   return COLUMN_LIST.flatMap(([name, { holds }]) => (holds === "text" ? [columns[name]] : []));
 }
 
-/** Makes every column by its kind. */
+/** Builds a set of columns by calling `make` for each. */
 export function eachColumn(make: (kind: ColumnKind, name: ColumnName) => Numbers): MemberColumns {
   return Object.fromEntries(COLUMN_LIST.map(([name, kind]) => [name, make(kind, name)])) as MemberColumns;
 }
 
-/** Columns for `capacity` members about whom nothing is known. */
+/** Empty columns for `capacity` members. */
 export function allocateColumns(capacity: number): MemberColumns {
   return eachColumn((kind) => emptyColumn(kind, capacity));
 }
@@ -98,7 +103,7 @@ function emptyColumn({ array: Column, holds, width = 1 }: ColumnKind, capacity: 
   return holds === "duration" ? column.fill(NaN) : column;
 }
 
-/** These rows, one after the other. */
+/** A copy of the rows with these ids, in that order. */
 export function pickRows(from: MemberColumns, ids: Uint32Array): MemberColumns {
   const to = allocateColumns(ids.length);
   for (const [name, { width = 1 }] of COLUMN_LIST) {
@@ -111,7 +116,7 @@ export function pickRows(from: MemberColumns, ids: Uint32Array): MemberColumns {
   return to;
 }
 
-/** Writes the rows of `from`, one after the other, over those of `to` with these ids. */
+/** The reverse of `pickRows`: writes the rows of `from` into `to` at these ids. */
 export function putRows(from: MemberColumns, ids: Uint32Array, to: MemberColumns): void {
   for (const [name, { width = 1 }] of COLUMN_LIST) {
     const [source, target] = [from[name], to[name]];

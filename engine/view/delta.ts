@@ -55,7 +55,7 @@ export interface ViewDelta {
   readonly raft?: readonly ReportedRaft[];
 }
 
-/** Tells whether `delta` is the next one for `view`. */
+/** Whether `delta` is the next one for `view`. */
 export function follows(view: PoolView, delta: ViewDelta): boolean {
   return delta.revision === view.revision + 1;
 }
@@ -125,9 +125,8 @@ function changedColumn(
   return fresh ?? old;
 }
 
-// A view that applies deltas in place: this copies only what changed, not the whole pool.
 
-/** Spare rows for members that come later. */
+/** Spare rows for members that join later. */
 const SPARE_ROWS = 64;
 
 export class ViewFold {

@@ -35,21 +35,22 @@ export interface PoolEvent {
   /** Who reported it: a member's name, or an address that was asked. */
   readonly by: string;
   readonly incarnation: number;
-  /** The other details, in plain words. */
+  /** Further details, for people to read. */
   readonly detail: Message;
   /** With `mixFound`, the id of the finding in the view; a recording leaves it out. */
   readonly finding?: string;
-  /** With `fault`: its number, which the event that ends it has too. */
+  /** With `fault`: the fault's number, which the event that ends it repeats. */
   readonly fault?: number;
-  /** The event follows up on an earlier one: a fault has ended, or one more member shares a suspicion. */
+  /**
+   * Set if the event follows up on an earlier one: a fault was undone, or another member confirms a
+   * suspicion.
+   */
   readonly sequel?: "undone" | "confirms";
 }
 
-/** What was done to a test cluster. What can never be undone has the number 0. */
+/** A fault that was injected into a test cluster. One that can't be undone has the number 0. */
 export type FaultNote = Pick<PoolEvent, "detail" | "sequel"> & { readonly fault: number };
 
-// Keeps the newest events of a pool and, for each member in them, its state before. The extension sends its ring along
-// with a snapshot; the page continues with the same class.
 
 /** The most events of a pool that are kept and drawn. */
 export const EVENTS_SHOWN_MAX = 4_000;
@@ -58,15 +59,15 @@ export const EVENTS_SHOWN_MAX = 4_000;
 export type StateBefore = readonly [member: string, state: MemberState];
 
 /**
- * Events, and for members that no earlier event mentioned, their state at `EventLog.fromMs`. A member that was not
- * known then has none.
+ * New events, and the state at `EventLog.fromMs` of each member that they mention for the first time. A
+ * member that wasn't known then has no entry.
  */
 export interface EventNews {
   readonly events: readonly PoolEvent[];
   readonly before: readonly StateBefore[];
 }
 
-/** Everything that is kept, for a reader that comes later. */
+/** All events that are kept, for a reader that starts later. */
 export interface EventLog extends EventNews {
   /** The log is complete from this moment on, ms since 1970; 0 before the first answer. */
   readonly fromMs: number;
@@ -95,7 +96,10 @@ export class EventRing {
     this.mentioned = new Set(log.events.map(({ member }) => member));
   }
 
-  /** Sets the time of the first snapshot. Its content is the initial state, not events; a recording has it in `view` only. */
+  /**
+   * Sets the time of the first snapshot. Its members are the initial state, not events; a recording has them
+   * only in `view`.
+   */
   begin(atMs: number, view?: PoolView): void {
     if (this.fromMs !== 0) return;
     this.fromMs = atMs;
@@ -131,7 +135,7 @@ export class EventRing {
     return { fromMs: this.fromMs, dropped: this.dropped, events: [...this.kept], before };
   }
 
-  /** The member's state before, if no event has mentioned the member yet. */
+  /** The member's initial state, if this is the first event about it. */
   private mention(member: string): MemberState | undefined {
     if (member === "" || this.mentioned.has(member)) return undefined;
     this.mentioned.add(member);

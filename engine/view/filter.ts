@@ -10,7 +10,7 @@ import { t } from "../base/message.ts";
 import { isDisputed, isForeign, isFound, raftRoleOf, roleOf } from "./role.ts";
 import { MEMBER_STATES, stateOf, tagRecord, type MemberId, type PoolView } from "./view.ts";
 
-/** A filter that was read. Words that make no sense are listed in `problems` and exclude nobody. */
+/** A parsed filter. Invalid terms are listed in `problems` and exclude nobody. */
 export interface MemberFilter {
   matches(view: PoolView, id: MemberId): boolean;
   /** One sentence each: what is wrong and what to write instead. */
@@ -31,7 +31,7 @@ export const ODDITIES: Readonly<Record<string, Test>> = {
   peer: (view, id) => raftRoleOf(view, id) !== undefined,
 };
 
-/** Reads a filter; never throws. */
+/** Parses a filter; never throws. */
 export function parseFilter(text: string): MemberFilter {
   const { groups, problems: misread } = readTerms(text);
   const problems = [...misread];
@@ -98,7 +98,7 @@ function oddityTest(values: readonly string[], problems: string[]): Test {
   return (view, id) => tests.some((test) => test(view, id));
 }
 
-/** A part of a name, in any letter case; or behind a `=` the whole name, as it is. */
+/** Matches a part of a name in any letter case, or after `=` the exact name. */
 function nameTest(values: readonly string[]): Test {
   const whole = new Set(values.filter((value) => value.startsWith("=")).map((value) => value.slice(1)));
   const parts = values.filter((value) => !value.startsWith("=")).map((value) => value.toLowerCase());
@@ -131,7 +131,7 @@ function tagTest(values: readonly string[]): Test {
 
 const UNITS_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** The state began within that time before the view. */
+/** Matches members whose state began within that time before the view. */
 function sinceTest(values: readonly string[], problems: string[]): Test {
   const spans = values.map((value) => {
     const [, number, unit = ""] = /^(\d{1,6})([smhd])$/.exec(value) ?? [];
@@ -204,8 +204,8 @@ export interface FilterTerms {
 export const LENGTH_MAX = 2_000;
 
 /**
- * Reads the words of a filter. `filter.ts` then matches members, and `membersCommand.ts` writes a command.
- * Never throws; a word that makes no sense is left out, and named in `problems`.
+ * Parses the terms of a filter, for `parseFilter` and `membersCommand`. Never throws: an invalid term is left
+ * out and described in `problems`.
  */
 export function readTerms(text: string): FilterTerms {
   const problems: string[] = [];

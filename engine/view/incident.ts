@@ -1,4 +1,4 @@
-/** What is known of a merge, as a text to paste: during the incident it is the status update, afterwards the report. */
+/** Summarizes a merge as text to paste: a status update during the incident, and the report afterwards. */
 import { utcText } from "../base/time.ts";
 import { markdownSentence, markdownText } from "../base/markdown.ts";
 import { t, type Message } from "../base/message.ts";
@@ -19,7 +19,7 @@ export interface FirstContact {
 
 /** Times are ms since 1970. */
 export interface Incident {
-  /** The pool and its finding when most members of the other side were alive in it. */
+  /** The view and the finding at the peak, when most members of the other side were alive in the pool. */
   readonly view: PoolView;
   readonly finding: FindingRow;
   /** When observing began. */
@@ -30,15 +30,15 @@ export interface Incident {
   readonly last: { readonly atMs: number; readonly alive: number; readonly merge: FindingRow | undefined };
 }
 
-/** What was done about it. */
+/** What was done about an incident. */
 export interface Response {
   readonly runbook: RunbookView | undefined;
   readonly lines: readonly JoinLine[];
-  /** Leaves out all that has names: of a runbook, only steps, times and counts remain. */
+  /** Whether to leave out all names. Only the steps, times and counts of a runbook remain. */
   readonly isRedacted: boolean;
 }
 
-/** Who of the finding's members was seen first; undefined if it names none. */
+/** The member of the finding that was seen first; undefined if the finding has none. */
 export function firstContact(
   view: PoolView,
   { members }: FindingRow,
@@ -103,7 +103,7 @@ function contactLines({ contact, fromMs }: Incident): string[] {
   ];
 }
 
-/** Only a finished runbook proves that the pools are separate, and only while the pool agrees. */
+/** Only a finished runbook proves that the pools are separate, and only while the view shows no merge. */
 function stateText({ last }: Incident, runbook: RunbookView | undefined, isRedacted: boolean): string {
   if (runbook?.now !== undefined) {
     const { steps, now, alarm } = runbook;

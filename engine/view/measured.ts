@@ -1,10 +1,13 @@
 /**
- * The agent builds that this version was tested with; `consul/compatibility.md` says how. We read other builds in the
- * same way, but have not checked that their output means the same.
+ * The agent builds that this version was tested with; `extension/docs/compatibility.md` says how. Other
+ * builds are read in the same way, but untested.
  */
 import { stateOf, type PoolView } from "./view.ts";
 
-/** The tested versions of each product, which its `role` tags tell. `build` tags begin with the version. */
+/**
+ * The tested versions of each product, which is recognized by its `role` tags. `build` tags begin with the
+ * version.
+ */
 const MEASURED: readonly { readonly roles: readonly string[]; readonly builds: readonly string[] }[] = [
   { roles: ["consul", "node"], builds: ["1.8.7", "1.16.4"] },
   { roles: ["nomad"], builds: ["1.3.14", "1.7.7", "1.9.7", "1.11.3"] },

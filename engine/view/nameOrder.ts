@@ -3,7 +3,7 @@ import type { MemberId, PoolView } from "./view.ts";
 
 const DIGITS_PADDED = "000000000000";
 
-/** A key that sorts as people count. Much faster to compare than with a collator, which also loads a locale first. */
+/** A key for natural sort order. It is much faster than a collator, which also has to load a locale. */
 export function sortText(text: string): string {
   return text
     .toLowerCase()
@@ -17,15 +17,15 @@ export function compared(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** For a few names. For many, make the key of each once. */
+/** For a few names. To sort many, compute `sortText` once for each. */
 export function compareNames(a: string, b: string): number {
   return compared(sortText(a), sortText(b)) || compared(a, b);
 }
 
-/** By the column of names, which is replaced only if there are new members. */
+/** Cached by the column of names, which is replaced only if there are new members. */
 const namesRanked = new WeakMap<Uint32Array, Uint32Array>();
 
-/** By member id, the place of its name among all names. */
+/** By member id, the position of its name in sort order. */
 export function ranksOfNames(view: PoolView): Uint32Array {
   const { strings, columns, count } = view;
   const known = namesRanked.get(columns.name);

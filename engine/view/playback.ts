@@ -10,7 +10,7 @@ export interface Playback {
   /** Multiple of real time; 0 while it is paused. */
   readonly speed: number;
   readonly isRedacted: boolean;
-  /** What is wrong with the file although it can be shown; "" if nothing is. */
+  /** What is wrong with a file that can still be shown; "" if nothing is. */
   readonly report: string;
   /** The latest events up to this moment, at most `LATEST_MAX`. */
   readonly events: readonly PoolEvent[];
@@ -18,8 +18,8 @@ export interface Playback {
   readonly hasEarlier: boolean;
   readonly hasLater: boolean;
   /**
-   * Number of events in each of `DENSITY_PARTS` equal parts of the time span; `trouble` counts only suspicions,
-   * failures and mixes.
+   * Number of events in each of `DENSITY_PARTS` equal parts of the time span; `trouble` counts only
+   * suspicions, failures and merges.
    */
   readonly density: readonly number[];
   readonly trouble: readonly number[];

@@ -1,4 +1,7 @@
-/** A reader's copy of a pool, kept current by its news. The extension, the page, its server and the metrics each have one. */
+/**
+ * A reader's copy of a pool, kept current by updates. The extension, the page, its server and the metrics
+ * each have one.
+ */
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";
 import { EventRing, type EventLog, type PoolEvent, type StateBefore } from "./event.ts";
 import type { PoolView } from "./view.ts";
@@ -7,7 +10,7 @@ import { addVitals, type VitalsSample } from "./vitals.ts";
 export type PoolNews =
   | { readonly kind: "view"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }
-  /** `before`: see `EventNews`. A mirror adds it for the mirrors that follow it. */
+  /** `before`: see `EventUpdate`. A mirror adds it for the mirrors downstream. */
   | {
       readonly kind: "events";
       readonly events: readonly PoolEvent[];
@@ -19,14 +22,17 @@ export class PoolMirror {
   view: PoolView | undefined;
   /** The most recent events since the first view. */
   events = new EventRing();
-  /** The most recent samples of how gossip works, one every few seconds. */
+  /** The most recent samples of the vitals, one every few seconds. */
   vitals: readonly VitalsSample[] = [];
   private isViewAsked = false;
 
   /** `askForView` is called once after each gap in the deltas. */
   constructor(private readonly askForView: () => void = () => undefined) {}
 
-  /** Returns what to pass on: undefined for a delta that doesn't follow the view, and for events from before the first view. */
+  /**
+   * Applies an update and returns what to pass on: undefined for a delta that doesn't follow the view, and
+   * for events from before the first view.
+   */
   hear(news: PoolNews): PoolNews | undefined {
     if (news.kind === "events") {
       const { events, before } = this.events.add({ events: news.events, before: news.before ?? [] });
@@ -52,7 +58,7 @@ export class PoolMirror {
     return undefined;
   }
 
-  /** Goes on from where another mirror is. */
+  /** Continues from the state of another mirror. */
   resume(view: PoolView, log: EventLog, vitals: readonly VitalsSample[]): void {
     this.view = view;
     this.isViewAsked = false;

@@ -22,9 +22,9 @@ export interface TlsIdentity {
   readonly serverName?: string;
 }
 
-/** What an HTTP API is shown of us, as UTF-8 bytes. */
+/** Credentials for an HTTP API, as UTF-8 bytes. */
 export interface HttpLogin {
-  /** Whose token it is; absent if it is for whoever answers. */
+  /** The product that the token is for; absent if it is for any. */
   readonly product?: "consul" | "nomad";
   readonly token?: Uint8Array;
   /** `name:password` of HTTP's basic authentication, for a proxy in front of the agent. */
@@ -38,7 +38,7 @@ export type ApiAccess =
       /** `http://host:port` or `https://host:port`, optionally with a path before `/v1`; or `unix:///path/of/socket`. */
       readonly url: string;
       readonly tls: TlsIdentity;
-      /** Each is for one product only: whose API it is has to be asked first, without any of them. */
+      /** Credentials per product. The product is detected first, by a request without credentials. */
       readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
       /** The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent. */
       readonly partition?: string;
@@ -62,7 +62,7 @@ export interface AttachRequest {
   readonly label: string;
   /** Gossip keys of 16, 24 or 32 bytes, the primary first; empty means: not encrypted. */
   readonly keys: readonly Uint8Array[];
-  /** Ranges such as `10.1.0.0/16` that the user confirmed; outside of them, only the seed itself is probed. */
+  /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
   readonly confirmedCidrs: readonly string[];
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
@@ -86,7 +86,7 @@ export interface JoinPlan {
   readonly consequences: string;
 }
 
-/** What we learned from one first question, before anything is watched. */
+/** What one first request showed, before observing begins. */
 export interface PreflightReport {
   /** `ip:port` that answered. */
   readonly answeredBy: string;
@@ -110,7 +110,7 @@ export interface PreflightReport {
 export type WorkerCommand =
   | { readonly kind: "preflight"; readonly request: AttachRequest }
   | { readonly kind: "attach"; readonly request: AttachRequest }
-  /** Looks as a guest; answered by `joinPlan` or `problem`. Nothing is joined. */
+  /** Reads the pool as a guest, without joining; answered by `joinPlan` or `problem`. */
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
@@ -156,7 +156,7 @@ export type MemberProbe =
       readonly kind: "pingFrom";
       readonly helper: string;
       readonly member: string;
-      /** The last known addresses of both: after a cut, a pool forgets the other side within a minute. */
+      /** The last known addresses of both, because a pool forgets an isolated side within a minute. */
       readonly lastAt?: { readonly helper: Address; readonly member: Address };
     };
 

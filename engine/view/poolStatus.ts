@@ -1,6 +1,6 @@
 /**
- * What there is to say of a pool at first sight. Status bar, trees, tabs and pages all show this one status, so that none of
- * them calls a pool well that another one shows as merged.
+ * The status of a pool at a glance. The status bar, trees, tabs and pages all show this one status, so that
+ * they can't contradict each other.
  */
 import { textOf } from "../base/message.ts";
 import { edgeOfFinding, isPartialView } from "./remediation.ts";
@@ -18,7 +18,7 @@ import {
 
 export interface PoolStatus {
   readonly id: string;
-  /** Unlike that of any other shown pool. */
+  /** Unique among the pools that are shown. */
   readonly name: string;
   /** Where the pool is asked. */
   readonly address: string;
@@ -26,22 +26,22 @@ export interface PoolStatus {
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   readonly mix: PoolMerge | undefined;
-  /** None of the asked members answers any more, or none ever did. What is known of the pool is old. */
+  /** No reporter answers anymore, or none ever did, so the view is outdated. */
   readonly isSilent: boolean;
-  /** Members that count as failed still answer, and take the others for failed: the network is cut between them. */
+  /** Members that answer report each other as failed: the network between them is partitioned. */
   readonly isSplit: boolean;
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
   readonly alive: number;
   readonly suspect: number;
   readonly failed: number;
-  /** Findings besides the mix. */
+  /** The number of findings other than the merge. */
   readonly findings: number;
-  /** Every list was cut down by ACLs: there may be more members, and more findings. */
+  /** Every list was filtered by ACLs, so there may be more members and more findings. */
   readonly isPartial: boolean;
   /** Absent if it is not known. */
   readonly isEncrypted?: boolean | undefined;
-  /** What the user said is no merge. */
+  /** Merges that the user has marked as intended. */
   readonly meant?: readonly MeantPool[];
 }
 
@@ -52,27 +52,30 @@ export interface MeantPool {
   readonly sides: readonly string[];
 }
 
-/** The most certain mix that the pool shows. */
+/** The most certain merge that the pool shows. */
 export interface PoolMerge {
   readonly certainty: FindingRow["certainty"];
   /** The two sides no longer reach each other, but still list each other's members. */
   readonly isOver: boolean;
-  /** Datacenters that have met here, the pool's own first; empty if they are not known. */
+  /** The datacenters that have merged, the pool's own first; empty if they are unknown. */
   readonly sides: readonly string[];
   readonly finding: string;
   readonly sentence: string;
   readonly sinceMs: number;
 }
 
-/** What a status is made from besides the view. */
+/** The parts of a status that don't come from the view. */
 export type PoolTitle = Pick<PoolStatus, "id" | "name" | "address" | "environment" | "meant">;
 
-/** One lost answer is no silence: the next question comes within this time, ms. */
+/** One lost answer doesn't make a pool silent: the next request follows within this time, ms. */
 const SILENT_AFTER_MS = 15_000;
-/** The largest pools are read about once a minute. An older answer, ms, is silence if any question failed since. */
+/**
+ * The largest pools are read about once a minute. A pool whose last answer is older than this, ms, is silent
+ * if any request has failed since.
+ */
 const OLD_AFTER_MS = 150_000;
 
-/** `view` is undefined before the first answer; `isFailing`: the observer has a problem that keeps it from asking. */
+/** `view` is undefined before the first answer. `isFailing`: a problem keeps the observer from asking. */
 export function poolStatus(
   title: PoolTitle,
   view: PoolView | undefined,
@@ -109,23 +112,25 @@ export function poolStatus(
   };
 }
 
-/** Whether the pool is one of our test clusters, on loopback or in virtual time; those never interrupt. */
+/** Whether the pool belongs to a test cluster. Those never cause notifications. */
 export function isTest({ info }: PoolView): boolean {
   return info.attach === "cluster" || info.attach === "simulation";
 }
 
-/** Whether a finding means that pools are merged. A federation that only began while it was watched may be wanted. */
+/**
+ * Whether a finding means that pools have merged by accident. A merely possible federation may be intended.
+ */
 export function isAlarm(finding: FindingRow): boolean {
   return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
 }
 
-/** Whether all that is left of a mix are members that no longer answer the other side. One Raft is never over by that. */
+/** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
 export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
   const isGone = (id: MemberId): boolean => ["failed", "left", "reaped"].includes(stateOf(columns.state[id]));
   return kind === "pools" && members.length > 0 && members.every(isGone);
 }
 
-/** Whether the pool's owners can settle a merge by saying that its two sides are meant to be one pool. Never a certain one. */
+/** Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. */
 export function mayBeOnePool({
   kind,
   certainty,
@@ -134,7 +139,7 @@ export function mayBeOnePool({
   return kind === "pools" && certainty !== "certain" && needsLanes === true;
 }
 
-/** The view's findings and edges without the merges of these ids that are meant. */
+/** The view's findings and edges, without the merges with these ids, which the user marked as intended. */
 export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolView, "findings" | "edges"> {
   const meant = view.findings.filter((finding) => mayBeOnePool(finding) && ids.includes(finding.id));
   const findings = view.findings.filter((finding) => !meant.includes(finding));
@@ -174,7 +179,7 @@ function mergeOf(view: PoolView): PoolMerge | undefined {
   };
 }
 
-/** Only guests and readers of an API ask. Other sources report what changes, so there is no silence. */
+/** Only guests and API readers poll. Other sources push their changes, so they are never silent. */
 function isAsking({ info }: PoolView): boolean {
   return info.attach === "shadow" || info.attach === "api";
 }
@@ -199,7 +204,7 @@ function isSplit({ reporters, columns }: PoolView, nowMs: number): boolean {
   );
   const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
     member !== undefined && stateOf(states[member]) === "failed";
-  // An answer from before its failure is that of a member that has died since.
+  // An answer from before the member was marked as failed shows no partition: it may have died since.
   const isHeardSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
     answeredAtMs > (columns.stateSinceMs[member] ?? 0);
   return answering.some((one) =>

@@ -1,7 +1,7 @@
 /**
- * A runbook as the dashboard shows it: made in `unmix/runbookView.ts`, drawn by the Remediate page. It is plain data,
- * so that the page does not depend on the runbook's state machine. All texts are printable, also the foreign names in
- * them.
+ * What the views show about separating pools: a runbook as plain data (made in
+ * `remediate/runbook/runbookView.ts`), the join lines behind a merge, and which remedies are safe to offer.
+ * All texts are printable, including foreign names.
  */
 import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
@@ -21,11 +21,14 @@ import {
   type Reporter,
 } from "./view.ts";
 
-/** The runbooks that take one pool apart. */
+/** The runbooks that separate one pool. */
 export interface Remediation {
-  /** Of this pool, newest first. */
+  /** Newest first. */
   readonly runbooks: readonly RunbookView[];
-  /** `runbook`: the one whose sides were compared, "" for those that the pool shows. Absent without a merge or configs. */
+  /**
+   * `runbook` is the id of the runbook whose sides were compared, or "" for the sides in the view. Absent if
+   * there is no merge or no config.
+   */
   readonly joinLines?: (JoinLines & { readonly runbook: string }) | undefined;
 }
 
@@ -35,7 +38,7 @@ export interface RunbookView {
   readonly id: string;
   /** `dc1 | dc2`. */
   readonly title: string;
-  /** Letter of the kind of mix, and what it is called. */
+  /** A `MergeKind`, and its title. */
   readonly kind: string;
   readonly kindTitle: string;
   readonly certainty: string;
@@ -43,12 +46,12 @@ export interface RunbookView {
   readonly isAttached: boolean;
   /** `Read through dc1 LAN (10.1.0.4:8301).`; "" if nothing was read. */
   readonly through: string;
-  /** Why the only thing to do now is to go back; "" if all is well. */
+  /** Why the only safe action now is to go back; "" if all is well. */
   readonly alarm: string;
   readonly steps: readonly StepView[];
   /** The open step; undefined once all are done. */
   readonly now: NowView | undefined;
-  /** undefined where the runbook cuts nothing. */
+  /** Undefined if the runbook isolates nothing. */
   readonly isolation: IsolationView | undefined;
   /** The last lines of the runbook's record, newest first. */
   readonly record: readonly { readonly atMs: number; readonly text: string }[];
@@ -80,7 +83,7 @@ export interface NowView {
   /** The progress of each side, in steps that count agents. */
   readonly sides: readonly SideProgress[];
   readonly missing: readonly string[];
-  /** That sentence of `missing` which only a person can confirm; "" if there is none. */
+  /** The sentence of `missing` that only a person can confirm; "" if there is none. */
   readonly confirm: string;
   /** The step is not done before this time, ms since 1970; 0 if it has no waiting time. */
   readonly untilMs: number;
@@ -152,10 +155,10 @@ export interface IsolationView {
   /** Why blocked pairs prove nothing; "" if they do. */
   readonly voidReason: string;
   readonly summary: string;
-  /** The holes in the cut, by name. */
+  /** The gaps in the isolation, by name. */
   readonly holes: readonly string[];
   readonly unproven: readonly string[];
-  /** The nine kinds of cut that look right but do not hold; empty before the first verification. */
+  /** The nine ways in which an isolation can look right but not hold; empty before the first verification. */
   readonly cuts: readonly CutView[];
 }
 
@@ -168,7 +171,7 @@ export interface CutView {
 /** More pairs than this are not sent to a page. */
 export const PAIRS_MAX = 2_000;
 
-// The lines of a workspace's configs that join one side of a merged pool to another: the question, and its answer.
+// The sides of a merged pool, for finding the lines in a workspace's configs that join them.
 
 export interface MergedPool {
   readonly kind: PoolKind;
@@ -192,16 +195,19 @@ export interface JoinLine {
 }
 
 export interface JoinLines<Line extends JoinLine = JoinLine> {
-  /** The first of `count`. */
+  /** The first few of `count` lines. */
   readonly lines: readonly Line[];
   readonly count: number;
-  /** Entries that may join the sides, for all that the files say: DNS names, auto-join, templates, agents without a side. */
+  /**
+   * Entries that may join the sides, but can't be resolved from the files: DNS names, auto-join, templates,
+   * and agents without a side.
+   */
   readonly uncheckedCount: number;
   /** Names of the sides of which the workspace has no config. */
   readonly unseenSides: readonly string[];
 }
 
-/** Undefined unless members of another pool are in this one. A member that may be of either side is in none. */
+/** Undefined unless members of another pool are in this one. Members whose side is unclear are left out. */
 export function mergedPool(view: PoolView): MergedPool | undefined {
   const edges = view.edges.filter(({ expected }) => !expected);
   const [first] = edges;
@@ -224,16 +230,14 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
   return { kind: view.info.kind, sides: [own, ...came] };
 }
 
-// Decides whether to offer firewall rules that cut two sides apart as the next step. Never offers them where a cut does
-// harm.
 
-/** Kinds of mix that a cut makes worse: servers in one Raft (R), and LAN and WAN of one datacenter in one pool (M). */
+/** The kinds of merge that firewall rules or a force-leave make worse. */
 const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
 
 /**
- * Only plain mixes (kind `pools`) are cut. If foreign servers are in the pool, Raft must have been read first, because a
- * merged Raft loses its quorum by a cut. A filtered list is not enough: it may hide members that keep the pools
- * together. Half-mixed pools, bridges and rings need no cut. Source: the first steps in `lanes/steps.ts`.
+ * Whether to offer firewall rules as the next step. They are offered only for the kind `pools`. If foreign
+ * servers are in the pool, Raft must have been read first, because isolating a merged Raft costs its quorum.
+ * A filtered list isn't enough, since it may hide members that keep the pools together.
  */
 export function isCutNext(view: PoolView, finding: FindingRow): boolean {
   if (finding.kind !== "pools" || finding.certainty === "possible") return false;
@@ -249,8 +253,8 @@ export function isPartialView({ reporters }: PoolView): boolean {
 }
 
 /**
- * What an agent's list says of a row of the view; undefined if it does not name it. Who is missing from a list that ACLs cut
- * down is unknown, unless the view has shown it as failed or left before.
+ * The state that a reporter gives a member; undefined if it doesn't list it. A member that is missing from a
+ * list filtered by ACLs is `unknown`, unless the view already has it as failed or left.
  */
 export function saidOf(
   { columns }: Pick<PoolView, "columns">,

@@ -1,4 +1,7 @@
-/** The rings of Loki, Tempo and Mimir and the pool of Alertmanager: what keys and names show of a member. */
+/**
+ * The rings of Loki, Tempo and Mimir, and the pool of Alertmanager: what keys and names reveal about a
+ * member.
+ */
 import type { MemberId, PoolView } from "./view.ts";
 
 /** Programs that keep their rings in memberlist pools, as they are written in members' names. */
@@ -6,12 +9,12 @@ export const RING_SYSTEMS: readonly string[] = ["loki", "tempo", "mimir", "corte
 export const ALERTMANAGER = "alertmanager";
 
 interface Ring {
-  /** How its key ends; users choose the prefix. The first ring that fits counts. */
+  /** The end of its key; users choose the prefix. The first ring that matches counts. */
   readonly key: string;
   readonly role: string;
   /** The only product that has this key. */
   readonly system?: string;
-  /** Where the products show it. */
+  /** The HTTP pages on which the products show it. */
   readonly pages: readonly string[];
 }
 
@@ -64,7 +67,7 @@ export function ringRoles(bits: number): string {
 export function systemOfRings(bits: number, name = ""): string {
   const [system = "", ...others] = new Set(ringsIn(bits).flatMap((ring) => ring.system ?? []));
   if (others.length > 0) return "";
-  // These two have the keys of Mimir.
+  // Cortex and Pyroscope use the same keys as Mimir.
   const named = systemOfName(name);
   return system === "mimir" && (named === "cortex" || named === "pyroscope") ? named : system;
 }
@@ -86,12 +89,18 @@ export function isAlertmanager(members: readonly { readonly system?: string }[])
   return members.some(({ system }) => system === ALERTMANAGER);
 }
 
-/** Whether it is a pool of Loki, Tempo, Mimir or Alertmanager, which labels separate and which have no force-leave. */
+/**
+ * Whether it is a pool of Loki, Tempo, Mimir or Alertmanager. These are separated by labels and have no
+ * force-leave.
+ */
 export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">): boolean {
   return info.kind === "ring" || columns.rings.some((bits) => bits !== 0);
 }
 
-/** A member's name without the suffix that it draws at each start. By default, that is its id in the rings. */
+/**
+ * A member's name without the random suffix that it gets at each start. By default, this is its id in the
+ * rings.
+ */
 export function hostOf(name: string): string {
   return name.replace(/-[0-9a-f]{8}$/, "");
 }

@@ -1,4 +1,4 @@
-/** A member's role, read from its tags, from Raft, or from the rings that it is in; and what is odd about it. */
+/** A member's role, from its tags, Raft or its rings, and the reasons why a member needs attention. */
 import { ringRoles } from "./ring.ts";
 import { addressOf, stateOf, tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
 
@@ -39,8 +39,6 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
 
-// What is odd about a member at first sight: it belongs to another datacenter, a finding names it, it is in trouble, or the
-// asked members disagree about it.
 
 /** Cached by the list of edges, which is a new object whenever it changes. */
 const crossing = new WeakMap<PoolView["edges"], ReadonlySet<MemberId>>();
@@ -66,7 +64,7 @@ export function isFound({ findings }: PoolView, id: MemberId): boolean {
   return members.has(id);
 }
 
-/** 0 for the member that needs attention first, `TROUBLE_NONE` for one that needs none. */
+/** A sort rank: 0 for members that need attention first, `TROUBLE_NONE` for those that need none. */
 export function troubleOf(view: PoolView, id: MemberId): number {
   const state = stateOf(view.columns.state[id]);
   if (state !== "reaped" && (isForeign(view, id) || isFound(view, id))) return 0;
@@ -84,9 +82,9 @@ export function foreignDatacenters({ edges }: PoolView): ReadonlySet<string> {
 }
 
 /**
- * Whether the asked members disagree about a member: one says alive, another suspect, gone, or does not know it.
- * Ignores members that no longer answer, since a dead member's last answer calls itself alive. Where the member is
- * missing, ignores filtered lists and answers from before we first saw it.
+ * Whether the reporters disagree on whether a member is alive, suspect or gone. Reporters that no longer
+ * answer are ignored, since a dead member's last answer calls itself alive. A missing entry is ignored in
+ * filtered lists and in answers from before the member was first seen.
  */
 export function isDisputed({ reporters, columns }: PoolView, id: MemberId): boolean {
   let first: number | undefined;

@@ -1,6 +1,6 @@
 /**
- * How long probes and suspicions take in a pool, by memberlist's defaults for LAN or WAN. This tells how long an open
- * suspicion may last. Agents may be configured otherwise, so these are estimates, not promises.
+ * How long probes and suspicions take in a pool, by memberlist's LAN or WAN defaults. These are estimates,
+ * because agents may be configured differently.
  */
 import type { PoolInfo } from "./view.ts";
 

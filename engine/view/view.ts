@@ -1,7 +1,7 @@
 /**
- * A pool as the asked members see it, in columns: one row per member, ids that never change their meaning while the
- * source is attached, each string stored once. Structured-clone safe, so worker, extension and webview hold the same
- * data. Rows are never removed: a member that is gone for good has state `reaped`.
+ * A pool as its members report it, stored in columns with one row per member. Member ids are stable while the
+ * source is attached, and each string is stored once. Structured-clone safe, so that worker, extension and
+ * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
  */
 import type { Message } from "../base/message.ts";
 import type { MemberColumns } from "./columns.ts";
@@ -45,7 +45,7 @@ export interface PoolInfo {
   readonly encrypted: boolean | undefined;
 }
 
-/** One member that was asked, and what it said: a pool has no global view, only those of its members. */
+/** A member that was asked, and its last answer. A pool has no global state, only its members' own views. */
 export interface Reporter {
   /** Member asked, when its name is known. */
   readonly member: MemberId | undefined;
@@ -53,7 +53,7 @@ export interface Reporter {
   readonly address: string;
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
-  /** Why the last question had no answer; undefined while answers come. */
+  /** Why the last request failed; undefined while it answers. */
   readonly problem: PoolProblem | undefined;
   /** What it said about each member (state codes, 0 = not mentioned). May be shorter than the table. */
   readonly states: Uint8Array;
@@ -80,13 +80,13 @@ export interface StrayInstance {
   readonly key: string;
   readonly id: string;
   readonly ip: string;
-  /** Its heartbeat has stopped, and it didn't announce that it leaves. */
+  /** Its heartbeat has stopped, although it didn't announce that it is leaving. */
   readonly isUnhealthy: boolean;
 }
 
 /** Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers". */
 export interface ReportedRaft {
-  /** Address that was asked, as in `Vantage.address`. */
+  /** The address that was asked, as in `Reporter.address`. */
   readonly reporter: string;
   /** ms since 1970. */
   readonly readAtMs: number;
@@ -117,7 +117,7 @@ export interface Coordinate {
 export interface Accusation {
   readonly accused: MemberId;
   readonly accuser: MemberId;
-  /** ms since 1970 when we first heard it. */
+  /** When the accusation was first received, ms since 1970. */
   readonly sinceMs: number;
   readonly incarnation: number;
 }
@@ -126,7 +126,7 @@ export interface Accusation {
 export interface EdgeRow {
   readonly id: string;
   readonly poolType: PoolType;
-  /** Datacenter names of both ends: one and the same where two pools of one name have met. */
+  /** The datacenters at both ends. They are equal if two pools of the same name have merged. */
   readonly from: string;
   readonly to: string;
   /** Members of `to` that are in the pool of `from`. */
@@ -138,7 +138,7 @@ export interface EdgeRow {
   readonly expected: boolean;
 }
 
-/** A problem that keeps us from seeing a pool, in words for people. */
+/** A problem that prevents observing a pool, with texts for the user. */
 export interface PoolProblem {
   readonly kind:
     | "unresolved"
@@ -182,7 +182,7 @@ export function isMerge<Found extends { readonly kind: string }>(
   return MERGE_KINDS.some((kind) => kind === finding.kind);
 }
 
-/** A finding about the pool, and how certain it is. Made by `lanes/` and `observer/`. */
+/** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */
 export interface FindingRow {
   readonly id: string;
   /** A `MergeKind` or another finding's id. */
@@ -256,7 +256,7 @@ export const NO_TRAFFIC: OwnTraffic = {
 export interface MemberRow {
   readonly id: MemberId;
   readonly name: string;
-  /** `ip:port`; "" for a member that only Serf still remembers, by name, and push/pull has forgotten. */
+  /** `ip:port`; "" for a member that Serf still remembers by name but memberlist has dropped. */
   readonly address: string;
   readonly ip: string;
   readonly port: number;
@@ -271,7 +271,9 @@ export interface MemberRow {
   readonly lastSeenMs: number;
 }
 
-/** `ip:port`, "" where none is known. Not by `base/address.ts`: its library is no part of the dashboard. */
+/**
+ * `ip:port`, or "" if unknown. It avoids `base/address.ts`, whose library isn't bundled with the dashboard.
+ */
 export function addressOf({ columns, strings }: PoolView, id: MemberId): string {
   const ip = strings[columns.ip[id] ?? 0] ?? "";
   const port = columns.port[id] ?? 0;

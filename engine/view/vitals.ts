@@ -1,6 +1,6 @@
 /**
- * How well gossip itself works, as the source counted it since it began to watch. Values that a source cannot know are
- * absent, never 0. Counts only grow, so two samples tell what happened between them.
+ * Counters of gossip traffic since observing began. Values that a source can't know are absent, never 0.
+ * Counts only grow, so the difference of two samples shows what happened between them.
  */
 
 /** memberlist's kinds of messages, as they are called here. */
@@ -39,7 +39,7 @@ export interface Vitals {
   readonly bytes?: ByteCounts;
   /** Number of answered pings in each round-trip bucket (`rttBucket`); may be shorter than `RTT_BUCKETS`. */
   readonly rtts: readonly number[];
-  /** Absent for a guest and for an API: members do not tell others their score. */
+  /** Absent for a guest and for an API, because members don't publish their score. */
   readonly health?: HealthScores;
 }
 
@@ -144,7 +144,7 @@ export function addVitals(
   return [...samples, sample].slice(-SAMPLES_MAX);
 }
 
-// The gossip metrics of one agent, as its API reports them.
+// One gossip metric of an agent, as its API reports it.
 
 export interface AgentMetric {
   /** As the libraries name it, such as `memberlist.msg.suspect`. */

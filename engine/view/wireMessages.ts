@@ -1,12 +1,15 @@
 /**
- * The messages between members, as they went over the network. They are kept only for a reader that asks for them, and
- * only while it keeps asking.
+ * The messages between members, as they went over the network. They are captured only while a reader keeps
+ * asking for them.
  */
 import type { JsonObject } from "../base/json.ts";
 
 export type { Json, JsonObject } from "../base/json.ts";
 
-/** One datagram, or everything that one side sent over a stream. Its texts are foreign; long ones are cut. */
+/**
+ * One datagram, or everything that one side sent over a stream. Its texts are untrusted; long ones are
+ * truncated.
+ */
 export interface WireMessage {
   /** The number of this message, from 1. */
   readonly number: number;
@@ -37,7 +40,7 @@ export interface WireWish {
 export type WireAnswer =
   | {
       readonly kind: "told";
-      /** The number to give as `after` in the next wish. */
+      /** The number to pass as `after` in the next request. */
       readonly latest: number;
       /** How many more messages there were, which were not decoded. */
       readonly leftOut: number;

@@ -1,4 +1,4 @@
-/** Writes counts, durations, times and sizes as short text, the same on every surface. */
+/** Formats counts, durations, times and sizes, the same on every surface. */
 import { msg } from "../base/message.ts";
 
 export { jsonText } from "../base/json.ts";

@@ -1,4 +1,4 @@
-/** Host names and their addresses, and this machine's own address and ports. */
+/** Resolves host names, and finds this machine's own address and a free port. */
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { createServer } from "node:net";
@@ -12,8 +12,8 @@ async function systemLookup(host: string): Promise<readonly string[]> {
 }
 
 /**
- * Resolves a host name to all of its addresses, IPv4 first. Source: serf and consul resolve seeds the same way.
- * The addresses of a name or an IP literal, at least one.
+ * All addresses of a host name or IP literal, IPv4 first; at least one. Serf and Consul resolve seeds in the
+ * same way.
  */
 export async function resolveHost(
   host: string,
@@ -30,24 +30,27 @@ export async function resolveHost(
   return ordered.length > 0 ? ok([...new Set(ordered)]) : fail(unresolved(host));
 }
 
-/** After this many unanswered questions in a row the name is looked up again. */
+/** After this many unanswered requests in a row, the name is resolved again. */
 const FAILURES_MAX = 3;
 
-/** Follows the host name that the user gave for a pool: after a machine was replaced, the name leads to a new address. */
+/**
+ * Re-resolves the host name that the user gave for a pool, which gets a new address when a machine is
+ * replaced.
+ */
 export class SeedName {
   private failures = 0;
 
   constructor(
     private readonly name: string,
-    /** The address that the name led to last. */
+    /** The name's current address. */
     private seed: Address,
     private readonly onMoved: (seed: Address) => void,
     private readonly resolve = resolveHost,
   ) {}
 
   /**
-   * Notes whether the member at `address` (`ip:port`) answered. After too many failures it looks for a new address; at
-   * once if something else is there now, because that is not asked again.
+   * Records whether the member at `address` (`ip:port`) answered. Resolves the name again after too many
+   * failures, or at once after a problem that stops all further requests to that address.
    */
   async asked(address: string, problem: PoolProblem | undefined): Promise<void> {
     if (address !== formatAddress(this.seed)) return;
@@ -57,7 +60,7 @@ export class SeedName {
     this.failures = 0;
     const answer = await this.resolve(this.name);
     const ips = answer.ok ? answer.value : [];
-    // The one after the current address, so that each gets its turn.
+    // Take the address after the current one, so that each gets its turn.
     const ip = ips[(ips.indexOf(this.seed.ip) + 1) % ips.length];
     if (ip === undefined || ip === this.seed.ip) return;
     this.seed = { ip, port: this.seed.port };
@@ -65,7 +68,6 @@ export class SeedName {
   }
 }
 
-// Finds our own address on the way to another machine, and a free port.
 
 /** The address of this machine that packets to `peer` leave from. Nothing is sent to find out. */
 export async function addressTowards({ ip, port }: Address): Promise<string> {

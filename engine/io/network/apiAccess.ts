@@ -1,6 +1,7 @@
 /**
- * How to reach an agent's API, from flags and from the environment variables that the agents' own command lines read.
- * The variables count only after `--http` or `--rpc`; any other flag takes precedence over its variable.
+ * Works out how to reach an agent's API, from flags and from the environment variables of the agents' own
+ * command lines. The variables count only with `--http` or `--rpc`, and a flag takes precedence over its
+ * variable.
  */
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
@@ -35,10 +36,10 @@ export interface ApiPlace {
 
 const WHICH_ADDRESS =
   'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
-/** Both products take an address of the environment that has no port as any browser does. */
+/** Both products use the web's default ports for an address in the environment that has none. */
 const WEB_PORTS = { http: 80, https: 443 };
 
-/** Reads the files that flags and variables name. Undefined if no API is asked for. */
+/** The API to ask, with the files that flags and variables name; undefined without `--http` and `--rpc`. */
 export async function apiPlace(
   flags: ApiFlags,
   environment: Environment,
@@ -81,7 +82,7 @@ async function consulPlace(
   if (!tls.ok) return tls;
   const login = await loginOf(flags, environment, given === true ? (owner ?? "consul") : owner);
   if (!login.ok) return login;
-  // A login in an address is for that address only. Source: nomad api.go, toHTTP, where it goes before the variable.
+  // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
   const partition = environment["CONSUL_PARTITION"] ?? "";
@@ -107,7 +108,7 @@ interface HttpPlace {
   readonly owner: Product | undefined;
 }
 
-/** An address means what it means to the product whose variable names it, which is shown by the same text or place. */
+/** Parses an address by the rules of the product whose variable has the same text or origin. */
 function httpPlace(text: string, environment: Environment): Result<HttpPlace, string> {
   const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
   const isSsl = /^(1|t|true)$/i.test(ssl);
@@ -123,7 +124,7 @@ function httpPlace(text: string, environment: Environment): Result<HttpPlace, st
   const usual = text === consul || text === nomad ? WEB_PORTS : undefined;
   const asWritten = parseApiUrl(text, false, usual);
   const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD_PORTS.http && /^http:/i.test(text);
-  // A port speaks either with TLS or without.
+  // A port that a variable names with https:// can't also speak plain HTTP.
   const isNamedWithTls = [consul, nomad].some((named) => {
     const other = /^https:/i.test(named) ? parseApiUrl(named, true, WEB_PORTS) : undefined;
     return (
@@ -147,7 +148,10 @@ function ownerOf(isConsul: boolean, isNomad: boolean): Product | undefined {
   return isConsul === isNomad ? undefined : isConsul ? "consul" : "nomad";
 }
 
-/** A token file is for whoever answers. What the environment has is for one product, so `owner` must be known, or be asked. */
+/**
+ * The credentials to send. A token file is for any product. Credentials in the environment are for one
+ * product, so without an `owner`, both sets are returned until the product is detected.
+ */
 async function loginOf(
   { tokenFile }: ApiFlags,
   environment: Environment,
@@ -226,7 +230,7 @@ async function tlsIdentity(
   return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${product}_CAPATH: ${ca.error}`);
 }
 
-/** All certificates of a folder, which counts where no file is named. Source: go-rootcerts, LoadCACerts. */
+/** All certificates in a folder, which is used if no CA file is named. Source: go-rootcerts, LoadCACerts. */
 async function certificatesIn(folder: string): Promise<Result<string, string>> {
   try {
     const files = (await readdir(folder)).map((name) => path.join(folder, name));

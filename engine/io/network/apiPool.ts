@@ -1,4 +1,4 @@
-/** A pool as one agent's API reports it. The agent is asked at an interval; an `Observer` folds its answers into a view. */
+/** A pool that is observed through one agent's API. It polls the agent, and an `Observer` builds the view. */
 import { fail, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
@@ -17,25 +17,25 @@ export interface ApiAgent {
   /** The agent's address, as users see it. */
   readonly reporter: string;
   readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
-  /** One round of questions. Never rejects. */
+  /** One round of requests. Never rejects. */
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */
   metrics?(now: Instant): Promise<Result<AgentMetrics, PoolProblem>>;
   keyring?(): Promise<KeyringAnswer>;
-  /** Whether the agent is a server that has ever been led; undefined if it does not say. Never rejects. */
+  /** Whether the agent is a server that has ever had a leader; undefined if it doesn't say. Never rejects. */
   hasRaftData?(): Promise<boolean | undefined>;
-  /** Closes connections; a read under way fails. */
+  /** Closes connections; a read in progress fails. */
   end(): void;
 }
 
 export interface ApiPoolOptions {
   readonly info: PoolInfo;
-  /** Between two rounds of questions, ms. */
+  /** Between two rounds of requests, ms. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
 }
 
-/** Least time between two rounds, and most time while the agent does not answer, ms. */
+/** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
 
@@ -129,14 +129,18 @@ function brokenAgent(cause: unknown): Result<never, PoolProblem> {
   return fail({ kind: "internal", message, advice: t`Report this; the log has the details.` });
 }
 
-// Questions that an agent refused. Each refusal leaves an error in the agent's log, so they are not repeated soon.
+// A refused request isn't repeated for this long, ms, because each refusal leaves an error in the agent's
+// log.
 
 const AGAIN_MS = 60_000;
 
 export class FailedQuestions {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
 
-  /** Asks, unless `what` failed within the last minute: then the answer is the same problem. */
+  /**
+   * Sends the request, unless `what` has failed within the last minute. In that case it returns the same
+   * problem.
+   */
   async ask<T>(
     what: string,
     now: Instant,

@@ -42,7 +42,7 @@ export function attachPool(
   return request.api === undefined ? attachGuest(request, trace) : attachApi(request, request.api);
 }
 
-/** Attaches as a guest; `trace` gets a line for everything that goes over its sockets. */
+/** Attaches as a guest; `trace` gets a line for each packet and stream. */
 export function attachGuest(
   request: AttachRequest,
   trace?: (line: string) => void,
@@ -70,7 +70,8 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
       const http = open();
       const consul = await answered(asked(request, new ConsulAgent(http, request.poolType)));
       if (!http.isNomad) return consul;
-      // Nobody had to say whose API this is, and the view names the product's commands and times.
+      // The agent turned out to be Nomad. Attach again as that, so that the view has Nomad's commands and
+      // timings.
       return answered(asked({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())));
     }
     case "serfRpc":
@@ -82,7 +83,10 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
   }
 }
 
-/** Consul never gets what is meant for Nomad, nor the other way round. Where nothing tells them apart, the port decides. */
+/**
+ * Detects the product first, so that Consul never gets Nomad's credentials or the reverse. If that fails, the
+ * port decides.
+ */
 async function loginFor(
   api: Extract<ApiAccess, { kind: "consulHttp" }>,
 ): Promise<Result<HttpLogin, PoolProblem>> {
@@ -145,7 +149,7 @@ function guestOf(request: AttachRequest, ip: string, trace?: (line: string) => v
     info: poolInfo(request, keyring !== undefined),
     seed: { ip, port: request.seed.port },
     seedName: request.seed.host,
-    // A member may have the key and still answer in clear, while its pool is on the way to encryption.
+    // While a pool is moving to encryption, a member may have the key and still answer in plain text.
     security: { label, ...(keyring === undefined ? {} : { keyring, verifyIncoming: false }) },
     confirmed: parseCidrs(request.confirmedCidrs).cidrs,
     intervalMs: request.intervalMs,
@@ -179,9 +183,8 @@ function notBound(error: unknown): PoolProblem {
   return { kind: "refused", message, advice: t`Bind to an address of this machine, or to none.` };
 }
 
-// Waits for watched pools to show something.
 
-/** Resolves when `isSeen` returns true (asked after each change), or after `longestMs`. */
+/** Resolves when `isSeen` returns true (checked after each change), or after `longestMs`. */
 export function untilSeen(
   pools: readonly PoolSource[],
   isSeen: () => boolean,
@@ -199,7 +202,7 @@ export function untilSeen(
   });
 }
 
-// What the first answer of a pool tells, before anything is watched.
+// Summarizes the first answer of a pool, before observing begins.
 
 export function preflightReport(view: PoolView): PreflightReport {
   const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
@@ -236,12 +239,11 @@ function kindOf(members: readonly MemberRow[]): PoolKind {
   return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
 }
 
-// Joins a pool as a member, but only after a guest has looked at it and nothing speaks against joining.
 
 /** The name and address under which we would join. */
 export interface MemberAccess {
   readonly name: string;
-  /** An address of this machine; by default the one that faces the seed. */
+  /** An address of this machine; by default the one on the route to the seed. */
   readonly ip?: string;
   /** By default any free port. */
   readonly port?: number;
@@ -255,7 +257,10 @@ export interface MemberPlan {
   readonly consequences: string;
 }
 
-/** Looks at the pool as a guest and detaches again. Returns what joining means, or why it must not be done. */
+/**
+ * Reads the pool as a guest and detaches again. Returns the consequences of joining, or why it must not be
+ * done.
+ */
 export async function planMember(
   request: AttachRequest,
   access: MemberAccess,

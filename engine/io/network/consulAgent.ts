@@ -1,4 +1,6 @@
-/** One round of questions to a Consul agent: its member list, whether that list is complete, and Raft's peers. */
+/**
+ * One round of requests to a Consul agent: its member list, whether that list is complete, and Raft's peers.
+ */
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { ConsulSelf } from "../../protocol/products/agentJson.ts";
@@ -50,7 +52,7 @@ export class ConsulAgent implements ApiAgent {
     const self = await this.failed.ask("self", now, () => this.http.self());
     const counted = this.counted(self);
     if (counted !== undefined && list.value.members.length < counted) {
-      // A member may have joined between the two questions; then a second list includes it.
+      // A member may have joined between the two requests, in which case a second list includes it.
       list = await this.list();
       if (!list.ok) return list;
     }
@@ -128,7 +130,7 @@ export class ConsulAgent implements ApiAgent {
     return self.ok && this.partition(self) === "" ? this.stats(self.value)?.members : undefined;
   }
 
-  /** The admin partition that the list is limited to, "" for none: the WAN pool has servers only. */
+  /** The admin partition that the list is limited to; "" if there is none, as in a WAN pool. */
   private partition(self: Result<ConsulSelf, PoolProblem>): string {
     if (this.poolType === "wan") return "";
     const named = this.http.partition ?? (self.ok ? self.value.partition : "");

@@ -42,14 +42,14 @@ export interface ConsulMemberList {
   readonly isFiltered: boolean | undefined;
 }
 
-/** For questions that must not delay the member list: without a leader Consul takes 7 s to answer them. */
+/** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
 const ASIDE_TIMEOUT_MS = 2_500;
 /** A query to all members waits for those that don't answer. */
 const KEYRING_TIMEOUT_MS = 60_000;
 
 export interface MoreAccess {
   readonly basicAuth?: Secret | undefined;
-  /** Whose token it is; undefined if it is for whoever answers. */
+  /** The product that the token is for; undefined if it is for any. */
   readonly tokenOf?: HttpLogin["product"] | undefined;
   /** The admin partition to ask for; undefined for the agent's own. */
   readonly partition?: string | undefined;
@@ -86,8 +86,9 @@ export class ConsulHttp {
   }
 
   /**
-   * Whose API this is; undefined if nothing tells. Consul gives anybody a list, if an empty one. Nomad may refuse its list,
-   * but never its regions. A problem means that it can't be asked now.
+   * Detects whose API this is; undefined if that is unclear. Consul gives anybody a member list, possibly an
+   * empty one. Nomad may refuse its list, but never its regions. An error means that the API can't be asked
+   * now.
    */
   async product(): Promise<Result<"consul" | "nomad" | undefined, PoolProblem>> {
     const list = await this.members(false);
@@ -128,7 +129,7 @@ export class ConsulHttp {
     return this.read("/v1/agent/self", readSelf);
   }
 
-  /** Raft's peers, as the asked server knows them. A client forwards the question to a server. */
+  /** Raft's peers, as the asked server knows them. A client forwards the request to a server. */
   raft(): Promise<Result<readonly ConsulRaftPeer[], PoolProblem>> {
     return this.read("/v1/operator/raft/configuration?stale", readRaft, ASIDE_TIMEOUT_MS);
   }
@@ -141,7 +142,9 @@ export class ConsulHttp {
     return this.read("/v1/status/leader", readLeader, ASIDE_TIMEOUT_MS);
   }
 
-  /** Says that Raft's peers are not known because of `problem`, and who leads, which any token may read. */
+  /**
+   * Turns a failure to read Raft's peers into a problem that also names the leader, which any token may read.
+   */
   async raftProblem({ kind, message, advice }: PoolProblem, isNomad = false): Promise<PoolProblem> {
     const leader = await this.leader();
     const isRefused = kind === "forbidden";
@@ -200,7 +203,7 @@ export class ConsulHttp {
     return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
   }
 
-  /** A token that is for whoever answers goes under both products' names. */
+  /** A token for any product is sent in the headers of both. */
   private loginHeaders(): Record<string, string> {
     const { basicAuth, tokenOf } = this.more;
     const token = this.token === undefined ? undefined : headerText(this.token);

@@ -1,6 +1,7 @@
 /**
- * Runs a machine on real sockets and one timer, without knowing its protocol. A machine has one UDP socket per address
- * family. One that listens also has a TCP server at the same address and port. Errors of streams become inputs.
+ * Runs a machine on real sockets and one timer, without knowing its protocol. A machine has one UDP socket
+ * per address family, and if it listens, a TCP server at the same address and port. Stream errors become
+ * inputs.
  */
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
 import { createConnection, createServer, isIP, type Server, type Socket as Stream } from "node:net";
@@ -11,7 +12,10 @@ import type { Instant } from "../../base/time.ts";
 import { noTraffic } from "../../protocol/wire/tally.ts";
 import { now } from "../clock.ts";
 
-/** Streams that others may have open to us at the same time; further ones are closed. Twice memberlist's push/pulls. */
+/**
+ * The most incoming streams at a time; further ones are closed. This is twice memberlist's limit for
+ * push/pulls.
+ */
 const ACCEPTED_MAX = 256;
 /** After the machine closes a stream, its peer has this long to read the rest, ms. Memberlist's TCP timeout on a WAN. */
 const LINGER_MS = 30_000;
@@ -100,7 +104,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
     if (this.isClosed || !isReachable(ip, port)) return;
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
-    // No callback: a lost packet needs no report, and Node skips the work.
+    // No callback: a lost packet needs no report, and without one Node does less work.
     this.socketTo(ip)?.send(bytes, port, ip);
   }
 
@@ -173,7 +177,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
     });
   }
 
-  /** Somebody opened a stream to us. */
+  /** Handles an incoming stream. */
   private accepted(stream: Stream): void {
     const ip = parseIp(stream.remoteAddress ?? "");
     if (!ip.ok || this.isClosed || this.acceptedCount >= ACCEPTED_MAX) {
@@ -206,7 +210,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
   private handlePacket(bytes: Uint8Array, { address, family, port }: RemoteInfo): void {
     this.traffic.packetsIn += 1;
     this.traffic.bytesIn += bytes.length;
-    // Node spells IPv4 addresses canonically, and parsing each of them took a twelfth of a member's time.
+    // Node's IPv4 addresses are canonical already, and parsing them took a twelfth of a member's CPU time.
     const ip = family === "IPv4" ? ok(address) : parseIp(address);
     if (ip.ok) this.step({ kind: "datagram", from: { ip: ip.value, port }, bytes });
   }
@@ -226,7 +230,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.sleep();
   }
 
-  /** Sets the timer only if the deadline is earlier than before: a later one is looked up when the timer fires. */
+  /** Resets the timer only for an earlier deadline. A later one is picked up when the timer fires. */
   private sleep(): void {
     const { deadline } = this.machine;
     if (this.isClosed || deadline >= this.alarmAt) return;
@@ -256,7 +260,10 @@ function noLookup(
   callback(null, ip, ip.includes(":") ? 6 : 4);
 }
 
-/** Addresses come from the network and may be wrong: Node throws at port 0, and takes an empty host for this machine. */
+/**
+ * Addresses come from the network and may be invalid: Node throws for port 0, and treats an empty host as
+ * this machine.
+ */
 function isReachable(ip: string, port: number): boolean {
   return port >= 1 && port <= 65_535 && isIP(ip) !== 0;
 }

@@ -1,4 +1,7 @@
-/** A live pool watched as a guest: a `Guest` machine runs on sockets, and an `Observer` folds its events into a view. */
+/**
+ * A live pool that is observed as a guest: a `Guest` machine runs on sockets, and an `Observer` builds the
+ * view.
+ */
 import { parseCidr, type Address, type Cidr } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
@@ -27,7 +30,7 @@ export interface GuestPoolOptions {
   readonly security: PacketSecurity;
   /** Ranges that the user confirmed. */
   readonly confirmed: readonly Cidr[];
-  /** Least time between two push/pulls, ms. */
+  /** The minimum time between two push/pulls, ms. */
   readonly intervalMs: number;
   /** The address of this machine that we send from; if absent, the system chooses. */
   readonly bindIp?: string;
@@ -36,7 +39,10 @@ export interface GuestPoolOptions {
   readonly trace?: (line: string) => void;
 }
 
-/** Timeouts of members, and some extra time for pings. Source: memberlist config.go, ProbeTimeout and TCPTimeout. */
+/**
+ * The members' own timeouts, plus a margin for pings. Source: memberlist config.go, ProbeTimeout and
+ * TCPTimeout.
+ */
 const TIMEOUTS = {
   lan: { pingTimeoutMs: 800, streamTimeoutMs: 10_000 },
   wan: { pingTimeoutMs: 4_000, streamTimeoutMs: 30_000 },
@@ -53,7 +59,7 @@ export class GuestPool extends FedPool implements PoolSource {
   private readonly seedName: SeedName | undefined;
   private readonly probes = new Map<number, (answer: ProbeAnswer) => void>();
   private nextProbeId = 1;
-  /** What the last answer carried for the program above memberlist, as it came. */
+  /** The raw user state of the last answer, which belongs to the program above memberlist. */
   userState: Uint8Array = EMPTY_BYTES;
   /** Called for every answer and every failure. The command line and the preflight wait for the first call. */
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
@@ -159,7 +165,7 @@ export class GuestPool extends FedPool implements PoolSource {
   }
 }
 
-/** Parses the ranges that the user confirmed; `errors` tells which texts are no ranges. */
+/** Parses the ranges that the user confirmed; `errors` describes the invalid ones. */
 export function parseCidrs(texts: readonly string[]): { cidrs: Cidr[]; errors: string[] } {
   const cidrs: Cidr[] = [];
   const errors: string[] = [];

@@ -82,8 +82,8 @@ export class HttpClient {
       );
       request.on("error", (error: NodeJS.ErrnoException) => {
         const hostFailure = hostError(error, this.isTls);
-        // The agent may have closed a reused connection long ago, for example while we slept: ask again.
-        // If we ended the request ourselves, Node reports the same error, and nobody waits for an answer.
+        // Retry if the agent had closed a reused connection, for example while we slept. Node reports the
+        // same error if we ended the request ourselves, and then nobody is waiting for an answer.
         const isOurs = isOver || this.hasEnded;
         const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
         if (!isStale) return end(fail(hostFailure));
@@ -175,7 +175,7 @@ const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
   ERR_TLS_CERT_ALTNAME_INVALID: "wrongName",
 };
 
-/** What a server says of a client's certificate, or of none. Source: RFC 8446, section 6.2. */
+/** The TLS alerts for a missing or rejected client certificate. Source: RFC 8446, section 6.2. */
 const REFUSED_CERTIFICATE =
   /alert ((?:no|bad|unsupported) certificate|certificate (?:required|expired|revoked|unknown)|unknown ca|access denied|handshake failure)/i;
 

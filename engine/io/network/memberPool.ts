@@ -1,6 +1,6 @@
 /**
- * A live pool watched from inside, by a member with an observer's tags. We read this member's table just as a guest reads
- * a table in an answer. If another pool mixes in, the member stops exchanging state and leaves.
+ * A live pool that is observed from inside, by a member with an observer's tags. Its own table is read like
+ * an answer to a guest. If another pool merges with this one, the member stops exchanging state and leaves.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
@@ -38,7 +38,7 @@ export interface MemberPoolOptions {
   readonly label: string;
   /** Address ranges of this pool's members; if empty, any address is accepted. */
   readonly ranges: readonly Cidr[];
-  /** What a guest saw before we join. It tells who belongs to the pool. */
+  /** What a guest saw before joining, which defines who belongs to the pool. */
   readonly seen: PoolView;
   readonly membersMax?: number | undefined;
 }
@@ -198,7 +198,7 @@ export class MemberPool extends FedPool implements PoolSource {
     this.feed.notify();
   }
 
-  /** Another member has our name, and the pool's vote gave the name to it. Our node has already gone silent. */
+  /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
   private loseName(): void {
     this.hasWithdrawn = true;
     const message = msg`Another member has the name ${this.options.wish.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
@@ -209,7 +209,10 @@ export class MemberPool extends FedPool implements PoolSource {
     this.feed.notify();
   }
 
-  /** Strangers are joining, perhaps a whole other pool: we stop exchanging state, pass nothing on, and leave. */
+  /**
+   * Unknown members are joining, perhaps a whole pool. Stop exchanging state and forwarding gossip, and
+   * leave.
+   */
   private withdraw(reason: string): void {
     if (this.hasWithdrawn) return;
     this.hasWithdrawn = true;
@@ -259,7 +262,6 @@ function notJoined(seed: Address, reason: Message): PoolProblem {
   return { kind: "refused", message, advice: msg`Observe it as a guest to see who is in it.` };
 }
 
-// A member of a live Serf or Consul pool: a `SerfNode` on sockets.
 
 export type JoinOutcome = Extract<SerfEvent, { kind: "joinFinished" }>;
 

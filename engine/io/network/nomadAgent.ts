@@ -1,4 +1,6 @@
-/** One round of questions to a Nomad server: the servers of all regions, and Raft's peers of its own region. */
+/**
+ * One round of requests to a Nomad server: the servers of all regions, and Raft's peers in its own region.
+ */
 import { ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { NomadMembers } from "../../protocol/products/agentJson.ts";

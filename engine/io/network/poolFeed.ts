@@ -1,4 +1,7 @@
-/** Serves the readers of a pool from its ledger: a snapshot, then deltas, and one call when there is news. */
+/**
+ * Serves a pool's readers from its `ViewBuilder`: a snapshot, then deltas, and a notification when there are
+ * changes.
+ */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import type { ViewBuilder } from "../../observe/client/viewBuilder.ts";
 import type { SerfNode } from "../../protocol/serf/node.ts";
@@ -11,7 +14,7 @@ import { encodePushPull } from "../../protocol/wire/pushPull.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { now, wallMs } from "../clock.ts";
 
-/** Least time between two updates of the vitals, ms. */
+/** The minimum time between two updates of the vitals, ms. */
 const VITALS_MS = 1_000;
 
 export class PoolFeed {
@@ -54,11 +57,11 @@ export class PoolFeed {
 
   onChange(listener: () => void): void {
     this.listener = listener;
-    // News from before this listener is reported with the next change.
+    // Changes from before this listener are reported with the next one.
     this.isNotified = false;
   }
 
-  /** Calls the listener if there is news, but only once until the news is taken. */
+  /** Calls the listener if there are changes, but only once until they are taken. */
   notify(): void {
     if (this.isNotified || !(this.ledger.hasNews || this.ledger.hasEvents)) return;
     this.isNotified = true;
@@ -94,7 +97,7 @@ export interface OwnTable {
   readonly serf: SerfState;
 }
 
-/** What `node` believes now; undefined if the table cannot be encoded. */
+/** The current table of `node`; undefined if it can't be encoded. */
 export function ownTable({
   swim,
   members,

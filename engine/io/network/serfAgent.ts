@@ -1,4 +1,4 @@
-/** One round of questions to a Serf agent's RPC port: its members, its own name, and a few coordinates. */
+/** One round of requests to a Serf agent's RPC port: its members, its own name, and a few coordinates. */
 import { createConnection, type Socket } from "node:net";
 import { formatAddress, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -84,8 +84,6 @@ export class SerfAgent implements ApiAgent {
   }
 }
 
-// One connection to a Serf agent's RPC port. `serf/rpcReplies.ts` decodes what arrives. All commands only read: nothing
-// here can change a pool.
 
 /** Each answer must be complete within this time, ms. */
 const TIMEOUT_MS = 10_000;
@@ -106,7 +104,10 @@ interface Waiting {
   readonly timer: NodeJS.Timeout;
 }
 
-/** One connection; after its first failure every call fails the same way. */
+/**
+ * One connection to a Serf agent's RPC port. All its commands only read. After the first failure, every call
+ * fails in the same way.
+ */
 export class RpcConnection {
   readonly address: string;
   private readonly socket: Socket;

@@ -1,4 +1,4 @@
-/** Posts JSON to an address that the user gave. The address may hold a secret, so it is never in an error. */
+/** Posts JSON to a URL that the user gave. The URL may contain a secret, so errors name only its host. */
 import { setTimeout as pause } from "node:timers/promises";
 import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";

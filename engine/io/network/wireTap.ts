@@ -1,6 +1,6 @@
 /**
- * Keeps the last messages of a pool for people who want to see them. It listens only while somebody asks, decodes only
- * what it returns, and forgets everything some time after the last question.
+ * Captures a pool's messages for display and for tracing. It captures only while a reader keeps asking,
+ * decodes only what it returns, and drops everything a few seconds after the last request.
  */
 import { formatAddress, parseHostPort, type Address } from "../../base/address.ts";
 import type { Json, JsonObject } from "../../base/json.ts";
@@ -19,7 +19,7 @@ import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { RING_STREAM_START } from "../../protocol/wire/stream.ts";
 import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 
-/** Most messages that are kept for the next question, and their bytes. */
+/** The most messages, and bytes, that are kept for the next request. */
 const KEPT_MAX = 1_000;
 const KEPT_BYTES_MAX = 8 * 1_048_576;
 /** Most messages in one answer, and bytes that are decoded for it. */
@@ -32,9 +32,9 @@ export interface WireTapOptions {
   readonly security: PacketSecurity;
   /** The pool belongs to a ring (Loki, Tempo, Mimir): streams to it begin with an extra byte. */
   readonly isRing?: boolean;
-  /** ms since 1970 at the notes' instant 0. */
+  /** ms since 1970 at instant 0 of the notes' clock. */
   readonly epochMs: () => number;
-  /** ms; measures the time since the last question. */
+  /** A clock in ms, to measure the time since the last request. */
   readonly clock: () => number;
   /** Called with true when somebody begins to ask, and with false when nobody asks any more. */
   readonly onSwitch: (isOn: boolean) => void;
@@ -132,7 +132,7 @@ export class WireTap {
 
 const NOTHING = { framing: [], parts: [] } as const;
 
-/** The last messages for one reader; what is older is overwritten. */
+/** A ring buffer of the last messages, for one reader. */
 class Subscription {
   /** Messages so far. */
   count = 0;
@@ -173,7 +173,7 @@ class Subscription {
   }
 }
 
-// Shortens a decoded message for people to read. Its texts come from the network and are made safe to show.
+// Limits for showing a decoded message.
 
 const TEXT_LENGTH_MAX = 200;
 const ITEMS_MAX = 20;
@@ -201,7 +201,10 @@ function shortObject(object: JsonObject, depth = 0): JsonObject {
   return Object.fromEntries(short);
 }
 
-/** Bytes come as hex, with their meaning if that is known. The hex is not shown: nobody knows what is in it. */
+/**
+ * Shows bytes by their meaning if it is known, or else by their length. The hex is never shown, since it may
+ * hold secrets.
+ */
 function shortBytes(object: JsonObject, hex: string, depth: number): Json {
   const { text } = object;
   if (typeof text === "string") return shortText(text);
@@ -218,12 +221,14 @@ function isObject(value: readonly Json[] | JsonObject): value is JsonObject {
   return !Array.isArray(value);
 }
 
-// Log lines of one pool's packets and streams, for users who asked for them: types and sizes, never contents or keys.
 
 /** Most lines per second; further ones are only counted. */
 const LINES_PER_SECOND_MAX = 100;
 
-/** Calls `notify` with a line for each note; of a flood it tells only the number. */
+/**
+ * Logs a line for each packet and stream: types and sizes, never contents or keys. In a flood, it only counts
+ * them.
+ */
 export class WireTrace {
   private second = 0;
   private lines = 0;

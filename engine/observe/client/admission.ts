@@ -1,6 +1,6 @@
 /**
- * Decides whether an observer may join a pool as a member, by what a guest saw there before. Also says what joining means
- * for the people who run the pool. Source: the pool's own rules, consul leader.go shouldHandleMember, serf config.go.
+ * Decides whether Lanekeeper may join a pool as a member, from what it saw there as a guest, and describes
+ * the consequences of joining. Source: consul leader.go, shouldHandleMember; serf config.go.
  */
 import {
   addressRange,
@@ -30,10 +30,10 @@ export interface MemberWish {
   readonly address: Address;
 }
 
-/** Names that upstream allows where it checks them. Source: serf serf.go, validateNodeName. */
+/** The node names that Serf accepts. Source: serf serf.go, validateNodeName. */
 export const MEMBER_NAME = /^[A-Za-z0-9.-]{1,128}$/;
 
-/** Why no observer may join such a pool, whoever is in it; undefined if one may. */
+/** Why this type of pool must never be joined, regardless of its members; undefined if it may be. */
 export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): PoolProblem | undefined {
   if (environment === "production") {
     return refused(
@@ -50,7 +50,7 @@ export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): 
   return kind === "nomad" ? onlyServersJoin(name) : undefined;
 }
 
-/** Each Nomad server refuses such a member, which would then see a pool that does not see it. */
+/** Nomad servers reject any other member, which would then have a one-sided view of the pool. */
 function onlyServersJoin(pool: string): PoolProblem {
   return refused(msg`${pool} is a pool of Nomad servers, which only servers join.`, GUEST);
 }
@@ -107,7 +107,10 @@ export function consequencesOfJoining(wish: MemberWish, view: PoolView): string 
     .join("\n");
 }
 
-/** Describes the pool that the guest saw, so that strangers are refused. `isKnown` finds members that joined since. */
+/**
+ * Describes the pool that the guest saw, so that members of other pools can be rejected. `isKnown` recognizes
+ * members that have joined since.
+ */
 export function laneOf(
   view: PoolView,
   ranges: readonly Cidr[],
@@ -153,7 +156,7 @@ function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
   );
 }
 
-/** A member that the others cannot reach would be suspected at once, and again and again. */
+/** A member that the others can't reach would be suspected over and over. */
 function unreachableFromPool(address: Address, members: readonly MemberRow[]): PoolProblem | undefined {
   const isLocal = addressRange(address.ip) === "loopback";
   const stranger = members.find(({ ip, state }) => state === "alive" && isLoopback(ip) !== isLocal);
@@ -165,7 +168,7 @@ function unreachableFromPool(address: Address, members: readonly MemberRow[]): P
   );
 }
 
-/** An observer that has left: its name is free again. */
+/** An observer that has left the pool, whose name can be used again. */
 function isFormerObserver({ state, tags }: MemberRow): boolean {
   return state === "left" && isObserver(Object.entries(tags));
 }
@@ -191,12 +194,14 @@ function refused(message: Message, advice: Message): PoolProblem {
   return { kind: "refused", message, advice };
 }
 
-// Proposes ranges that cover the members of the first answer. The user confirms them before we ask any member there.
 
-/** Most ranges that are proposed: /24 for IPv4 and /64 for IPv6, which a person can read and judge. */
+/** The most ranges to propose. They are /24 for IPv4 and /64 for IPv6, which a person can still review. */
 const RANGES_MAX = 50;
 
-/** Distinct ranges of the addresses, in the order of first appearance. */
+/**
+ * The ranges that cover these addresses, in order of appearance. The user confirms them before any member in
+ * them is contacted.
+ */
 export function coveringRanges(ips: readonly string[]): string[] {
   const ranges = new Set<string>();
   for (const ip of ips) {
@@ -208,7 +213,7 @@ export function coveringRanges(ips: readonly string[]): string[] {
   return [...ranges];
 }
 
-/** Ranges of the addresses that lie outside the confirmed ranges. Nobody there is asked. */
+/** The ranges of the addresses that no confirmed range covers. Members there are never contacted. */
 export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
   const cidrs = confirmed.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
   return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));

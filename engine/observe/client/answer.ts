@@ -1,4 +1,6 @@
-/** What one answer says about each member, by gossip or from an agent's API. */
+/**
+ * One member's answer, by push/pull or from its API: how it is received, and the state it gives each member.
+ */
 import { parseHostPort } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import type { StreamEnd, StreamId } from "../../base/machine.ts";
@@ -27,7 +29,7 @@ export class ListedStates {
   private readonly states: Uint8Array;
   private readonly incarnations: Uint32Array;
 
-  /** Has room for member ids below `capacity`. */
+  /** `capacity` must exceed the highest member id. */
   constructor(capacity: number) {
     this.states = new Uint8Array(capacity);
     this.incarnations = new Uint32Array(capacity);
@@ -46,13 +48,13 @@ export class ListedStates {
     return stateOf(this.states[id]);
   }
 
-  /** A copy for a table of `count` members, without the unused room. */
+  /** A copy that is trimmed to a table of `count` members. */
   cut(count: number): { readonly states: Uint8Array; readonly incarnations: Uint32Array } {
     return { states: this.states.slice(0, count), incarnations: this.incarnations.slice(0, count) };
   }
 }
 
-/** The member at the vantage's address. If an answer lists several there, one that is alive. */
+/** The member at the reporter's address. If the answer lists several there, an alive one is preferred. */
 export function memberAt(ledger: ViewBuilder, reporter: string, states: Uint8Array): MemberId | undefined {
   const address = parseHostPort(reporter, 0);
   if (!address.ok) return undefined;
@@ -87,7 +89,7 @@ export function stateOfRow(
   }
 }
 
-/** What an answer says about one member; `unknown` if it does not name it. */
+/** The state that an answer gives one member; `unknown` if the member isn't listed. */
 export function stateIn(
   { table }: ViewBuilder,
   id: MemberId,
@@ -101,7 +103,7 @@ export function stateIn(
   return serf?.known.has(name) === true ? "failed" : "unknown";
 }
 
-/** What an answer says about the members that we know already. */
+/** The states that an answer gives the members that are already in the view. */
 export function answerOfKnown(
   ledger: ViewBuilder,
   rows: PushPullColumns,
@@ -125,7 +127,7 @@ const HEAD_BYTES = 16;
 
 /** One push/pull in progress: the bytes so far, and the time by which it must be complete. */
 export class Reading {
-  /** First bytes of the answer, by which other services are recognised. */
+  /** The first bytes of the answer, used to recognize other services. */
   head: Uint8Array = new Uint8Array(0);
   private receivedBytes = 0;
   private readonly opener: StreamOpener;
@@ -153,7 +155,7 @@ export class Reading {
     return this.opener.framing;
   }
 
-  /** Whether the member took the connection and closed it without a byte. */
+  /** Whether the member accepted the connection and closed it without sending anything. */
   isTurnedAway(reason: StreamEnd): boolean {
     return this.receivedBytes === 0 && (reason === "ended" || reason === "reset");
   }
@@ -170,7 +172,7 @@ export class Reading {
   }
 }
 
-/** The result of one round of questions to an agent's API, in one form for Consul and Serf. */
+/** The result of one round of requests to an agent's API, in the same form for all products. */
 export interface AgentReading {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
@@ -180,11 +182,11 @@ export interface AgentReading {
   readonly members: readonly ListedMember[] | undefined;
   /** Why members may be missing from the list; undefined if it is complete. */
   readonly partial: PoolProblem | undefined;
-  /** The pool's Lamport clock; absent if the agent does not tell it, or if the list may lack members. */
+  /** The pool's Lamport clock; absent if the agent doesn't report it, or if the list may be incomplete. */
   readonly clock?: number | undefined;
   /** Undefined if the agent does not say. */
   readonly isEncrypted: boolean | undefined;
-  /** What else could not be read. */
+  /** Problems with the other requests of the round. */
   readonly problems: readonly PoolProblem[];
   /** Undefined when Raft's configuration could not be read, or was not asked for. */
   readonly raft: readonly RaftPeer[] | undefined;

@@ -19,7 +19,10 @@ export type HostFailure =
   | "tooLarge"
   | "failed";
 
-/** Why an address gave no answer at all. Without a scheme it is an RPC port. `detail` is the system's own text. */
+/**
+ * Why an address didn't answer at all. An address without a scheme is an RPC port. `detail` is the operating
+ * system's error text.
+ */
 export function apiFailure(address: string, failure: HostFailure, detail: Message): PoolProblem {
   const place = hostPort(address);
   const checkPort = address.includes("://") ? CHECK_API_PORT : CHECK_RPC_PORT;
@@ -146,7 +149,7 @@ export function httpRefusal(
   );
 }
 
-/** Scheme, host and port of a redirect: a name, a password or its path may be a secret. */
+/** Only the scheme, host and port of a redirect, because its user name, password or path may be secret. */
 function placeOf(location: string): Message {
   const [, scheme, host] = /^(https?:\/\/)(?:[^/?#]*@)?([^/?#@\s]{1,200})/i.exec(location) ?? [];
   return scheme === undefined || host === undefined ? msg`another path` : `${scheme}${host}`;
@@ -157,7 +160,7 @@ export function notConsul(url: string, what: Message): PoolProblem {
   return problem("notAgent", msg`${url} isn't a Consul HTTP API: ${what}.`, CHECK_API_PORT);
 }
 
-/** The list is empty although the agent itself is a member: ACLs hide everybody. */
+/** The list is empty although the agent itself is a member, so ACLs hide all members. */
 export function allHidden(url: string): PoolProblem {
   return problem("forbidden", msg`${url} shows no members, because ACLs hide them.`, GIVE_TOKEN);
 }
@@ -176,7 +179,7 @@ export function fewerThanCounted(url: string, count: number, counted: number): P
   return partial(msg`${url} lists ${count} of the ${counted} members that it counts: ACLs hide the others.`);
 }
 
-/** The agent says by a header that it filtered. */
+/** A response header says that ACLs filtered the list. */
 export function filteredByHeader(url: string, count: number): PoolProblem {
   return partial(msg`${url} lists ${count}{one member|# members} and says that ACLs hide others.`);
 }
@@ -192,14 +195,15 @@ export function onePartition(url: string, count: number, partition: string, isAs
   );
 }
 
-/** Nothing shows whether the list is complete: the token may not read the agent's own count. */
+/** The list may be incomplete: the token isn't allowed to read the agent's own member count. */
 export function wholenessUnknown(url: string, count: number): PoolProblem {
   return partial(msg`${url} lists ${count} members. ACLs may hide others, which this token can't find out.`);
 }
 
 /**
- * Without Raft's peers a mix of kind `raft` cannot be excluded. Any token may read `leader`; it is "" if there is none. `advice`
- * is for a question that was not refused. Source: nomad operator_endpoint.go, RaftGetConfiguration: management only.
+ * Without Raft's peers, a merged Raft can't be ruled out. `leader` is readable with any token, and "" if
+ * there is none. `advice` replaces the advice about tokens when the request failed for another reason.
+ * Source: nomad operator_endpoint.go, RaftGetConfiguration (management tokens only).
  */
 export function raftUnknown(
   why: Message,
@@ -240,7 +244,7 @@ export function notSerfRpc(address: string, what: Message): PoolProblem {
   );
 }
 
-/** Adds the service that usually listens on the port, unless it is the one that we want. */
+/** Names the service that usually listens on this port, unless it is the expected one. */
 function withUsualService(address: string, message: Message): Message {
   const place = hostPort(address);
   const port = Number(place.slice(place.lastIndexOf(":") + 1));

@@ -1,12 +1,16 @@
-/** What the observer believes about a member: which statement is newer, who accuses it, and when it is gone. */
+/**
+ * The rules for a member's state in the view: which report is newer, which side of a partition is shown, who
+ * accuses a member, and when a member has disappeared.
+ */
 import { msg } from "../../base/message.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
 
-// Decides which of two statements about a member is newer, as every member does: the one with the higher incarnation or,
-// if these are equal, with the worse state. Source: SWIM §4.2; memberlist state.go, aliveNode, suspectNode, deadNode.
+// A report about a member. Of two reports, the one with the higher incarnation is newer; at the same
+// incarnation, the one with the worse state. Source: SWIM §4.2; memberlist state.go, aliveNode, suspectNode,
+// deadNode.
 
 export interface Rumor {
   readonly state: MemberState;
@@ -23,19 +27,21 @@ const RANK: Readonly<Record<MemberState, number>> = {
   reaped: 6,
 };
 
-/** Whether `heard` replaces `held`. Gossip may come late and out of order; a repeat is never news. */
+/** Whether `received` replaces `held`. Gossip may arrive late, repeated and out of order. */
 export function supersedes(heard: Rumor, held: Rumor): boolean {
   if (held.state === "unknown") return true;
   if (heard.incarnation !== held.incarnation) return heard.incarnation > held.incarnation;
   return RANK[heard.state] > RANK[held.state];
 }
 
-/** Longest that a member takes to leave, ms: Consul's two broadcasts of 5 s each, and 3 s for them to spread. */
+/**
+ * The longest that a member takes to leave, ms: Consul's two broadcasts of 5 s each, and 3 s to spread them.
+ */
 const LEAVE_MS_MAX = 13_000;
 
 /**
- * Whether a member refuted the claim that it is leaving. That needs no new incarnation, so we can only tell by the time.
- * Source: serf.go, handleNodeLeaveIntent.
+ * Whether a member has refuted a leave intent. Refuting one takes no new incarnation, so only the elapsed
+ * time shows it. Source: serf.go, handleNodeLeaveIntent.
  */
 export function isStaying(heard: MemberState, held: MemberState, heldMs: number): boolean {
   return held === "leaving" && heard === "alive" && heldMs > LEAVE_MS_MAX;
@@ -57,8 +63,8 @@ const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {
 };
 
 /**
- * Chooses the event that reports a member's change of state.
- * Undefined if the member was gone before we heard of it: pools remember members that left long ago.
+ * The event for a member's change of state. Undefined for a member that had left before it was first seen:
+ * pools remember such members for a long time.
  */
 export function changeNews(
   held: MemberState,
@@ -73,19 +79,21 @@ export function changeNews(
 }
 
 /**
- * A guest may still reach both sides of a cut pool. Each side then believes that the other one is dead, and one table
- * cannot show both. So we show the side of the member that answered first. What the other side says is kept only as the
- * view of its vantages.
+ * Chooses which side of a partitioned pool is shown. A guest may reach both sides, each of which reports the
+ * other as failed, and one table can't hold both opinions. The table follows the side that answered first;
+ * answers from the other side are kept only with their reporters.
  */
 export class CutOff {
-  /** `ip:port` of the member whose side is shown. When it stops answering, the next member that answers replaces it. */
+  /**
+   * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over.
+   */
   private home = "";
   /** A member on the other side has answered. */
   private isCut = false;
 
   constructor(private readonly reporters: Reporters) {}
 
-  /** Whether the member at `vantage` is on the other side. `stateOf` gives what it says of a member now, or said last. */
+  /** Whether `reporter` is on the other side. `stateOf` gives the state of a member in its latest answer. */
   isAcross(
     reporter: string,
     stateOf: (id: MemberId) => MemberState = (id) => this.reporters.said(reporter, id),
@@ -99,16 +107,16 @@ export class CutOff {
     return isAcross;
   }
 
-  /** Whether there is a cut and `vantage` is the member whose side is shown. */
+  /** Whether the pool is partitioned and `reporter` is the member whose side is shown. */
   isHome(reporter: string): boolean {
     return this.isCut && reporter === this.home;
   }
 }
 
-/** Most open accusations. One packet can bring thousands, and each is compared with all open ones. */
+/** The most open accusations. One packet can carry thousands, and each is compared with all open ones. */
 const ACCUSATIONS_MAX = 1_000;
 
-/** Open accusations: one member says that another one does not answer. They end when that member refutes or is gone. */
+/** Tracks who suspects whom. An accusation ends when the accused member refutes it or is gone. */
 export class Accusations {
   constructor(private readonly ledger: ViewBuilder) {}
 
@@ -129,17 +137,18 @@ export class Accusations {
   }
 }
 
-/** A shorter absence, ms, proves nothing: lists may lack a new member, and an agent that has just started lists few. */
+/** A shorter absence, ms, proves nothing: a list may lack a new member, and a starting agent knows few. */
 const ABSENT_MS = 90_000;
 
 /**
- * Finds members that disappeared from all lists, though we never heard that they failed or left. It happened while nobody
- * watched, or the pool forgets its dead within half a minute. Source: memberlist config.go, GossipToTheDeadTime.
+ * Finds members that disappeared from all lists without being reported as failed or left. Either it happened
+ * during a pause in observing, or the pool dropped them within its 30 s. Source: memberlist config.go,
+ * GossipToTheDeadTime.
  */
 export class Absences {
   private readonly sinceMs = new Map<MemberId, number>();
 
-  /** Notes whether any list names the member now. True once it has been absent for long. */
+  /** Records whether any list has the member now. Returns true once it has been absent for `ABSENT_MS`. */
   isForgotten(id: MemberId, isNamed: boolean, nowMs: number): boolean {
     const sinceMs = this.sinceMs.get(id) ?? nowMs;
     const isForgotten = !isNamed && nowMs - sinceMs >= ABSENT_MS;

@@ -1,12 +1,15 @@
 /**
- * A guest may cost a pool no more than one more member would. Each UDP ping uses up one of the peer's
- * retransmits; each push/pull makes the peer encode its whole state.
+ * Rate limits for a guest, which must not cost a pool more than one additional member would. Each UDP ping
+ * uses up one of the peer's retransmits, and each push/pull makes the peer encode its whole state.
  */
 import type { Instant } from "../../base/time.ts";
 
-/** Least times between questions, ms. Source: the pool's own probe interval; memberlist state.go, pushPullScale. */
+/**
+ * Minimum intervals between requests, ms. Source: the pool's probe interval; memberlist state.go,
+ * pushPullScale.
+ */
 export interface GuestBudget {
-  /** Between two pings to the pool, and between two questions to the same member. */
+  /** Between two pings to the pool, and between two requests to the same member. */
   readonly pingIntervalMs: number;
   /** Between two push/pulls with the pool, before this is scaled with its size. */
   readonly readIntervalMs: number;
@@ -17,14 +20,14 @@ export interface GuestBudget {
 const READ_INTERVAL_MS_MIN = 1_000;
 const MEMBER_READ_INTERVAL_MS_MIN = 5_000;
 export const PING_INTERVAL_MS_MIN = 1_000;
-/** What a ping and an empty push/pull take on the wire. */
+/** The sizes of a ping and of an empty push/pull on the wire. */
 const PING_BYTES = 100;
 const READ_BYTES = 80;
 const SCALE_THRESHOLD = 64;
-/** No pool gives more bytes a second than one of this size. */
+/** Above this many members, pauses grow with the answers, so that the bytes per second stay constant. */
 const LARGE_POOL = 10_000;
 
-/** The budget for the interval that the user chose, but never faster than the least intervals. */
+/** The budget for the interval that the user chose, but never below the minimum intervals. */
 export function guestBudget(readIntervalMs: number): GuestBudget {
   return {
     pingIntervalMs: PING_INTERVAL_MS_MIN,
@@ -40,7 +43,7 @@ export function readScale(members: number): number {
   return (doublings + 1) * bulkScale(members);
 }
 
-/** Factor for every pause between push/pulls, the shortened ones too: 1 up to `LARGE_POOL`, then as the answers grow. */
+/** Factor for all pauses between push/pulls, even shortened ones: 1 up to `LARGE_POOL`, then proportional. */
 export function bulkScale(members: number): number {
   return Math.max(1, members / LARGE_POOL);
 }
@@ -58,7 +61,10 @@ export function budgetRates(
   };
 }
 
-/** Many times more than our questions bring back. Unpacking a packet of 1.7 kB can take 2 ms: a flood would block us. */
+/**
+ * Far more than our requests cause. Decoding a packet of 1.7 kB can take 2 ms, so a flood would block the
+ * thread.
+ */
 const OPENED_PER_SECOND_MAX = 100;
 
 /** Limits how many packets are opened per second. In a flood, the rest is dropped unread. */
@@ -73,7 +79,7 @@ export class ReadingAllowance {
   }
 }
 
-/** Keeps the least time between two questions to the same member, whether the guest or the user asks. */
+/** Enforces the minimum interval between two requests to the same member, including the user's probes. */
 export class MemberPaces {
   private readonly askedAt = new Map<string, Instant>();
 
@@ -86,7 +92,7 @@ export class MemberPaces {
 
   take(text: string, now: Instant): boolean {
     if (now < this.freeAt(text)) return false;
-    // Inserted anew, so that the oldest entries come first and can be forgotten.
+    // Re-inserting keeps the map ordered by time, so that expired entries come first.
     this.askedAt.delete(text);
     this.askedAt.set(text, now);
     for (const [oldest, at] of this.askedAt) {

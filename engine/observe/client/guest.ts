@@ -1,8 +1,9 @@
 /**
- * Watches a pool without being a member of it: reads full states from members in turn, pings one member a second, and
- * reads the gossip that comes with the acks. A sans-I/O machine; everything it sends goes through its `GuestTransport`.
+ * Observes a pool without joining it: reads the full state from one member after another, pings one member a
+ * second, and reads the gossip that is piggybacked on the acks. A sans-I/O machine that sends only through
+ * its `GuestTransport`.
  *
- * Invariant: nothing that was heard is ever sent on. Invariant: a packet that answers no question of ours is dropped.
+ * Invariants: nothing received is ever forwarded, and a packet that answers none of our requests is dropped.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -43,11 +44,11 @@ import { summarizeRings, type RingSummary } from "./ringSummary.ts";
 import { Rounds, type Target } from "./rounds.ts";
 
 export type GuestCommand =
-  /** A question of the user; answered by `probed` with the same id. */
+  /** A probe that the user asked for; answered by `probed` with the same id. */
   | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
   /** The host name that the user gave has a new address. */
   | { readonly kind: "seed"; readonly address: Address }
-  /** Stops asking for good. */
+  /** Stops the guest permanently. */
   | { readonly kind: "stop" };
 
 export type GuestEvent =
@@ -68,7 +69,7 @@ export type GuestEvent =
     }
   | { readonly kind: "unanswered"; readonly address: string; readonly problem: PoolProblem }
   | PoolProblemsChanged
-  /** A packet that answers no question of ours: its sender takes us for a member, or floods us. */
+  /** A packet that answers none of our requests: the sender takes us for a member, or is flooding us. */
   | { readonly kind: "unasked"; readonly from: string }
   | ProbeAnswered;
 
@@ -89,13 +90,15 @@ interface OpenPing {
 
 /** After this many unanswered pings we report that UDP is blocked, if TCP answers. */
 const SILENT_PINGS_MAX = 4;
-/** The same if UDP has worked before: members may only be down or busy. */
+/** The same limit if UDP has worked before. It is higher, because members may only be down or busy. */
 const LOST_PINGS_MAX = 20;
-/** After this many answers that don't fit the pool, an address is not asked any more. */
+/** After this many answers that don't belong to the pool, an address is no longer asked. */
 const MISFITS_MAX = 2;
-/** After this many members in a row refused our key, nobody is asked any more: each refusal leaves an error in a log. */
+/**
+ * After this many members in a row have rejected the key, all requests stop: each leaves an error in a log.
+ */
 const KEY_REFUSALS_MAX = 3;
-/** Questions whose late answers are still recognised. */
+/** How many of the latest requests are remembered, to recognize late answers. */
 const ASKED_LATELY_MAX = 256;
 
 export class Guest implements Machine<GuestCommand, GuestEvent> {
@@ -103,21 +106,23 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   private readonly pings = new Map<number, OpenPing>();
   private readonly paces: MemberPaces;
   private readonly probes: Probes;
-  /** Sequence numbers of the latest questions, to recognise late answers. */
+  /** Their sequence numbers. */
   private readonly askedLately = new Set<number>();
-  /** Push/pulls in progress: usually one, and more while a member does not answer, since the others are still asked. */
+  /**
+   * Push/pulls in progress. There is usually one, but a silent member doesn't hold up requests to the others.
+   */
   private readonly readings = new Map<StreamId, Reading>();
   private nextReadAt: Instant = 0;
   private lastReadAt: Instant = 0;
   private nextPingAt: Instant = 0;
   private keyRefusals = 0;
-  /** Members whose error made us change keys, until they answer. */
+  /** Members whose error made the guest switch keys, until they answer. */
   private readonly keyFollowed = new Set<string>();
   private silentPings = 0;
   private hasHeardPong = false;
   private readonly poolProblems: PoolProblems;
   private isStopped = false;
-  /** Serf and Consul have no labels. */
+  /** Whether the pool could be given a label later. Serf and Consul have no labels. */
   private mayGetLabel = false;
   private readonly misfits = new Map<string, number>();
   private readonly allowance = new ReadingAllowance();
@@ -229,8 +234,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.readings.delete(stream);
     const { endpoint, framing, head } = reading;
     const isError = plain.ok && plain.value[0] === MESSAGE_TYPE.err;
-    // An agent that could not decrypt our question sends its error with its own key. If we have that key, we ask again,
-    // but only once: members whose keys differ would have us change keys forever.
+    // An agent that can't decrypt a request encrypts its error with its own key. If we have that key, we
+    // retry with it, but only once: otherwise members with different keys would make us switch forever.
     if (!(isError && this.keyFollowed.has(endpoint.text)) && this.followKey(framing) && isError) {
       this.keyFollowed.add(endpoint.text);
       return;
@@ -241,7 +246,9 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.unanswered(now, endpoint, wireProblem(endpoint.text, plain.error, head, hasKey), out);
   }
 
-  /** Keys are rotated: switches to the key that the pool encrypts with, if we have it. True if that was another one. */
+  /**
+   * Follows a key rotation: switches to the key of the answer, if we have it. Returns whether it switched.
+   */
   private followKey(framing: readonly Framing[]): boolean {
     const { keyring } = this.options.security;
     const encryption = framing.find((wrapper) => wrapper.layer === "encryption");
@@ -255,7 +262,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.readings.delete(stream);
     const { endpoint } = reading;
     const hasKey = this.options.security.keyring !== undefined;
-    // Once is no sign: a member that is stopping closes connections too. Asking continues, since a proxy may do it for long.
+    // One closed connection proves nothing: a stopping member closes them too. The member is still asked
+    // afterwards, because a proxy may close connections for a long time.
     if (this.mayGetLabel && reading.isTurnedAway(reason) && this.rounds.hasFailed(endpoint))
       return this.unanswered(now, endpoint, labelAppeared(endpoint.text), out, false);
     const problem = reading.problemAtEnd(reason, hasKey, this.rounds.hasAnswered(endpoint));
@@ -295,7 +303,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);
   }
 
-  /** Looks before the pause of a large pool is over. */
+  /** Schedules the next push/pull without the longer pause of a large pool. */
   private readSoon(since = this.lastReadAt): void {
     const pauseMs = this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
     this.nextReadAt = earliest(this.nextReadAt, since + pauseMs);
@@ -309,7 +317,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     isGivenUp = waitsForUser(problem),
   ): void {
     this.rounds.failed(endpoint, now, isGivenUp);
-    // Another member may answer: ask it soon, even in a large pool with long pauses between two questions.
+    // Another member may answer, so ask it soon, even in a large pool.
     this.readSoon(now);
     if (isAboutKey(problem)) this.keyRefusals += 1;
     if (this.keyRefusals >= KEY_REFUSALS_MAX) this.nextReadAt = this.nextPingAt = NEVER;
@@ -336,7 +344,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.door.say({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
   }
 
-  /** Random each time: an answer is recognised by its number alone, so nobody must be able to guess the next one. */
+  /** Sequence numbers are random because they alone identify an answer, so they must not be guessable. */
   private nextSeqNo(): number {
     const seqNo = this.random.uint32();
     this.askedLately.add(seqNo);
@@ -367,8 +375,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     for (const { kind } of messages) this.door.tally.countReceived(MESSAGE_TYPE[kind]);
     if (messages.some((message) => this.probes.handle(now, message, out))) return;
     const answered = messages.find((message) => message.kind === "ackResp" && this.pings.has(message.seqNo));
-    // Packets that answer no question of ours are dropped. An answer may come from another address than the one we asked:
-    // a machine may have several, or be behind NAT. Source: memberlist state.go, invokeAckHandler.
+    // Drop packets that answer none of our requests. The sender's address isn't checked, because a machine
+    // may have several or be behind NAT. Source: memberlist state.go, invokeAckHandler.
     if (answered?.kind !== "ackResp") {
       const isLate = messages.some(
         (message) =>

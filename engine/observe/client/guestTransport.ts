@@ -1,9 +1,9 @@
 /**
- * The only place that sends bytes to a pool that isn't ours. It can send four kinds of message, and only to
- * addresses that it has admitted for its own pool. An endpoint of another pool is refused, whatever the caller does.
+ * The only way for a guest to send bytes. It sends four kinds of message, and only to addresses that it has
+ * admitted for its own pool; an endpoint of another pool is rejected.
  *
- * The four are a ping (over UDP or TCP), an indirect ping, and a push/pull without nodes, without user state and with
- * join = false, which changes nobody's membership. Source: memberlist net.go, readStream and mergeRemoteState.
+ * The messages are a UDP ping, a TCP ping, an indirect ping, and a push/pull without nodes or user state and
+ * with join = false, which changes no membership. Source: memberlist net.go, readStream and mergeRemoteState.
  */
 import { addressRange, cidrContains, formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
@@ -15,7 +15,7 @@ import { sealPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { RING_STREAM_START, sealStream } from "../../protocol/wire/stream.ts";
 import { MessageTally } from "../../protocol/wire/tally.ts";
 
-/** All that a guest may say in a datagram. */
+/** The messages that a guest may send in a datagram. */
 export type GuestMessage =
   | { readonly kind: "ping"; readonly seqNo: number; readonly node: string }
   | {
@@ -25,7 +25,7 @@ export type GuestMessage =
       readonly target: Endpoint;
     };
 
-/** An address that a door has admitted for its own pool. Only doors create endpoints. */
+/** An address that a `GuestTransport` has admitted for its own pool. Nothing else creates endpoints. */
 export class Endpoint {
   constructor(
     readonly address: Address,
@@ -61,7 +61,10 @@ export class GuestTransport {
     this.seedIsLoopback = seeds.some(({ ip }) => addressRange(ip) === "loopback");
   }
 
-  /** Adds a new address of the host name that the user gave. The user has not seen it, so it may not be of any range. */
+  /**
+   * Adds a new address of the host name that the user gave. The user hasn't seen it, so forbidden ranges
+   * apply.
+   */
   addSeed(seed: Address): void {
     if (this.refusal(seed) === undefined) this.seeds.add(formatAddress(seed));
   }
@@ -106,7 +109,7 @@ export class GuestTransport {
     out.send(this.own(to), bytes);
   }
 
-  /** Opens a stream; when it is open, `ask` or `pingOver` writes the question. */
+  /** Opens a stream. Once it is open, `ask` or `pingOver` writes the request. */
   dial(to: Endpoint, out: Outbox<unknown>): StreamId {
     this.traffic.streamsOut += 1;
     return out.dial(this.own(to));

@@ -10,7 +10,7 @@ import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../
 import type { KeyringReport, KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType } from "../../view/view.ts";
 
-/** More pools, or more keys in one, are no keyring. */
+/** An answer with more pools than this, or more keys in one pool, is rejected. */
 const COUNT_MAX = 100;
 
 export function readKeyrings(text: string, poolType: PoolType): KeyringAnswer {

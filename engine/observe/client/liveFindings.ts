@@ -1,6 +1,6 @@
 /**
- * Judges the watched pool again whenever something relevant has changed. Writes edges and findings to the ledger, and a
- * `mixFound` event for each new mix and for each that was gone and has come back.
+ * Runs the merge detectors on an observed pool whenever something relevant has changed. Writes findings and
+ * edges to the view, and emits a `mixFound` event for each merge that is new or has come back.
  */
 import { formatAddress } from "../../base/address.ts";
 import { msg, t, mapArguments } from "../../base/message.ts";
@@ -32,23 +32,29 @@ import { stateOf, type EdgeRow, type FindingRow, type MemberId, type PoolType } 
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { RingWitness, type RingSummary } from "./ringSummary.ts";
 
-/** Least time between two judgements of a pool of `count` members, ms: judging costs about a microsecond a member. */
+/** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
 function pauseMs(count: number): number {
   return Math.min(1_000, count / 10);
 }
 
-/** Some evidence depends on its age. While there is any, judge again this often (ms), even if nothing changed. */
+/**
+ * While there is evidence that depends on its age, the pool is evaluated this often, ms, even without
+ * changes.
+ */
 const LASTING_MS = 10_000;
 
-/** A mix that was not seen for this long, ms, was undone. If it comes back, that is a new event. */
+/** A merge that hasn't been seen for this long, ms, is over. If it comes back, it is reported again. */
 const UNDONE_MS = 60_000;
 
-/** After a longer pause, ms, members that we see at once may have joined one by one. Large pools are read each 55 s. */
+/**
+ * After a longer pause, ms, members that appear together may have joined one by one. Large pools are read
+ * every 55 s.
+ */
 const PAUSE_MS_MAX = 120_000;
 const PAUSES_KEPT = 100;
 
 interface Announced {
-  /** Since when the mix is no longer seen, ms since 1970; undefined while it is. */
+  /** When the merge disappeared, ms since 1970; undefined while it lasts. */
   readonly goneAtMs?: number;
   readonly isCertain: boolean;
 }
@@ -57,11 +63,13 @@ export class LiveFindings {
   readonly claims = new Claims();
   readonly returns = new Returns();
   private reader = new ViewReader();
-  /** `Ledger.renumbered` when `reader` was made. */
+  /** `ViewBuilder.renumbered` at the time when `reader` was created. */
   private renumbered = 0;
   private readonly announced = new Map<string, Announced>();
   private isStale = false;
-  /** Some of the evidence depends on its age: names that came back, and which of the asked members list each other. */
+  /**
+   * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
+   */
   private isTimed = false;
   private judgedAtMs = -Infinity;
   private shown = "";
@@ -74,7 +82,7 @@ export class LiveFindings {
     this.witness = new RingWitness(ledger);
   }
 
-  /** Takes what the store in an answer shows. Heartbeats age, so each answer is news. */
+  /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
   handleRings(nowMs: number, testimony: RingSummary): void {
     const { keys, strays } = testimony;
     this.witness.handleAnswer(nowMs, testimony);
@@ -82,26 +90,29 @@ export class LiveFindings {
     this.touch();
   }
 
-  /** Something relevant has changed, such as a member's state, address or tags. */
+  /** Marks the findings as outdated, after a change of a member's state, address or tags. */
   touch(): void {
     this.isStale = true;
   }
 
-  /** Notes if this answer ends a pause. The answer before it came at `lastMs`, 0 if this is the first. */
+  /**
+   * Records whether this answer ends a pause. `lastMs` is the time of the previous answer, 0 if there was
+   * none.
+   */
   answered(nowMs: number, lastMs: number): void {
     const { attach } = this.ledger.get("info");
-    // A member of the pool hears gossip all the time: only those who ask have pauses.
+    // A member receives gossip continuously; only sources that poll have pauses.
     const isAsking = attach === "shadow" || attach === "api";
     if (isAsking && lastMs > 0 && nowMs - lastMs > PAUSE_MS_MAX)
       this.resumedAtMs = [...this.resumedAtMs, nowMs].slice(-PAUSES_KEPT);
   }
 
-  /** Drops the claims of a vantage that no longer answers. */
+  /** Drops the address claims of a reporter that no longer answers. */
   forget(reporter: string): void {
     if (this.claims.forget(reporter)) this.touch();
   }
 
-  /** Judges the pool if something has changed, but not too often. */
+  /** Evaluates the pool if something has changed and the minimum pause has passed. */
   judge(nowMs: number): void {
     const { count } = this.ledger.table;
     const sinceMs = nowMs - this.judgedAtMs;
@@ -168,7 +179,7 @@ export class LiveFindings {
       const before = this.announced.get(id);
       const isCertain = certainty === "certain" || before?.isCertain === true;
       this.announced.set(id, { isCertain });
-      // What was only likely is told again once it is certain.
+      // A merge is reported a second time when it becomes certain.
       if (before !== undefined && before.isCertain === isCertain) continue;
       const member = members[0] === undefined ? "" : this.nameOf(members[0]);
       const event = { atMs: nowMs, member, by: "", incarnation: 0, detail: sentence, finding: id };
@@ -191,9 +202,8 @@ function findingRow({ members, sinceMs, step, checks, ...rest }: Finding, nowMs:
   };
 }
 
-// Names for which the asked members list different addresses, for as long as they disagree.
 
-/** An address that a vantage lists and our table does not, and for how long. */
+/** An address that a reporter lists for a member but the table doesn't, and for how long. */
 interface Saying {
   readonly address: string;
   readonly sinceMs: number;
@@ -207,7 +217,7 @@ const DISAGREEMENT_MS = 90_000;
 export class Claims {
   private readonly byMember = new Map<MemberId, Map<string, Saying>>();
 
-  /** A vantage listed the member as alive at `said`, while our table has it at `held`. */
+  /** A reporter listed the member as alive at the address `said`, and the table has it at `held`. */
   handle(id: MemberId, reporter: string, said: string, held: string, nowMs: number): void {
     const sayings = this.byMember.get(id);
     if (said === held) {
@@ -222,7 +232,7 @@ export class Claims {
     }
   }
 
-  /** Forgets what a vantage said; true if there was anything. */
+  /** Forgets a reporter's claims. Returns whether it had any. */
   forget(reporter: string): boolean {
     return [...this.byMember.keys()].filter((id) => this.drop(id, reporter)).length > 0;
   }
@@ -234,12 +244,15 @@ export class Claims {
     return isDropped;
   }
 
-  /** Whether no vantage disagrees with the table. */
+  /** Whether all reporters agree with the table. */
   get isEmpty(): boolean {
     return this.byMember.size === 0;
   }
 
-  /** Names that a vantage has listed at another address for long. `addressOf` gives the address in our table. */
+  /**
+   * The names that a reporter has listed at another address for `DISAGREEMENT_MS`. `addressOf` gives the
+   * address in the table.
+   */
   lasting(nameOf: (id: MemberId) => string, addressOf: (id: MemberId) => string): NameClaim[] {
     const claims: NameClaim[] = [];
     for (const [id, sayings] of this.byMember) {
@@ -260,14 +273,14 @@ export class Claims {
   }
 }
 
-// Connections between datacenters: normal in a WAN pool, a finding inside a LAN pool.
 
 /** Most edges in one view. */
 const EDGES_MAX = 500;
 
 /**
- * LAN: from the pool's own datacenter to each foreign one. WAN: between every two. Where two pools of one name have met, the
- * edge goes from that name to itself.
+ * The connections between datacenters. In a LAN pool they go from its own datacenter to each foreign one, in
+ * a WAN pool between every two. If two pools of the same name have merged, the edge goes from that name to
+ * itself.
  */
 function edgesOf(pool: Pool): EdgeRow[] {
   const groups = groupsOf(pool);
@@ -326,11 +339,11 @@ function edge(poolType: PoolType, from: string, to: string, members: readonly Se
   };
 }
 
-// Finds names that members dropped and now list again, and who never dropped them: by push/pull, such a keeper adds a
-// dead name again everywhere. Source: hashicorp/consul issues 9962 and 21633.
+// A name that reporters have dropped. If it comes back, a member that never dropped it has spread it again by
+// push/pull. Source: hashicorp/consul issues 9962 and 21633.
 
 interface Dropped {
-  /** Vantages that have dropped the name and do not list it again. */
+  /** The reporters that have dropped the name and don't list it again. */
   readonly by: Set<string>;
   times: number;
   atMs: number;
@@ -339,7 +352,7 @@ interface Dropped {
   keptBy: readonly string[];
 }
 
-/** The state and incarnation that a vantage gives for each member. */
+/** The state and incarnation that a reporter gives each member. */
 export interface ReporterStates {
   readonly states: Uint8Array;
   readonly incarnations: Uint32Array;
@@ -353,8 +366,8 @@ export class Returns {
   private readonly dropped = new Map<MemberId, Dropped>();
 
   /**
-   * Compares two answers of one vantage. `keepers` gives the vantages whose last answer still names a member.
-   * True if a name came back.
+   * Compares two answers of one reporter, and returns whether a name came back. `keepers` gives the reporters
+   * whose last answer still lists a member.
    */
   answered(
     reporter: string,
@@ -394,7 +407,10 @@ export class Returns {
     this.dropped.set(id, { by: new Set([reporter]), times: 0, atMs: 0, readdedBy: "", keptBy: [] });
   }
 
-  /** A vantage lists a dropped name again. If the member is alive, it is no dead name, and its record is deleted. */
+  /**
+   * A reporter lists a dropped name again. If the member is alive, it has simply rejoined and is forgotten
+   * here.
+   */
   private takeBack(
     id: MemberId,
     reporter: string,

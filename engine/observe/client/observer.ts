@@ -1,8 +1,8 @@
 /**
- * Folds what members say into a view: states from push/pulls, and the suspect, alive and dead messages that
- * come with acks. Knows nothing of sockets; `nowMs` is ms since 1970.
+ * Builds a view from what members report: states from push/pulls or an API, and the suspect, alive and dead
+ * messages that come with acks. It does no I/O; `nowMs` is ms since 1970.
  *
- * An observer never decides by itself that a member has failed: it shows what members say.
+ * An observer never decides by itself that a member has failed. It only shows what members report.
  */
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -52,7 +52,7 @@ export class Observer {
   private poolProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
 
-  /** At most `membersMax` members are taken in; 20,000 when absent. */
+  /** `membersMax` limits the members in the view; the default is 20,000. */
   constructor(info: PoolInfo, membersMax?: number) {
     this.ledger = new ViewBuilder(info);
     this.accusations = new Accusations(this.ledger);
@@ -62,7 +62,7 @@ export class Observer {
     this.limit = new MemberLimit(this.ledger.table, membersMax);
   }
 
-  /** Takes the full state that the member at `vantage` (`ip:port`) gave. */
+  /** Handles the full state that the member at `reporter` (`ip:port`) sent. */
   handleState(
     nowMs: number,
     reporter: string,
@@ -102,7 +102,7 @@ export class Observer {
     this.mixes.judge(nowMs);
   }
 
-  /** Before the cut was noticed, the other side's reports marked members here as failed. Restores them. */
+  /** Restores members that the other side's reports marked as failed before the partition was noticed. */
   private restore(nowMs: number, reporter: string, told: ListedStates): void {
     const own = this.ledger.get("accusations").filter(({ accuser }) => !isGone(told.state(accuser)));
     const accused = new Set(own.map((accusation) => accusation.accused));
@@ -114,7 +114,7 @@ export class Observer {
     }
   }
 
-  /** Takes gossip that came with an ack of the member at `by`. */
+  /** Handles gossip that came with an ack from the member at `by`. */
   handleGossip(nowMs: number, by: string, message: Suspect | HeardAlive | Dead): void {
     if (this.cutOff.isAcross(by)) return;
     this.handleRumor(nowMs, by, message);
@@ -138,7 +138,7 @@ export class Observer {
     }
   }
 
-  /** A member announced that it leaves, or was forced out. */
+  /** A member announced that it is leaving, or was force-left. */
   handleLeave(nowMs: number, by: string, { node, prune }: Omit<LeaveIntent, "time">): void {
     const id = this.ledger.table.find(node);
     if (id === undefined) return;
@@ -155,7 +155,9 @@ export class Observer {
     this.mixes.judge(nowMs);
   }
 
-  /** Takes what an agent's API told. Only one agent is asked, so its answer replaces what we had. */
+  /**
+   * Handles a reading of an agent's API. Only one agent is asked, so its answer replaces the previous one.
+   */
   handleReading(nowMs: number, { reporter, self, members, partial, problems, ...rest }: AgentReading): void {
     this.mixes.answered(nowMs, this.reporters.answeredAtMs);
     const wasPartial = this.reporters.lastOf(reporter).partial;
@@ -187,7 +189,9 @@ export class Observer {
     this.ledger.set("raft", peers === undefined ? [] : [{ reporter, readAtMs: nowMs, peers }]);
   }
 
-  /** The member at `vantage` did not answer. After two failures in a row its claims no longer count. */
+  /**
+   * The member at `reporter` didn't answer. After two failures in a row, its address claims no longer count.
+   */
   reporterFailed(nowMs: number, reporter: string, problem: PoolProblem): void {
     if (!this.reporters.isAnswering(reporter)) this.mixes.forget(reporter);
     this.reporters.failed(reporter, problem);
@@ -195,13 +199,13 @@ export class Observer {
     this.publishReporters();
   }
 
-  /** Problems of the pool as a whole, such as UDP that does not pass. */
+  /** Sets the problems of the whole pool, such as blocked UDP. */
   setPoolProblems(problems: readonly PoolProblem[]): void {
     this.poolProblems = problems;
     this.publishReporters();
   }
 
-  /** Notes which address a vantage lists for a member: two addresses under one name are a conflict if that lasts. */
+  /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */
   private compareAddress(
     id: MemberId,
     rows: PushPullColumns,
@@ -269,7 +273,10 @@ export class Observer {
     if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, msg`address or tags`);
   }
 
-  /** Takes a row of a push/pull. A member that was gone is alive again if a vantage newly, or alone, says so. */
+  /**
+   * Handles a row of a push/pull. A member that was gone is alive again if this reporter has newly said so,
+   * or if no other reporter lists it.
+   */
   private handleRow(
     nowMs: number,
     reporter: string,
@@ -300,17 +307,17 @@ export class Observer {
     detail: Message,
   ): void {
     const held = this.ledger.state(id);
-    // Every failure begins with a suspicion (SWIM §4.2), but we may miss a short one between two questions.
+    // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (held === "alive" && state === "failed") {
       this.notify(nowMs, "memberSuspected", id, by, msg`not seen, but it must have come before the failure`);
     }
-    // The first answer does not say since when a state has lasted. Only `suspect` and `leaving` have surely just begun.
+    // The first answer doesn't say how old a state is. Only `suspect` and `leaving` must have just begun.
     const isOld = held === "unknown" && LASTING.has(state) && this.reporters.answeredAtMs === 0;
     this.ledger.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
     if (state !== "suspect") this.accusations.drop(id);
     if (held === state) return;
     this.origins.handleChange(nowMs, held, state);
-    // A suspect still takes part: a suspicion changes no pool.
+    // A suspect member is still present, so a suspicion can't change the findings.
     if (!isPresent({ state: held }) || !isPresent({ state })) this.mixes.touch();
     const news = changeNews(held, state);
     if (news !== undefined) this.notify(nowMs, news.kind, id, by, detail === "" ? news.detail : detail);
@@ -359,7 +366,7 @@ export class Observer {
       this.reporters.namersOf(id),
     );
     const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
-    // Who lists whom is evidence, and so is how long a claim lasts.
+    // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.mixes.claims.isEmpty || isListNew) this.mixes.touch();
     this.mixes.answered(nowMs, this.reporters.answeredAtMs);
     this.reporters.answered(reporter, nowMs, after.states, after.incarnations);
@@ -370,7 +377,9 @@ export class Observer {
     this.publishReporters();
   }
 
-  /** A member that no list names any more was reaped. Unless it was gone already, that must last for some time. */
+  /**
+   * Marks a member as reaped once no list has it: at once if it was gone already, otherwise after a delay.
+   */
   private forget(nowMs: number, id: MemberId, isNamedNow: boolean, reporter: string): void {
     const isNamed = isNamedNow || this.reporters.isMentioned(id, nowMs);
     const isLost = this.absences.isForgotten(id, isNamed, nowMs);
@@ -395,8 +404,8 @@ export class Observer {
 }
 
 /**
- * Passes a guest's events to the observer that folds them, for live pools and for pools in virtual time.
- * `nowMs`: ms since 1970. Unasked datagrams and answers to probes do not change the view.
+ * Passes a guest's event to its observer. `nowMs` is ms since 1970. Unsolicited datagrams and answers to
+ * probes don't change the view.
  */
 export function handleGuestEvent(observer: Observer, nowMs: number, event: GuestEvent): void {
   switch (event.kind) {

@@ -1,7 +1,8 @@
 /**
- * Tells which members joined another pool before they came into this one. A member that joins announces the pool's Lamport
- * clock, and every answer repeats it: one that announced itself before our clock had got there joined somewhere else, so
- * two pools have met. Measured on Consul, Serf and Nomad; memberlist alone has no such clock.
+ * Finds out which new members belonged to another pool first. A joining member announces itself with the
+ * pool's Lamport clock (its join time), and every push/pull repeats that time. If a newcomer's join time is
+ * older than our clock allows, it joined somewhere else, so two pools have merged. Measured on Consul, Serf
+ * and Nomad; plain memberlist has no such clock.
  */
 import { isPresent } from "../../diagnose/evidence/evidence.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
@@ -11,53 +12,64 @@ import { isGone } from "./belief.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { Ticks } from "./ticks.ts";
 
-/** Announcements that belong to one event are heard within this time, ms. */
+/** The announcements that one event causes arrive within this time, ms. */
 const BURST_MS = 30_000;
-/** Agents that started behind a cut look like another pool: near such a return, nobody is judged, ms. */
+/**
+ * Agents that started behind a partition look like another pool, so no origin is decided within this time,
+ * ms, of a member's return.
+ */
 const RETURN_MS = 60_000;
-/** A member that has missed a rumor learns it by a push/pull within this time, ms. */
+/** A member that has missed a broadcast learns of it by push/pull within this time, ms. */
 const LOST_MS = 45_000;
 const READINGS_MAX = 500;
 
-/** Members hear of a join within seconds. Once the clock has stood still for that long, ms, nobody is joining. */
+/** A join spreads within seconds. If the clock hasn't moved for this long, ms, nobody is joining. */
 const CALM_MS = 3_000;
-/** A joined pool is first seen within this time, ms, and the join itself is heard. */
+/** The members of a merged pool, and the join that merged it, appear within this time, ms. */
 const MEETING_MS = 10_000;
-/** Announcements that a member of the other pool may have heard from here already, by the clock. */
+/**
+ * How many of our latest announcements, in clock ticks, a member of the other pool may have received already.
+ */
 const LATEST = 2;
-/** The most joins and leaves a second of one agent that fails to start again and again. */
+/** The most joins and leaves per second that one agent in a crash loop causes. */
 const TICKS_PER_SECOND = 1;
-/** Ticks without a member that are no chance, unless an agent fails again and again. */
+/** This many ticks that belong to no member are significant, unless an agent is in a crash loop. */
 const GAP = 3;
 
 interface Reading {
   readonly atMs: number;
   readonly clock: number;
-  /** When an answer last had this clock. */
+  /** The time of the last answer with this clock. */
   untilMs: number;
 }
 
-/** A member that came while the pool was watched. */
+/** A member that appeared while the pool was observed. */
 interface Newcomer {
   readonly seenMs: number;
-  /** The last answer that did not list it yet. */
+  /** The time of the last answer that didn't list it yet. */
   readonly unseenMs: number;
-  /** Undefined until an answer tells when it announced itself, which is `told` by the clock. */
+  /** Which pool it joined; undefined until an answer has its Lamport `joinTime`. */
   joined?: "here" | "elsewhere" | "unknown";
   told?: number;
-  /** When an answer first listed it without having heard it announce itself, and the latest clock of such an answer of ours. */
+  /**
+   * When an answer first listed it without a join time, and the latest clock of such an answer from our pool.
+   */
   silentMs?: number;
   silentAt?: number;
-  /** Who gave that first answer, and whether another member or the newcomer itself has confirmed it. */
+  /**
+   * The reporter of that first answer, and whether a second member or the newcomer itself has confirmed it.
+   */
   silentTo?: string;
   isSilent?: boolean;
-  /** Its time follows our clock, as that of a member who joins us does. */
+  /** Its join time directly follows our clock, as expected of a member that joins this pool. */
   isNext?: boolean;
-  /** Our clock had been past its time for a while: it is from elsewhere, or the member that it joined had missed a rumor. */
+  /** Our clock had long passed its join time: it is from elsewhere, or it joined a member that was behind. */
   isLate?: boolean;
-  /** Ticks that belong to no member, before and after its announcement. */
+  /** The ticks that belong to no member, before and after its join time. */
   gaps?: { readonly before: number; readonly after: number };
-  /** The clock had just moved for nobody whom we know: it may have joined us unseen, and then somebody else. */
+  /**
+   * The clock had just moved without a known member: it may have joined us unnoticed, and then another pool.
+   */
   mayBeOurs?: boolean;
 }
 
@@ -65,17 +77,17 @@ function isNear(one: Newcomer, other: Newcomer, withinMs: number): boolean {
   return Math.abs(one.seenMs - other.seenMs) <= withinMs;
 }
 
-/** The first member of a pool never joined anybody. */
+/** Whether it looks like the first member of a pool, which never joined anybody. */
 function isFounder({ joined, isSilent }: Newcomer): boolean {
   return joined === undefined && isSilent === true;
 }
 
-/** Whether our clock went past its time in one step. */
+/** Whether our clock jumped over its join time in one step. */
 function isJumpedOver({ gaps }: Newcomer, gapMin: number): boolean {
   return gaps !== undefined && Math.min(gaps.before, gaps.after) >= gapMin;
 }
 
-/** Of a member that came when two pools met, weaker signs count too. */
+/** Whether a member that appeared during a merge belongs to the other pool. Weaker signs count here too. */
 function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
   const { joined, told = 0, silentMs = nowMs, silentAt = 0 } = one;
   if (joined === undefined) return nowMs - silentMs >= CALM_MS;
@@ -86,7 +98,7 @@ function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
 interface Announcement {
   readonly atMs: number;
   readonly told: number;
-  /** It may be the member's first: when watching began, the rumor of it was still under way. */
+  /** It may be the member's first announcement, which was still spreading when observing began. */
   readonly mayBeFirst: boolean;
 }
 
@@ -96,7 +108,7 @@ interface Sender {
   readonly isStranger: boolean;
 }
 
-/** Counts the members that have announced themselves since a time of the clock. */
+/** Counts members by their join times. */
 class Joins {
   private readonly counts = new Map<number, number>();
 
@@ -108,33 +120,33 @@ class Joins {
     return count;
   }
 
-  /** Whether a tick from `from` to before `to` is no member's last word. */
+  /** Whether a tick from `from` up to but excluding `to` is no member's join time. */
   lacks(from: number, to: number): boolean {
     const times = new Set([...this.known.values()].filter((each) => each >= from && each < to));
     return times.size < to - from;
   }
 
-  /** How far the clock moved between these times without a member whose last word this was. */
+  /** The number of ticks between these times that are no member's join time. */
   hidden(from: number, to: number): number {
     return to - from - (this.since(from) - this.since(to));
   }
 }
 
 export class Origins {
-  /** The pool's clock, only where it had moved on; the first reading after a new beginning comes first. */
+  /** One reading for each value of the pool's clock, oldest first. */
   private readings: Reading[] = [];
   private readonly clocks = new Map<string, number>();
-  /** Members before this one were there when watching began, or are in `newcomers`. */
+  /** Members with lower ids were there when observing began, or are in `newcomers`. */
   private seen: MemberId = 0;
   private readonly newcomers = new Map<MemberId, Newcomer>();
-  /** When each of the others last announced itself, and all that have done so again since. */
+  /** The latest join time of each original member, and the members that have announced themselves again. */
   private readonly announced = new Map<MemberId, number>();
   private readonly again = new Map<MemberId, Announcement>();
   private returnedAtMs = -Infinity;
   /** When a member last announced itself twice within `BURST_MS`. */
   private loopedAtMs = -Infinity;
   private answeredAtMs = -Infinity;
-  /** When members of another pool were last there. */
+  /** When members of another pool were last present. */
   private mixedUntilMs = -Infinity;
 
   private readonly ticks: Ticks;
@@ -151,17 +163,19 @@ export class Origins {
     } else if (state !== "alive") this.ticks.gone();
   }
 
-  /** Takes the clock that an agent's API told; undefined if it told none. Returns whether an origin became known. */
+  /** Handles the clock from an agent's API, if it reported one. Returns whether an origin became known. */
   handleClock(nowMs: number, clock: number | undefined): boolean {
     return clock !== undefined && this.ticks.read(nowMs, clock);
   }
 
-  /** Gossip names a new member before any answer does. */
+  /** Gossip has named a new member before any answer listed it. */
   handleNewName(id: MemberId): void {
     if (this.readings.length > 0) this.ledger.setOrigin(id, "unheard");
   }
 
-  /** Takes an answer whose members are in the ledger already. Returns whether a member's origin became known. */
+  /**
+   * Handles an answer whose members are already in the view. Returns whether a member's origin became known.
+   */
   handleAnswer(nowMs: number, reporter: string, serf: SerfState): boolean {
     const { time, known } = serf;
     const before = this.clocks.get(reporter);
@@ -190,7 +204,7 @@ export class Origins {
         const isOld = told < time - LATEST && newcomer.isNext !== true;
         if (sender.isStranger && (id === sender.id || isOld)) newcomer.joined = "elsewhere";
       } else if (sender.knowsUs || id === sender.id) {
-        // The sender has not heard it yet; a member that never joined anybody stays so.
+        // The sender has no join time for it: not yet, or never if the member founded its pool.
         newcomer.silentMs ??= nowMs;
         newcomer.silentTo ??= reporter;
         newcomer.isSilent ||= reporter !== newcomer.silentTo || id === sender.id;
@@ -205,8 +219,8 @@ export class Origins {
   }
 
   /**
-   * Who gives this answer; `id` only if it is a newcomer. Whoever joins us is told at once when each of us did: a stranger has
-   * joined somebody, and knows none of these times.
+   * Describes the sender of an answer; `id` is set only for a newcomer. A member that joins this pool learns
+   * all our join times at once, so a sender that has joined somebody and knows none of them is foreign.
    */
   private senderAt(reporter: string, known: SerfState["known"]): Sender {
     const heard = (each: MemberId): number => known.get(this.ledger.table.name(each)) ?? -1;
@@ -217,7 +231,7 @@ export class Origins {
     return { id, knowsUs, isStranger: !knowsUs && heard(id) > 0 && ours.some(([each]) => heard(each) === 0) };
   }
 
-  /** Which pool a member joined that announced itself at `told`, now that the clock shows `time`. */
+  /** Which pool a member with this `joinTime` joined, given that the clock now shows `time`. */
   private joinedAt(
     told: number,
     time: number,
@@ -230,7 +244,7 @@ export class Origins {
     const early = this.clockAt(seenMs - LOST_MS) ?? (calm.length > 0 ? this.readings[0]?.clock : undefined);
     if (told < (early ?? 0)) return "elsewhere";
     newcomer.isLate = told < (calm.at(-1)?.clock ?? 0);
-    // An answer may have the clock of a join before it has the members: such a reading was not before the join.
+    // An answer may have a join's clock before it lists the members. Such a reading doesn't count as earlier.
     const before = this.readings.filter(({ atMs, clock }) => atMs < seenMs && clock <= told).at(-1);
     if (before === undefined) return "unknown";
     const { clock: last, untilMs } = before;
@@ -239,7 +253,7 @@ export class Origins {
     newcomer.isNext = told <= last + 1;
     newcomer.gaps = { before: joins.hidden(last, told), after: joins.hidden(told, time) };
     newcomer.mayBeOurs = joins.lacks(early ?? last, newcomer.isNext ? told : last);
-    // The other pool has lived longer: its clock became ours, long after this member had announced itself there.
+    // The other pool's clock was ahead and became ours, long after this member had joined there.
     const restarts = (TICKS_PER_SECOND * Math.max(0, seenMs - untilMs)) / 1_000;
     const hidden = 2 + restarts;
     const isAhead = joins.hidden(last, told) >= hidden;
@@ -250,7 +264,9 @@ export class Origins {
     return isNow ? "here" : "unknown";
   }
 
-  /** Notes who of those that were there announces itself again: it joined somebody, or was restarted. */
+  /**
+   * Records original members that have announced themselves again, because they joined somebody or restarted.
+   */
   private findAnnouncedAgain(nowMs: number, known: SerfState["known"]): void {
     const last = this.clockAt(nowMs - MEETING_MS) ?? this.readings[0]?.clock ?? 0;
     for (const [id, before] of this.announced) {
@@ -263,14 +279,14 @@ export class Origins {
   }
 
   private announcedAgain(nowMs: number, id: MemberId, told: number, mayBeFirst = false): void {
-    // Who leaves announces that too.
+    // A leave is announced too, and doesn't count.
     if (!isPresent({ state: this.ledger.state(id) })) return;
     const before = this.again.get(id);
     if (before?.mayBeFirst === false && nowMs - before.atMs < BURST_MS) this.loopedAtMs = nowMs;
     this.again.set(id, { atMs: nowMs, told, mayBeFirst });
   }
 
-  /** Writes what is known of each newcomer, also by those who came with it. */
+  /** Writes each newcomer's origin, taking into account the members that appeared with it. */
   private writeOrigins(nowMs: number): boolean {
     const strangers = [...this.newcomers].filter(([, each]) => this.provesMeeting(each));
     const isMixed = strangers.some(([id]) => isPresent({ state: this.ledger.state(id) }));
@@ -285,7 +301,8 @@ export class Origins {
     const cameAlong = (each: Newcomer): boolean =>
       isAtMeeting(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
     const arrivals = [...this.newcomers.values()].filter(({ joined }) => joined === "here");
-    // Somebody ran the join, and announced the later of the two clocks. If it was none of ours, it came with the others.
+    // Some member ran the join and announced the later of the two clocks. If it wasn't ours, it is a
+    // newcomer.
     const joiners = arrivals.filter(
       (each) => isAtMeeting(each.seenMs) && !cameAlong(each) && (each.gaps?.after ?? 0) < gapMin,
     );
@@ -308,7 +325,7 @@ export class Origins {
     return isNews;
   }
 
-  /** A pool has two members at least, so it takes a second newcomer that fits. */
+  /** Whether the newcomer proves a merge. A pool has at least two members, so a second newcomer must fit. */
   private provesMeeting(one: Newcomer): boolean {
     const fits = this.secondOf(one);
     if (fits === undefined) return false;
@@ -320,12 +337,12 @@ export class Origins {
 
   private secondOf(one: Newcomer): ((other: Newcomer) => boolean) | undefined {
     if (one.joined === "elsewhere")
-      // The time 1 alone proves nothing: two new agents may have found each other a moment before they found us.
+      // Join time 1 alone proves nothing: two new agents may have found each other just before they found us.
       return one.told !== 1 || this.isInvited(one)
         ? () => true
         : ({ joined, silentMs }) => (joined === undefined ? silentMs !== undefined : joined === "elsewhere");
     if (Math.abs(one.seenMs - this.loopedAtMs) <= BURST_MS) return undefined;
-    // One of ours joined the first member of a pool, and another one had joined that before.
+    // One of our members joined the founder of a pool, which another member had joined earlier.
     if (one.isLate === true && this.isInvited(one)) return isFounder;
     if (isJumpedOver(one, GAP))
       return (other) => isFounder(other) || (other.told !== one.told && isJumpedOver(other, GAP));
@@ -333,8 +350,8 @@ export class Origins {
   }
 
   /**
-   * Whoever did not join us itself was pulled in: by one of ours, who then announced itself again, or by a newcomer that it was
-   * in a pool with, or has just met.
+   * A member that didn't join this pool itself was pulled in: either by one of our members, which then
+   * announced itself again, or by a newcomer that shared a pool with it.
    */
   private isBrought(one: Newcomer, arrivals: readonly Newcomer[], nowMs: number): boolean {
     const { joined, silentMs = Infinity, isSilent } = one;
@@ -351,12 +368,15 @@ export class Origins {
     return [...this.again.values()].some(({ atMs }) => Math.abs(atMs - seenMs) <= BURST_MS);
   }
 
-  /** The clock as it was read at that time or before, undefined if it was not read yet. */
+  /** The last clock that was read at or before that time; undefined if there is none. */
   private clockAt(ms: number): number | undefined {
     return this.readings.filter(({ atMs }) => atMs <= ms).at(-1)?.clock;
   }
 
-  /** All agents of the pool were restarted without their data, or watching begins: whoever is here now belongs here. */
+  /**
+   * Starts over, when observing begins or all agents restarted without their data. All present members belong
+   * here.
+   */
   private begin(reading: Reading, known: SerfState["known"]): boolean {
     this.readings = [reading];
     this.answeredAtMs = reading.atMs;

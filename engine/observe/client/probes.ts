@@ -1,9 +1,9 @@
 /**
- * Questions that the user explicitly asked: does this member answer, and can that member reach it? The guest never asks
- * them on its own. A question waits until its member may be asked again.
+ * The probes that a user asks for: does this member answer, and can that member reach it? A guest never sends
+ * them on its own. Each probe waits until its member's rate limit allows it.
  *
- * A plain ping goes over TCP, which costs the pool nothing: an ack over UDP would carry gossip and use up the member's
- * retransmits. Source: memberlist net.go, handleConn and handleIndirectPing.
+ * A plain ping goes over TCP, which costs the pool nothing: an ack over UDP would carry gossip and use up the
+ * member's retransmits. Source: memberlist net.go, handleConn and handleIndirectPing.
  */
 import type { Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -35,7 +35,7 @@ interface Open extends Waiting {
   readonly stream: { readonly id: StreamId; readonly reader: StreamReader } | undefined;
 }
 
-/** If this many questions wait, further ones are refused. */
+/** If this many probes are waiting, further ones are refused. */
 export const PROBES_WAITING_MAX = 10_000;
 
 export class Probes {
@@ -71,7 +71,7 @@ export class Probes {
     this.due(now, out);
   }
 
-  /** Ends overdue questions and sends those that may be sent now. */
+  /** Ends overdue probes and sends those that may be sent now. */
   due(now: Instant, out: Outbox<ProbeAnswered>): void {
     for (const open of this.open) {
       if (now >= open.sentAt + this.timeoutMs) this.answer(open, { kind: "silent" }, out);
@@ -83,7 +83,7 @@ export class Probes {
     }
   }
 
-  /** True if the message answered one of the questions. */
+  /** Returns whether the message answered one of the probes. */
   handle(now: Instant, message: PacketMessage, out: Outbox<ProbeAnswered>): boolean {
     if (message.kind !== "ackResp" && message.kind !== "nackResp") return false;
     const open = [...this.open].find((one) => one.stream === undefined && one.seqNo === message.seqNo);
@@ -115,7 +115,7 @@ export class Probes {
     return [...this.open].find(({ stream }) => stream?.id === id);
   }
 
-  /** Sends one question; false if its member was asked too recently. */
+  /** Sends one probe. Returns false if its member was asked too recently. */
   private start(now: Instant, { probeId, probe }: Waiting, out: Outbox<ProbeAnswered>): boolean {
     const asked = this.asked(probe);
     const target = this.target(probe);
@@ -145,7 +145,7 @@ export class Probes {
     }
   }
 
-  /** Who gets the question: the member itself, or the helper. */
+  /** Who receives the probe: the member itself, or the helper. */
   private asked(probe: MemberProbe): Endpoint | string {
     return probe.kind === "ping" ? this.target(probe) : this.find(probe.helper, probe.lastAt?.helper);
   }

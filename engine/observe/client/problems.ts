@@ -15,7 +15,7 @@ const BANNERS: readonly (readonly [RegExp, Message])[] = [
   [/^220[ -]/, msg`a mail or FTP server`],
 ];
 
-/** Why a stream ended before an answer. `hasAnswered`: earlier questions were answered there. */
+/** Why a stream ended before an answer. `hasAnswered`: this address has answered earlier requests. */
 export function streamProblem(
   address: string,
   reason: StreamEnd,
@@ -74,7 +74,7 @@ function notGossip(address: string, what: Message, hasKey: boolean): PoolProblem
   return problem("garbage", msg`The answer of ${address} isn't gossip: ${what}.`, advice);
 }
 
-/** A member answered with something else than its state. */
+/** A member answered with something other than its state. */
 export function noState(address: string, plain: Uint8Array, hasKey: boolean): PoolProblem {
   const message = decodeStreamMessage(plain);
   if (!message.ok) return wireProblem(address, message.error, plain, hasKey);
@@ -108,7 +108,10 @@ function udpBlocked(address: string): PoolProblem {
   );
 }
 
-/** Who reads our encrypted question has the key. Source: memberlist config.go, GossipVerifyOutgoing. */
+/**
+ * These members have the key, since they read our encrypted request, but answer in plain text. Source:
+ * memberlist config.go, GossipVerifyOutgoing.
+ */
 function openAnswers(addresses: readonly string[]): PoolProblem {
   return problem(
     "keyNotNeeded",
@@ -182,7 +185,9 @@ function closedAtOnce(address: string): PoolProblem {
   );
 }
 
-/** A member that verifies labels closes a stream with another one, and doesn't say which it wants. */
+/**
+ * A member that verifies labels closes a stream with the wrong label, without saying which one it expects.
+ */
 export function labelAppeared(address: string): PoolProblem {
   return problem(
     "labelMismatch",
@@ -222,7 +227,7 @@ export interface PoolProblemsChanged {
   readonly problems: readonly PoolProblem[];
 }
 
-/** Problems of the whole pool that come and go while it is watched. Each change is told. */
+/** Tracks temporary problems of the whole pool, and emits an event for each change. */
 export class PoolProblems {
   private udpBlockedAt: string | undefined = undefined;
   /** Members that have the key, but whose last answer was not encrypted. */
@@ -247,7 +252,10 @@ export class PoolProblems {
     this.notify(out);
   }
 
-  /** In a pool on its way to encryption, a member that has the key reads what is encrypted and answers in clear. */
+  /**
+   * While a pool is moving to encryption, a member with the key reads encrypted requests but answers in plain
+   * text.
+   */
   answered(from: string, framing: readonly Framing[], out: Outbox<PoolProblemsChanged>): void {
     const isOpen = this.hasKey && !framing.some(({ layer }) => layer === "encryption");
     if (isOpen === this.openly.has(from)) return;
@@ -278,8 +286,8 @@ const SERVICES: ReadonlyMap<number, Message> = new Map<number, Message>([
 ]);
 
 /**
- * Ports of other services, to tell users what they probably reached. Source: consul, nomad and serf default ports.
- * What usually listens on the port of `ip:port`; undefined if the port is not in the list.
+ * The service that usually listens on the port of `ip:port`, if any is known. Source: the default ports of
+ * Consul, Nomad and Serf.
  */
 export function usualService(address: string): Message | undefined {
   return SERVICES.get(Number(address.slice(address.lastIndexOf(":") + 1)));

@@ -1,4 +1,6 @@
-/** What each asked member says about the others. Kept apart, because gossip has no global truth. */
+/**
+ * The last answer of each reporter (a member that was asked), kept separately because members may disagree.
+ */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import {
   stateCode,
@@ -13,10 +15,16 @@ import { utcText } from "../../base/time.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { RingSummary } from "./ringSummary.ts";
 
-/** Most entries of all vantages, five bytes each: 1,000 vantages in a pool of 500, or 50 in a pool of 10,000. */
+/**
+ * The most entries of all reporters, five bytes each: 1,000 reporters in a pool of 500, or 50 in one of
+ * 10,000.
+ */
 const SAYINGS_MAX = 500_000;
 
-/** An older answer, ms, does not keep members in the view, and a silent vantage that gave it is forgotten. */
+/**
+ * An answer older than this, ms, no longer keeps members in the view, and its reporter is forgotten if it is
+ * silent.
+ */
 const LATELY_MS = 1_800_000;
 
 const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0), partial: undefined };
@@ -51,12 +59,12 @@ class OneReporter {
 export class Reporters {
   private readonly byAddress = new Map<string, OneReporter>();
 
-  /** What the vantage at `address` last said about a member. */
+  /** The state that the reporter at `address` last gave a member. */
   said(address: string, id: MemberId): MemberState {
     return stateOf(this.byAddress.get(address)?.states[id]);
   }
 
-  /** Replaces all that a vantage said. `states` and `incarnations` have one entry per member. */
+  /** Replaces a reporter's answer. `states` and `incarnations` have one entry per member. */
   answered(address: string, atMs: number, states: Uint8Array, incarnations: Uint32Array): void {
     const reporter = this.at(address);
     reporter.answeredAtMs = atMs;
@@ -67,14 +75,14 @@ export class Reporters {
     if (this.byAddress.size * states.length > SAYINGS_MAX) this.forgetOldest();
   }
 
-  /** The vantage gave the same answer as before. */
+  /** The reporter gave the same answer as before. */
   answeredAgain(address: string, atMs: number): void {
     const reporter = this.at(address);
     reporter.answeredAtMs = atMs;
     reporter.problem = undefined;
   }
 
-  /** Why its list may lack members; undefined if it is complete. */
+  /** Sets why the reporter's list may be incomplete; undefined if it is complete. */
   mayLack(address: string, why: Message | undefined): void {
     this.at(address).partial = why;
   }
@@ -92,7 +100,10 @@ export class Reporters {
     this.at(address).problem = problem;
   }
 
-  /** Whether a vantage that answers has listed the member within `LATELY_MS`: in a large pool each is asked rarely. */
+  /**
+   * Whether a responsive reporter has listed the member within `LATELY_MS`. In a large pool, each is asked
+   * rarely.
+   */
   isMentioned(id: MemberId, nowMs: number): boolean {
     for (const { states, problem, answeredAtMs } of this.byAddress.values()) {
       const isNamed = (states[id] ?? 0) !== stateCode("unknown");
@@ -101,19 +112,19 @@ export class Reporters {
     return false;
   }
 
-  /** All that a vantage said last; empty before its first answer. */
+  /** A reporter's last answer; empty before its first. */
   lastOf(address: string): Pick<OneReporter, "states" | "incarnations" | "partial"> {
     return this.byAddress.get(address) ?? NOTHING_SAID;
   }
 
-  /** Vantages whose last answer names the member. */
+  /** The reporters whose last answer lists the member. */
   namersOf(id: MemberId): string[] {
     return [...this.byAddress].flatMap(([address, { states }]) =>
       (states[id] ?? 0) === stateCode("unknown") ? [] : [address],
     );
   }
 
-  /** Whether the vantage answered its last question. */
+  /** Whether the reporter answered the last request. */
   isAnswering(address: string): boolean {
     const reporter = this.byAddress.get(address);
     return reporter !== undefined && reporter.answeredAtMs > 0 && reporter.problem === undefined;
@@ -123,19 +134,19 @@ export class Reporters {
     return this.byAddress.get(address)?.member;
   }
 
-  /** When any of them answered last, ms since 1970; 0 before the first answer. */
+  /** When any reporter last answered, ms since 1970; 0 before the first answer. */
   get answeredAtMs(): number {
     let last = 0;
     for (const { answeredAtMs } of this.byAddress.values()) last = Math.max(last, answeredAtMs);
     return last;
   }
 
-  /** Whether any vantage answered its last question. */
+  /** Whether any reporter answered the last request to it. */
   get isAnyAnswering(): boolean {
     return [...this.byAddress.values()].some(({ problem }) => problem === undefined);
   }
 
-  /** Problems of the whole pool: one silent member is none, as long as another one answers. */
+  /** The problems that concern the whole pool. A silent member is none as long as another one answers. */
   problems(): PoolProblem[] {
     const all = [...this.byAddress.values()];
     const { isAnyAnswering } = this;
@@ -148,12 +159,12 @@ export class Reporters {
     return [...this.byAddress.values()].map((reporter) => reporter.plain);
   }
 
-  /** All but the first, which the user named. */
+  /** All reporters but the first, which the user named. */
   private get others(): OneReporter[] {
     return [...this.byAddress.values()].slice(1);
   }
 
-  /** Machines come and go: forgets vantages that have been silent for long while others answer. */
+  /** Forgets reporters that have long been silent while others answer, because machines get replaced. */
   private forgetGone(nowMs: number): void {
     for (const { address, problem, answeredAtMs } of this.others) {
       const isSilent = problem !== undefined && !waitsForUser(problem);
@@ -175,16 +186,20 @@ export class Reporters {
   }
 }
 
-// Adds an event when no asked member answers any more, so that the view gets old, and another when one answers again.
 
-/** Asking all members of a large pool takes long, so this many unanswered questions in a row are enough. */
+/**
+ * This many unanswered requests in a row make a pool silent, because asking all members would take too long.
+ */
 const UNANSWERED_MAX = 3;
 
 export class Silence {
   private isSilent = false;
-  /** The silence began with a restart, and only later turns out to be that of a label. */
+  /**
+   * Whether the silence was attributed to a label. That may become clear only after the members have
+   * restarted.
+   */
   private isLabelNamed = false;
-  /** Questions since the last answer. */
+  /** Requests since the last answer. */
   private unanswered = 0;
 
   constructor(

@@ -1,6 +1,7 @@
 /**
- * What the store in an answer of Loki, Tempo, Mimir or Alertmanager shows of the members: product and roles, and which of
- * them ran long before they came. Keys alone prove nothing, because separated pools keep each other's.
+ * Reads the ring store in an answer from Loki, Tempo, Mimir or Alertmanager: each member's product and roles,
+ * and which members were running long before they appeared. Keys alone don't prove a merge, because pools
+ * keep each other's keys after they are separated.
  */
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import type { Origin } from "../../view/columns.ts";
@@ -14,18 +15,18 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 const HEARTBEAT_TIMEOUT_MS = 60_000;
 /** A member is listed within this time after its start, ms. */
 const JOIN_MS = 20_000;
-/** Members of another pool are all listed within this time, ms. */
+/** All members of a merged pool appear within this time, ms. */
 const TOGETHER_MS = 30_000;
 const STRAYS_MAX = 1_000;
 
-/** A store, held against the running members of the same answer. */
+/** A ring store, matched with the running members of the same answer. */
 export interface RingSummary {
   readonly isAlertmanager: boolean;
-  /** By name: bits of `view/ring.ts`, and how long ago it entered its first ring, ms. */
+  /** By member name: its rings as bits of `view/ring.ts`, and how long ago it entered its first ring, ms. */
   readonly members: ReadonlyMap<string, { readonly rings: number; readonly ageMs: number }>;
   /** Keys under which a running member has a fresh heartbeat. */
   readonly keys: readonly string[];
-  /** Only of those keys: no member reads the others. */
+  /** Only entries under `keys`, because no member reads the other keys. */
   readonly strays: readonly StrayInstance[];
   readonly partitions: readonly OwnedPartition[];
 }
@@ -43,11 +44,11 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const placed = instances
     .filter(({ state }) => state !== "left")
     .map((instance) => ({ ...instance, ip: ipOf(instance) }));
-  // Where ids are the hosts' names, an address proves nothing: a pod may have that of an instance that is gone.
+  // Where ids are host names, addresses aren't matched: a pod may reuse the address of an old instance.
   const isByHost = new Set(placed.flatMap(({ key, id }) => (onHost.has(id) ? [key] : [])));
   const ownersOf = ({ key, id, ip }: (typeof placed)[number]): readonly string[] =>
     onHost.get(id) ?? (isByHost.has(key) ? undefined : atIp.get(ip)) ?? [];
-  // The pool's own time: this machine's clock may differ, and so may that of one member.
+  // Take the current time from the heartbeats, because this machine's clock or one member's may be wrong.
   const beats = placed.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
   const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
   const keys = new Set<string>();
@@ -87,12 +88,12 @@ function ipOf({ address }: RingInstance): string {
   return ip.ok ? ip.value : "";
 }
 
-/** A member through all its restarts, each of which gives it another name. */
+/** A member across its restarts, each of which gives it a new name. */
 interface Resident {
   /** The last answer without it, and the first with it, ms since 1970; `absentAtMs` is 0 if it was always there. */
   readonly absentAtMs: number;
   readonly cameAtMs: number;
-  /** It was running when the pool didn't have it yet. */
+  /** It was already running before it appeared in the pool. */
   ranBefore: boolean;
   origin: Origin;
 }
@@ -104,7 +105,7 @@ export class RingWitness {
 
   constructor(private readonly ledger: ViewBuilder) {}
 
-  /** Writes products, roles and origins to the ledger. */
+  /** Writes products, roles and origins to the view. */
   handleAnswer(nowMs: number, { isAlertmanager, members, strays }: RingSummary): void {
     // An ingester that is restarting just now keeps its old entry.
     if (this.answeredAtMs === 0) for (const { id } of strays) this.resident(id, nowMs);
@@ -122,7 +123,7 @@ export class RingWitness {
     const lately = [...new Set(present.values())].filter(
       ({ absentAtMs, cameAtMs }) => absentAtMs > 0 && cameAtMs >= this.answeredAtMs - TOGETHER_MS,
     );
-    // One alone may only have been slow to join.
+    // A single such member may only have been slow to join.
     if (lately.filter(({ ranBefore }) => ranBefore).length > 1)
       for (const resident of lately) resident.origin = resident.ranBefore ? "elsewhere" : "either";
     const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");

@@ -1,6 +1,6 @@
 /**
- * Decides whom to ask next: members take turns, so each is asked rarely. Only endpoints that the door admitted are in
- * here: addresses outside the confirmed ranges are shown in the view but never asked.
+ * Decides which member to ask next. Members take turns, so that each is asked rarely. Only endpoints that the
+ * transport has admitted are asked; addresses outside the confirmed ranges are only shown.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import type { Random } from "../../base/random.ts";
@@ -22,18 +22,23 @@ interface Asked {
   hasAnswered: boolean;
   failures: number;
   isGivenUp: boolean;
-  /** It left the pool in order, or was forced out. */
+  /** It left the pool gracefully, or was force-left. */
   hasLeft: boolean;
-  /** It came while the pool was watched, and has not been asked yet. */
+  /** It appeared while the pool was observed, and hasn't been asked yet. */
   isNew: boolean;
 }
 
 const BACKOFF_MS_MAX = 60_000;
-/** One less than `Silence` takes for a silent pool. */
+/** One less than the misses after which `Silence` reports a silent pool. */
 const MISSES_MAX = 2;
-/** Of those who come together, so many are asked before all others: they know best where they come from. */
+/**
+ * This many newcomers are asked before all other members, because their answers show where they come from.
+ */
 const NEWCOMERS_MAX = 3;
-/** A member that others list as dead but that answers us is behind a cut. After this many failures we drop it too. */
+/**
+ * A member that answers although others list it as dead is behind a partition. It is dropped after this many
+ * failures.
+ */
 const SILENCES_MAX = 4;
 
 export class Rounds {
@@ -41,10 +46,12 @@ export class Rounds {
   private seed: Endpoint | undefined;
   private targets: Target[] = [];
   private nextTarget = 0;
-  /** Questions since the last list that brought none, and who gave the last sign of life. */
+  /** Failed requests since the last answer, and the member that last responded. */
   private misses = 0;
   private lastHeard: Asked | undefined;
-  /** Addresses of all members in the last answer, dead ones too, and of members behind a cut. */
+  /**
+   * The addresses of all members in the last answer, including dead ones, and of members behind a partition.
+   */
   private addresses: ReadonlyMap<string, Address> = new Map();
 
   constructor(
@@ -55,14 +62,14 @@ export class Rounds {
     this.begin(seed);
   }
 
-  /** From now on this address is asked, whatever the members list. */
+  /** Sets the seed, which is always asked, whatever the members list. */
   begin(seed: Address): void {
     const admitted = this.door.admit(seed);
     this.seed = admitted instanceof Endpoint ? admitted : undefined;
     if (this.seed !== undefined) this.remember(this.seed);
   }
 
-  /** Gossip names a member that no answer has listed yet. */
+  /** Gossip has named a member. Returns whether it is new and will be asked next. */
   meet(name: string, address: Address): boolean {
     if (this.addresses.size === 0 || this.addresses.has(name)) return false;
     const endpoint = this.door.admit(address);
@@ -75,14 +82,14 @@ export class Rounds {
     return this.addresses.size;
   }
 
-  /** Whether somebody came who is asked before all others. */
+  /** Whether a newcomer is waiting to be asked. */
   get hasNewcomer(): boolean {
     return [...this.asked.values()].some(({ isNew }) => isNew);
   }
 
   /**
-   * The endpoint whose last read is oldest, except those being read. The seed comes first, later newcomers do; after failures
-   * the wait grows.
+   * The endpoint that was read longest ago and isn't being read. The seed comes first, and later newcomers
+   * do. Failures increase the wait.
    */
   nextToRead(
     now: Instant,
@@ -92,13 +99,14 @@ export class Rounds {
     let best: Asked | undefined;
     const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
     for (const candidate of this.asked.values()) {
-      // Behind a cut, one that was forced out still answers.
+      // Skip a member that has left once it stops answering. A force-left one behind a partition still
+      // answers.
       if (candidate.hasLeft && candidate.failures > 0 && isAnyAnswering) continue;
       const waitMs = Math.min(BACKOFF_MS_MAX, intervalMs * 2 ** Math.min(8, candidate.failures));
       if (candidate.isGivenUp || now < candidate.readAt + (candidate.failures > 0 ? waitMs : intervalMs))
         continue;
       if (isBeingRead(candidate.endpoint)) continue;
-      // In a rolling restart, many addresses in a row are outdated, though the pool is not silent.
+      // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
       if (this.misses >= MISSES_MAX && candidate === this.lastHeard && candidate.failures === 0) {
         best = candidate;
         break;
@@ -130,7 +138,7 @@ export class Rounds {
     return address === undefined ? t`no member is called ${JSON.stringify(name)}` : this.door.admit(address);
   }
 
-  /** Whether an answer can come from this pool: it must share a member with the answers before. */
+  /** Whether an answer can be from this pool: it must share a member with earlier answers. */
   fits(rows: PushPullColumns): boolean {
     if (this.addresses.size === 0 || rows.names.some((name) => this.addresses.has(name))) return true;
     // All members of a ring may have restarted, and have new names.
@@ -138,7 +146,10 @@ export class Rounds {
     return rows.names.some((name) => hosts.has(hostOf(name)));
   }
 
-  /** Takes the members of an answer; those alive may be pinged and read. `left` has the names that Serf lists as left. */
+  /**
+   * Updates the members from an answer; alive ones may be pinged and read. `left` has the names that Serf
+   * lists as left.
+   */
   learn(rows: PushPullColumns, left: ReadonlySet<string> = new Set()): void {
     const targets: Target[] = [];
     const addresses = new Map<string, Address>();
@@ -162,7 +173,7 @@ export class Rounds {
       const isBehindCut = hasAnswered && failures < SILENCES_MAX;
       if (!listed.has(text) && text !== this.seed?.text && !isBehindCut) this.asked.delete(text);
     }
-    // Other members forget the dead within a minute. Those that we still ask keep their address here.
+    // Members forget dead peers within a minute. Keep the addresses of those that we still ask.
     for (const [name, address] of this.addresses) {
       const asked = this.asked.get(formatAddress(address));
       if (addresses.has(name) || asked === undefined) continue;
@@ -177,7 +188,7 @@ export class Rounds {
     return this.asked.get(text)?.hasAnswered === true;
   }
 
-  /** Whether its last question had no answer. */
+  /** Whether the last request to it failed. */
   hasFailed({ text }: Endpoint): boolean {
     return (this.asked.get(text)?.failures ?? 0) > 0;
   }

@@ -1,6 +1,6 @@
 /**
- * Where a view comes from: a live pool, a test cluster or a recording. All have this one interface.
- * The implementations that open sockets are in `host/` and `cluster/`.
+ * The interface that all sources of a view share: live pools, test clusters and recordings. The sources that
+ * open sockets are in `io/network` and `simulate/testCluster`.
  */
 import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals } from "../../view/vitals.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -14,13 +14,13 @@ import type { MessageTally } from "../../protocol/wire/tally.ts";
 
 /** A watched pool: a snapshot, then deltas. */
 export interface PoolSource {
-  /** The picture now; the next delta continues it. */
+  /** The current view; the next delta continues from it. */
   snapshot(): PoolView;
   /** What changed since the last call or snapshot; undefined when nothing did. */
   takeDelta(): ViewDelta | undefined;
   /** Events since the last call, oldest first, at most `EVENTS_KEPT_MAX` (older ones are dropped). */
   takeEvents(): readonly PoolEvent[];
-  /** Called at most once between two takes, as soon as there is something to take. */
+  /** `listener` is called as soon as there is something to take, at most once between two takes. */
   onChange(listener: () => void): void;
   /** Sends a probe that the user asked for; absent if members cannot be asked. Detaching answers all open probes. */
   probe?(probe: MemberProbe): Promise<ProbeAnswer>;
@@ -28,7 +28,7 @@ export interface PoolSource {
   agentMetrics?(): Promise<AgentMetricsAnswer>;
   /** Asks which gossip keys the members have; absent if no agent is asked. */
   keyring?(): Promise<KeyringAnswer>;
-  /** Messages sent and received since the last question; absent if the source sees no packets. */
+  /** The messages sent and received since the last request; absent if the source sees no packets. */
   wireMessages?(wish: WireWish): WireAnswer;
   /** Stops and frees everything; a member leaves gracefully first. */
   detach(): Promise<void>;
@@ -37,7 +37,6 @@ export interface PoolSource {
 /** Most events that wait for a reader. */
 export const EVENTS_KEPT_MAX = 10_000;
 
-/** Builds a view's vitals from a message tally and the ledger's round trips. */
 const TYPE_OF: Readonly<Record<MessageKind, number>> = {
   ping: MESSAGE_TYPE.ping,
   indirectPing: MESSAGE_TYPE.indirectPing,

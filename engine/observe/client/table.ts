@@ -1,4 +1,7 @@
-/** The growing columns behind a view, and the limit of their rows. Each text and each tag set is stored once; rows are never reused. */
+/**
+ * The growing columns behind a view, and the limit on their rows. Each string and each tag set is stored
+ * once; rows are never reused.
+ */
 import { hideIn } from "../../base/hideSecrets.ts";
 import { msg, type Message } from "../../base/message.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
@@ -19,7 +22,7 @@ const CAPACITY_FIRST = 64;
 const TEXT_LENGTH_MIN = 4_000_000;
 const TAG_SETS_MIN = 50_000;
 
-/** Texts, each once; "" is number 0. */
+/** Interned strings; "" has the id 0. */
 class StringTable {
   readonly strings: string[] = [""];
   /** Characters of all texts. */
@@ -72,8 +75,8 @@ export class ViewTable {
   }
 
   /**
-   * The number of a tag set. Senders list tags in random order, so they are sorted first. Whoever runs an agent may have
-   * put a token into a tag, so it ends here: all that is shown, recorded or written comes from this table.
+   * The id of a tag set. Senders list tags in random order, so they are sorted first. A tag may contain a
+   * token, so secrets are hidden here: everything that is shown, recorded or written comes from this table.
    */
   tagSetId(tags: Tags): number {
     const sorted = [...tags].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
@@ -134,11 +137,10 @@ export class ViewTable {
   }
 }
 
-// Which datacenter a member is in, as far as it says.
 
 /**
- * Read from its tags or, in a WAN pool of Consul, from its name, `node.datacenter`. For a server of Nomad it is the region:
- * that is what shares a Raft, and its datacenters do not matter to gossip.
+ * A member's datacenter, from its tags or, in a Consul WAN pool, from its name `node.datacenter`. For a Nomad
+ * server it is the region, which is the unit that shares a Raft.
  */
 export function datacenterOf(name: string, tags: Tags, { poolType }: PoolInfo): string {
   const isNomad = tags.some(([key, value]) => key === "role" && value === "nomad");
@@ -149,11 +151,13 @@ export function datacenterOf(name: string, tags: Tags, { poolType }: PoolInfo): 
   return poolType === "wan" && name.includes(".") ? name.slice(name.lastIndexOf(".") + 1) : "";
 }
 
-// Limits how many members are taken in, since names come from the network, and reports those left out.
 
-/** Unless the user sets another limit. */
+/** The default limit on members. One is needed because names come from the network. */
 const MEMBERS_MAX = 20_000;
-/** Longer names fit in no packet of gossip, so no agent can have them. Source: memberlist config.go, UDPBufferSize. */
+/**
+ * Longer names fit in no gossip packet, so no agent can have them. Source: memberlist config.go,
+ * UDPBufferSize.
+ */
 const NAME_LENGTH_MAX = 1_400;
 
 export class MemberLimit {
@@ -165,7 +169,7 @@ export class MemberLimit {
     private readonly membersMax = MEMBERS_MAX,
   ) {}
 
-  /** A new list begins: forgets who was left out of the one before. */
+  /** Resets the counts before a new list. */
   begin(): void {
     this.leftOut = 0;
     this.isMisnamed = false;
@@ -211,8 +215,6 @@ export class MemberLimit {
   }
 }
 
-// Keeps the bytes of each member's address, versions and tags as they were last read. A row with the same bytes is only
-// compared and not decoded again. That is so for all but a few rows of ten thousand.
 
 const BYTES_FIRST = 16_384;
 

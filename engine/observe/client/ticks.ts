@@ -1,6 +1,7 @@
 /**
- * An agent's API tells the pool's Lamport clock, but not when each member announced itself. Each join and each leave moves it by
- * one, so it shows whether those who came joined by themselves, or brought along the clock of a pool that was ahead of ours.
+ * Finds the origin of new members when a pool is read through an API, which reports the pool's Lamport clock
+ * but no join times. Each join and leave moves the clock by one, so a larger jump shows that the newcomers
+ * brought the clock of another pool.
  */
 import type { MemberId } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
@@ -8,41 +9,46 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 interface Reading {
   readonly atMs: number;
   readonly clock: number;
-  /** Members that were known. */
+  /** The number of members known at that time. */
   readonly count: number;
 }
 
-/** Joins that go unseen: of an agent that crashes at each start, as often as systemd starts it, and a few at once. */
+/** Allowance for joins that are never seen: an agent in a crash loop at systemd's rate, and a few at once. */
 const UNSEEN = { perSecond: 0.5, atOnce: 2 };
-/** An agent hears the other pool's clock at once, but may hear of its members only at the next push/pull, ms. */
+/** An agent adopts the other pool's clock at once, but may learn of its members only this much later, ms. */
 const HEARD_MS = 60_000;
-/** Whoever comes is judged once nobody else has come for one reading, or after so many. */
+/**
+ * The origin of newcomers is decided at the first reading without further ones, or after this many readings.
+ */
 const READINGS_MAX = 4;
 
 export class Ticks {
-  /** The last reading before somebody came, then those since; only the last one while nobody does. */
+  /** The last reading before newcomers appeared, then all since. Without newcomers, only the last one. */
   private readings: readonly Reading[] = [];
-  /** Members that left or came back in that time. */
+  /** How many members left or failed during these readings. */
   private moved = 0;
   private isReturn = false;
   /** When the clock last jumped. */
   private jumpedAtMs = -Infinity;
-  /** Another pool has come: whoever joins later may belong to either. */
+  /** Another pool has merged with this one, so later newcomers may belong to either. */
   private hasMet = false;
 
   constructor(private readonly ledger: ViewBuilder) {}
 
-  /** A member left, failed or announced that it leaves. */
+  /** A member left, failed or announced that it is leaving. */
   gone(): void {
     this.moved += 1;
   }
 
-  /** A member that we knew as gone is back: the asked agent may have been restarted. */
+  /** A member that was gone is back, so the asked agent may have restarted. */
   returned(): void {
     this.isReturn = true;
   }
 
-  /** Takes the clock of an answer whose members are in the ledger already. Returns whether an origin became known. */
+  /**
+   * Handles the clock of an answer whose members are already in the view. Returns whether an origin became
+   * known.
+   */
   read(atMs: number, clock: number): boolean {
     const { count } = this.ledger.table;
     const now = { atMs, clock, count };

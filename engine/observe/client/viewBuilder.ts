@@ -1,6 +1,6 @@
 /**
- * The view under construction: rows, accusations, vantages, problems, and what has changed since a reader last took it.
- * Only the setters here keep track of changes.
+ * A view under construction: its rows and lists, and what has changed since the last snapshot or delta.
+ * Changes are tracked only if they go through the setters here.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -29,7 +29,7 @@ export class ViewBuilder {
   readonly table = new ViewTable();
   /** How many pings were answered, by round trip (`rttBucket`). */
   readonly rtts: number[] = new Array<number>(RTT_BUCKETS).fill(0);
-  /** How often texts and tag sets got new numbers. */
+  /** How often the strings and tag sets were renumbered. */
   renumbered = 0;
   private revision = 0;
   private atMs = 0;
@@ -73,7 +73,9 @@ export class ViewBuilder {
     return columns.port[id] === port && strings.strings[columns.ip[id] ?? 0] === ip;
   }
 
-  /** Sets state and incarnation. `stateSinceMs` changes only with the state; `sinceMs` is 0 if nobody knows since when. */
+  /**
+   * Sets state and incarnation. `stateSinceMs` changes only with the state; `sinceMs` is 0 if it is unknown.
+   */
   setBelief(id: MemberId, state: MemberState, incarnation: number, nowMs: number, sinceMs = nowMs): void {
     const { columns } = this.table;
     if (this.state(id) !== state) columns.stateSinceMs[id] = sinceMs;
@@ -120,7 +122,7 @@ export class ViewBuilder {
     this.dirtyRows.add(id);
   }
 
-  /** Returns whether that is new. */
+  /** Returns whether the origin changed. */
   setOrigin(id: MemberId, origin: Origin): boolean {
     const code = ORIGINS.indexOf(origin);
     if (this.table.columns.origin[id] === code) return false;
@@ -145,7 +147,7 @@ export class ViewBuilder {
 
   notify(event: PoolEvent): void {
     this.events.push(event);
-    // A reader that takes events a few times a second never leaves this many: drop the oldest half.
+    // Only a reader that has stopped taking events lets this many pile up. Drop the older half.
     if (this.events.length > EVENTS_KEPT_MAX) this.events = this.events.slice(EVENTS_KEPT_MAX / 2);
   }
 
@@ -185,7 +187,10 @@ export class ViewBuilder {
     };
   }
 
-  /** What changed. If too many texts are unused, it skips a revision: readers then ask for a snapshot without them. */
+  /**
+   * What has changed. If too many strings are unused, it skips a revision, so that readers ask for a
+   * compacted snapshot.
+   */
   takeDelta(nowMs: number): ViewDelta | undefined {
     if (!this.hasNews) return undefined;
     this.atMs = nowMs;

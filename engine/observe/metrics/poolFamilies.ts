@@ -1,6 +1,7 @@
 /**
- * Makes metric families of watched pools. Names in labels come from the network, so their number and length are bounded:
- * smaller datacenters are counted together, and members have their own series only if the user asks for that.
+ * Builds the metric families of observed pools. Label values come from the network, so their number and
+ * length are bounded: small datacenters are counted together, and members get their own series only on
+ * request.
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { isMerge } from "../../diagnose/verdict/finding.ts";
@@ -42,7 +43,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   const seen = labelled.flatMap(({ reading: { view }, labels }) =>
     view === undefined ? [] : [{ labels, view }],
   );
-  // While no member answers, the last known states are old and not reported: these series pause.
+  // While no member answers, the last known states are outdated, so these series pause.
   const current = seen.filter(({ view }) => isAnswering(view));
   const up = labelled.map(({ reading: { view }, labels }) =>
     gauge(labels, view !== undefined && isAnswering(view) ? 1 : 0),
@@ -296,7 +297,10 @@ function findingCounts({ labels, view }: Seen): Sample[] {
   return [...counts.values()];
 }
 
-/** Kind `federation`, while only possible, does not count: most federations are intended, and endless alerts are turned off. */
+/**
+ * A merely possible federation doesn't count: most are intended, and an alert that never ends gets turned
+ * off.
+ */
 function isAccident(finding: FindingRow): boolean {
   return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
 }

@@ -7,7 +7,7 @@ import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
 import { PoolMirror, type PoolNews } from "../../view/poolMirror.ts";
 import { numberText, type Labels, type Sample } from "./exposition.ts";
 
-/** Upper bounds of round trips, seconds: from one rack to far overseas and on to a probe's timeout. */
+/** The upper bounds of the round-trip buckets, seconds: from within one rack up to a probe's timeout. */
 const RTT_BOUNDS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1];
 /** A member that is back this soon after it failed has flapped, ms. Source: serf config.go, FlapTimeout. */
 const FLAP_MS = 60_000;
@@ -26,7 +26,7 @@ export class PoolMeter implements PoolCounters {
   flaps = 0;
   readonly rtt = new Histogram(RTT_BOUNDS_S);
   private readonly failedAtMs = new Map<string, number>();
-  /** The last round trip of each row, ms: another value means a new answer. */
+  /** The last round trip of each row, ms. A different value means a new answer. */
   private readonly rttMs: number[] = [];
 
   hear(heard: PoolNews): void {

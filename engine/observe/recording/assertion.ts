@@ -22,7 +22,7 @@ const OPERATORS = {
 type Operator = keyof typeof OPERATORS;
 type When = "finally" | "ever" | "always";
 
-/** One statement about a recording, which hears each view and each event in turn. */
+/** One assertion about a recording. It is given each view and each event in order. */
 export class Assertion {
   private last = 0;
   private least = Infinity;
@@ -51,7 +51,7 @@ export class Assertion {
     else this.hasAlwaysHeld = false;
   }
 
-  /** Whether the statement is true of everything heard so far. */
+  /** Whether the assertion holds for everything so far. */
   get isTrue(): boolean {
     if (this.when === "ever") return this.hasHeld;
     return this.when === "always" ? this.hasAlwaysHeld : this.holds(this.last);
@@ -65,7 +65,7 @@ export class Assertion {
   }
 }
 
-/** Reads a statement; the error says what to write instead. */
+/** Parses an assertion; the error says what to write instead. */
 export function parseAssertion(text: string): Result<Assertion, string> {
   const match = /^\s*(?:(finally|ever|always)\s+)?(.*?)\s+(=|!=|>=|<=|>|<)\s*(\d+)\s*$/.exec(text);
   const [, when = "finally", what = "", operator = "", number = ""] = match ?? [];

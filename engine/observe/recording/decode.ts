@@ -1,4 +1,4 @@
-/** Decodes lines of a recording to entries of a tape. Checks every index in them before it is used. */
+/** Decodes the lines of a recording into updates. Checks every index in them before it is used. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { type Sentence, t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
@@ -24,7 +24,7 @@ export class LineDecoder {
   private tagSets = 0;
   private answers = new Map<string, Pick<Reporter, "states" | "incarnations">>();
 
-  /** A decoder that continues from the same place independently. */
+  /** An independent decoder that continues from the same position. */
   copy(): LineDecoder {
     const copy = new LineDecoder();
     [copy.revision, copy.count, copy.texts, copy.tagSets] = [
@@ -204,7 +204,10 @@ function defined<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], un
   return Object.fromEntries(entries) as { [K in keyof T]: Exclude<T[K], undefined> };
 }
 
-/** Release 0.1.0 wrote neither field, only these two details, which therefore never change. */
+/**
+ * An event's `fault` and `sequel`. Release 0.1.0 wrote neither field, so for its recordings they are derived
+ * from the details "confirms" and "undone: …".
+ */
 function linksOf({ event, detail, fault, sequel }: EventLine): Pick<PoolEvent, "fault" | "sequel"> {
   if (event === "memberSuspected") return (sequel ?? detail) === "confirms" ? { sequel: "confirms" } : {};
   if (event !== "fault") return {};

@@ -1,6 +1,6 @@
 /**
- * What a pool looked like before, in a limited number of bytes: a whole view now and then, the deltas between them, and
- * the events. When the room is used up, the oldest stretch is dropped.
+ * The recent history of a pool, within a memory limit: periodic full views, the deltas between them, and the
+ * events. At the limit, the oldest segment is dropped.
  */
 import { assert } from "../../base/assert.ts";
 import { allocateColumns } from "../../view/columns.ts";
@@ -17,9 +17,9 @@ interface Stretch {
   bytes: number;
 }
 
-/** The part of the room that events may take. */
+/** The share of the memory limit that events may take. */
 const EVENTS_SHARE = 1 / 8;
-/** A stretch ends when its deltas are as large as its view and as this minimum, bytes. */
+/** A segment ends when its deltas are as large as its view, and at least this many bytes. */
 const STRETCH_BYTES_MIN = 65_536;
 const STRETCH_DELTAS_MAX = 2_000;
 
@@ -77,7 +77,7 @@ export class History implements UpdateSink {
     return fold.view();
   }
 
-  /** All that is kept, in the order of a recording. */
+  /** Everything that is kept, in the order of a recording. */
   entries(): RecordedUpdate[] {
     const fromMs = this.span?.fromMs ?? Infinity;
     const changes = this.stretches.flatMap(({ view, deltas }): RecordedUpdate[] => [
@@ -112,7 +112,7 @@ export class History implements UpdateSink {
     else this.makeRoom();
   }
 
-  /** Drops events that came with the first view: they tell the state at the beginning, not news. */
+  /** Events that came with the first view are dropped, because they only describe the initial state. */
   private keep(events: readonly PoolEvent[]): void {
     const firstMs = this.firstMs ?? Infinity;
     for (const event of events) if (event.atMs > firstMs) this.kept.push(event);
@@ -129,7 +129,7 @@ export class History implements UpdateSink {
   }
 }
 
-// How much memory views and deltas take, in bytes. Estimates are rather too high, so that a history keeps its limit.
+// Estimated sizes in memory, bytes. They err on the high side, so that a history stays within its limit.
 
 const ROW_BYTES = Object.values(allocateColumns(1)).reduce((sum, { byteLength }) => sum + byteLength, 0);
 const TEXT_BYTES = 24;
@@ -139,7 +139,10 @@ const BASE_BYTES = 400;
 /** An event, texts included. */
 const EVENT_BYTES = 200;
 
-/** Entries share the answers of a vantage until they change, so each answer is counted only where it first appears. */
+/**
+ * Estimates the memory of views and deltas. They share a reporter's answer until it changes, so each answer
+ * is counted only once.
+ */
 export class SizeMeter {
   private readonly counted = new WeakSet();
 

@@ -1,4 +1,4 @@
-/** Reads the past of a pool, and makes the report of its last merge: a summary and a picture. */
+/** Builds the report of a pool's last merge from its history: a summary and a chart. */
 import { utcText } from "../../base/time.ts";
 import { t } from "../../base/message.ts";
 import { applyDelta } from "../../view/delta.ts";
@@ -7,7 +7,7 @@ import { isAlarm, isOver } from "../../view/poolStatus.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
 
-/** Pools that merge again sooner, ms, are still the same incident. */
+/** A merge within this time of the last one, ms, belongs to the same incident. */
 const RELAPSE_MS = 3_600_000;
 const PICTURE = "members.svg";
 
@@ -32,7 +32,7 @@ export class IncidentReport implements UpdateSink {
     else if (entry.kind === "delta" && this.view !== undefined) this.see(applyDelta(this.view, entry.delta));
   }
 
-  /** The summary first. `recording`: the name of the file beside them. */
+  /** The files of the report, the summary first. `recording` is the name of the recording next to them. */
   files(response: Response, recording: string): { readonly name: string; readonly text: string }[] {
     const { incident, levels } = this;
     if (incident === undefined) return [];
@@ -62,7 +62,7 @@ export class IncidentReport implements UpdateSink {
     if (merge !== undefined || wasMerged) this.mergedAtMs = atMs;
     if (this.incident !== undefined && !isAnother) {
       const isPeak = finding !== undefined && alive > aliveOf(this.incident.view, this.incident.finding);
-      // The pool's clock names the joiner only after the members have come.
+      // The pool's clock identifies the joining member only some time after the others have appeared.
       const { contact: known } = this.incident;
       const later =
         merge !== undefined && merge !== this.incident.last.merge
@@ -72,7 +72,7 @@ export class IncidentReport implements UpdateSink {
       this.incident = { ...this.incident, ...(isPeak ? { view, finding } : {}), contact, last };
       if (alive !== this.levels.at(-1)?.alive) this.levels.push({ atMs, alive });
     } else if (finding !== undefined) {
-      // The kept past may begin long after observing did.
+      // The history may begin long after observing did.
       const noticedMs = isFirst ? Math.max(fromMs, finding.sinceMs) : atMs;
       this.incident = {
         view,
@@ -87,7 +87,7 @@ export class IncidentReport implements UpdateSink {
   }
 }
 
-/** It has no names, and its own background, so that it can be pasted anywhere. */
+/** An SVG chart without names and with its own background, so that it can be pasted anywhere. */
 function picture(levels: readonly Level[], toMs: number): string {
   const [left, right, top, bottom] = [56, 624, 40, 150];
   const fromMs = levels[0]?.atMs ?? toMs;

@@ -1,6 +1,6 @@
 /**
- * The lines of a recording as they are in the file; `FORMAT.md` explains each field. Recordings come from anywhere:
- * these schemas check them, and the types are derived from the schemas.
+ * The schemas of a recording's lines; `extension/docs/recording-format.md` explains each field. Recordings
+ * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
@@ -8,7 +8,7 @@ import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
 
 /** The version that we write; a reader refuses newer ones. */
 export const RECORDING_VERSION = 1;
-/** Limits for reading, so that no file can take all memory. */
+/** Limits for reading, so that no file can exhaust the memory. */
 export const LINE_LENGTH_MAX = 64 * 1_048_576;
 export const MEMBERS_MAX = 200_000;
 const TEXT_LENGTH_MAX = 65_536;
@@ -43,7 +43,7 @@ function isLineSentence(value: unknown, depth = 0): value is LineSentence {
   return placeholders.every((placeholder, at) => placeholder === `{${at}}`) && facts.every(isArgument);
 }
 
-/** The texts of a line once more, as data. */
+/** The line's texts again, as patterns and arguments. */
 const sentences = v.optional(v.array(v.custom<LineSentence>((value) => isLineSentence(value))));
 
 /** The first line. */
@@ -58,7 +58,7 @@ export const headerLine = v.object({
 });
 export type HeaderLine = v.InferOutput<typeof headerLine>;
 
-/** Times are ms before the line's `atMs`, states a text of digits, a missing round trip is null. */
+/** Times are ms before the line's `atMs`, states are a string of digits, and a missing round trip is null. */
 const FORMS = {
   text: counts,
   tagSet: counts,
@@ -73,7 +73,7 @@ export function savedName(name: string, { holds }: ColumnKind): string {
   return holds === "time" ? name.replace(/Ms$/, "") : name;
 }
 
-/** The rows in the line. A column that is younger than the recording is not there. */
+/** The line's rows. Columns that were added after the recording was made are absent. */
 const columns = v.object(
   Object.fromEntries(
     COLUMN_LIST.map(([name, kind]) => [savedName(name, kind), v.optional(FORMS[kind.holds])]),
@@ -98,7 +98,7 @@ const info = v.object({
   encrypted: v.optional(v.boolean()),
 });
 
-/** Without `states` and `incarnations`, they are the same as for this address in the line before. */
+/** If `states` and `incarnations` are absent, they are unchanged since the previous line. */
 const reporter = v.object({
   member: v.optional(member),
   address: text,
@@ -210,7 +210,7 @@ export type DeltaLine = v.InferOutput<typeof deltaLine>;
 const eventLine = v.object({
   kind: v.literal("event"),
   atMs: time,
-  /** One of `PoolEvent`'s kinds; a reader takes an unknown one for a note. */
+  /** One of `PoolEvent`'s kinds; an unknown one is read as a note. */
   event: text,
   member: text,
   by: text,

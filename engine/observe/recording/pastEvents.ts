@@ -5,7 +5,7 @@ import { LATEST_MAX } from "../../view/playback.ts";
 /** Most events kept of one recording. */
 const KEPT_MAX = 50_000;
 
-/** Events, and the time since when none is missing. */
+/** Events, and the time from which they are complete. */
 export interface Past {
   readonly fromMs: number;
   readonly events: readonly PoolEvent[];
@@ -18,7 +18,7 @@ export class PastEvents {
   /** Time of the last event that was dropped. */
   private goneMs: number | undefined;
 
-  /** `atMs`: when a viewer sees them; never earlier than in the call before. */
+  /** `atMs` is when a viewer sees the events; it must not be earlier than in the previous call. */
   add(atMs: number, events: readonly PoolEvent[]): void {
     for (const event of events) {
       this.moments.push(atMs);
@@ -65,7 +65,7 @@ export class LatestEvents {
   }
 }
 
-/** Events after so many are shown, but not counted, and steps skip them. */
+/** Events beyond this many are still shown, but aren't counted or stepped to. */
 const MARKS_MAX = 1_000_000;
 const TROUBLE: ReadonlySet<PoolEvent["kind"]> = new Set(["memberSuspected", "memberFailed", "mixFound"]);
 

@@ -1,4 +1,7 @@
-/** Shows any moment of a recording. Reads on from where it is, or from the nearest checkpoint of its index. */
+/**
+ * Shows any moment of a recording. It reads on from its current position, or from the nearest checkpoint of
+ * the index.
+ */
 import { assert } from "../../base/assert.ts";
 import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -11,7 +14,7 @@ import type { Checkpoint, LineSource, RecordingIndex } from "./recordingIndex.ts
 
 /** How a move changed the view. */
 export interface Move {
-  /** Deltas that continue the view from before; undefined when the caller must take a new one. */
+  /** The deltas that continue the previous view; undefined if the caller must take a new view. */
   readonly deltas: readonly ViewDelta[] | undefined;
   /** Events on the way, oldest first. */
   readonly events: readonly PoolEvent[];

@@ -1,6 +1,6 @@
 /**
- * Gives the same text always the same pseudonym, and no way back: a hash with a salt that is stored nowhere. What tells
- * strangers nothing stays as it is: ports, versions, and the tag keys and roles of Consul, Nomad and Serf.
+ * Maps each text to a stable pseudonym that can't be reversed: a hash with a salt that is never stored. Texts
+ * that reveal nothing are kept: ports, versions, and the tag keys and roles of Consul, Nomad and Serf.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { parseHostPort, parseIp } from "../../base/address.ts";
@@ -13,7 +13,10 @@ const KEPT = new Set([
   ...["ft_fs", "ft_si", "ft_ns", "ap", "grpc_port", "grpc_tls_port", "rpc_addr", "mode", "consul", "node"],
   ...["nomad", "<default>", "true", "false"],
 ]);
-/** A software release. A longer number could be an account or a telephone number, and a word behind it a place. */
+/**
+ * A software version. It is strict because a longer number could be an account or a phone number, and a
+ * suffix a location.
+ */
 const VERSION = /^v?\d{1,2}(\.\d{1,3}){1,2}(-(dev|alpha|beta|rc)\d{0,2})?(\+ent)?(:([0-9a-f]{6,40})?)?$/;
 const NUMBER = /^\d{1,5}$/;
 const IPV4_LENGTH_MAX = "255.255.255.255".length;

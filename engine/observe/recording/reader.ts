@@ -1,6 +1,6 @@
 /**
- * Reads a recording line by line. Lines before a broken one stay good, and the file may be cut off anywhere. Never
- * throws.
+ * Reads a recording line by line. The file may be truncated anywhere, and the lines before a broken one stay
+ * valid. Never throws.
  */
 import * as v from "valibot";
 import { unreachable } from "../../base/assert.ts";
@@ -23,13 +23,13 @@ export class RecordingReader {
   header: HeaderLine | undefined;
   /** Why reading stopped: one sentence with the line's number. */
   problem: string | undefined;
-  /** The reason in the last line; undefined if the recording was cut off, or is still being written. */
+  /** The reason in the last line; undefined if the recording is truncated, or still being written. */
   endReason: string | undefined;
   private line = 0;
   private entries = 0;
   private decoder = new LineDecoder();
 
-  /** A reader that continues from the same place independently. */
+  /** An independent reader that continues from the same position. */
   copy(): RecordingReader {
     const copy = new RecordingReader();
     copy.header = this.header;
@@ -55,7 +55,7 @@ export class RecordingReader {
     return this.header === undefined ? this.readHeader(json) : this.readLine(json);
   }
 
-  /** What is wrong with the recording, in words; undefined if it is whole. */
+  /** What is wrong with the recording; undefined if it is complete. */
   get report(): string | undefined {
     if (this.problem !== undefined) return this.problem;
     if (this.header === undefined) return t`It is empty.`;

@@ -1,6 +1,6 @@
 /**
- * Reads a recording once from begin to end and keeps what it takes to show any moment of it: the times of events, and
- * whole views at some places, within a limited number of bytes. The file itself is never held in memory.
+ * Reads a recording once and keeps what is needed to show any moment of it: the times of events, and full
+ * views at checkpoints, within a memory limit. The file itself is never held in memory.
  */
 import { ViewFold } from "../../view/delta.ts";
 import type { PoolView } from "../../view/view.ts";
@@ -9,7 +9,7 @@ import { RecordingReader } from "./reader.ts";
 import { SizeMeter } from "./history.ts";
 import { timeOf, type RecordedUpdate } from "./updateSink.ts";
 
-/** Lines of a file that can be read again from any place; offsets are the source's own. */
+/** A file's lines, with random access. The meaning of offsets is up to the source. */
 export interface LineSource {
   /** Where the next line begins. */
   readonly offset: number;
@@ -18,7 +18,7 @@ export interface LineSource {
   moveTo(offset: number): void;
 }
 
-/** What is known at a place in the file, after all lines before `offset`. */
+/** The state after all lines before `offset`. */
 export interface Checkpoint {
   readonly atMs: number;
   readonly offset: number;
@@ -28,7 +28,9 @@ export interface Checkpoint {
   readonly latest: LatestEvents;
 }
 
-/** First distance between two checkpoints, in characters; doubled whenever the room is used up. */
+/**
+ * The initial distance between checkpoints, in characters. It doubles whenever the memory limit is reached.
+ */
 const SPACING = 262_144;
 
 export class RecordingIndex {
@@ -65,7 +67,7 @@ export class RecordingIndex {
     return true;
   }
 
-  /** What is wrong with the file, in words; undefined if nothing is. */
+  /** What is wrong with the file; undefined if nothing is. */
   get report(): string | undefined {
     return this.reader.report;
   }
@@ -89,7 +91,7 @@ export class RecordingIndex {
     } else if (entry.kind === "delta") this.fold?.apply(entry.delta);
     if (this.fold === undefined) return;
     this.toMs = Math.max(this.toMs, timeOf(entry) ?? 0);
-    // Events that came with the first view tell the state at the beginning, not news.
+    // Events that came with the first view only describe the initial state.
     if (entry.kind === "events" && this.toMs > this.fromMs) {
       for (const { kind } of entry.events) this.marks.add(this.toMs, kind);
       this.latest.hear(this.toMs, entry.events);

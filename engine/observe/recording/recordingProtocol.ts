@@ -38,7 +38,7 @@ export type RecordingCommand =
 
 export type RecordingReply =
   | { readonly kind: "recording"; readonly length: number }
-  /** `problem`: why it ended although nobody asked for that. */
+  /** `problem` says why the recording ended unexpectedly. */
   | { readonly kind: "ended"; readonly length: number; readonly problem: string | undefined }
   | { readonly kind: "failed"; readonly message: string }
   /** The part of the file that was read, 0 to 1. */

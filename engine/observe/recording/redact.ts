@@ -1,6 +1,7 @@
 /**
- * Removes names from a tape: members, addresses, datacenters and tags get pseudonyms, the same ones throughout. Times,
- * states, incarnations, round trips and coordinates stay. Keys are never in a view, and so never in a recording.
+ * Redacts a recording: members, addresses, datacenters and tags get pseudonyms that are stable throughout.
+ * Times, states, incarnations, round trips and coordinates are kept. Keys are never in a view, so never in a
+ * recording.
  */
 import { parseIp } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -26,7 +27,9 @@ export class Redactor {
     this.names = new Pseudonyms(salt);
   }
 
-  /** Of a sentence, only the facts are read. They come last, when the names of the rows are known. */
+  /**
+   * Only the arguments of sentences are redacted. They are done last, when the names in the rows are known.
+   */
   entry(entry: RecordedUpdate): RecordedUpdate {
     return withWords(this.data(entry), (words) =>
       mapArguments(words, (fact) => redactFact(fact, this.names)),
@@ -128,8 +131,8 @@ export class Redactor {
 }
 
 /**
- * A fact of one word is a name. One of several is what an agent or the system said, or a whole sentence of a recording that has
- * no `sentences`: there, common words stay. This lists what may stay, not what must go.
+ * An argument of one word is a name. One of several words is a foreign message, or a sentence from a
+ * recording without `sentences`; there, only words on an allowlist are kept.
  */
 function redactFact(fact: string, names: Pseudonyms): string {
   return redactText(fact, names, (word) => fact.includes(" ") && isCommon(word.toLowerCase()));
@@ -152,7 +155,7 @@ const ERRORS = new Set([
   ...["EADDRINUSE", "EADDRNOTAVAIL", "EACCES", "ENOSPC", "EROFS", "EAI_AGAIN", "getaddrinfo"],
 ]);
 
-/** Checks every word: what is neither a number nor one that `mayStay` counts as a name. */
+/** Replaces every word with a pseudonym, except numbers and those that `mayStay` accepts. */
 function redactText(text: string, names: Pseudonyms, mayStay: (word: string) => boolean): string {
   let plain = text;
   for (const original of odd(names.originals)) plain = plain.replaceAll(original, names.of(original));
@@ -162,7 +165,7 @@ function redactText(text: string, names: Pseudonyms, mayStay: (word: string) => 
   });
 }
 
-/** Names with spaces or other signs in them, which are not a single word. */
+/** The names that aren't a single word, because they contain spaces or punctuation. */
 function* odd(originals: Iterable<string>): Generator<string> {
   for (const original of originals) if (!/^[\p{L}\p{N}_.\-:[\]%@]+$/u.test(original)) yield original;
 }

@@ -1,4 +1,4 @@
-/** A recording as a source like any other. It gives its entries in order, as fast as the caller moves it on. */
+/** A recording as a `PoolSource`. It yields its updates in order, as fast as the caller advances it. */
 import type { PoolSource } from "../client/source.ts";
 import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";

@@ -1,4 +1,7 @@
-/** What is kept of a watched pool, in the order in which it was taken: a view, then changes and events. */
+/**
+ * The updates of an observed pool (a view, then deltas and events), and how they reach a history or a
+ * recording.
+ */
 import { t, type Message } from "../../base/message.ts";
 import type { PoolSource } from "../client/source.ts";
 import type { ViewDelta } from "../../view/delta.ts";
@@ -8,22 +11,24 @@ import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/vie
 
 export type RecordedUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
-  /** Continues the entry before; after a gap comes a new view. */
+  /** Continues the previous view or delta. After a gap, a new view follows instead. */
   | { readonly kind: "delta"; readonly delta: ViewDelta }
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] };
 
-/** Anything that keeps entries: the history, or a recording. */
+/** Anything that keeps updates: the history, or a recording. */
 export interface UpdateSink {
   hear(entry: RecordedUpdate): void;
 }
 
-/** Time of an entry, ms since 1970: for events that of the first one, and undefined if there is none. */
+/**
+ * The time of an update, ms since 1970. For events it is that of the first, and undefined if there is none.
+ */
 export function timeOf(entry: RecordedUpdate): number | undefined {
   if (entry.kind === "view") return entry.view.atMs;
   return entry.kind === "delta" ? entry.delta.atMs : entry.events[0]?.atMs;
 }
 
-/** A source that passes every snapshot, delta and event on to tapes too: the history, and a recording while one runs. */
+/** A source that also passes every snapshot, delta and event to its sinks. */
 export class WatchedSource implements PoolSource {
   private readonly tapes = new Set<UpdateSink>();
   readonly probe?: (probe: MemberProbe) => Promise<ProbeAnswer>;
@@ -32,7 +37,7 @@ export class WatchedSource implements PoolSource {
     if (source.probe !== undefined) this.probe = (probe) => source.probe?.(probe) ?? notAsked();
   }
 
-  /** Lets a tape hear everything from now on; returns a function that stops that. */
+  /** Passes all further updates to `sink`; the returned function stops that. */
   add(tape: UpdateSink): () => void {
     this.tapes.add(tape);
     return () => this.tapes.delete(tape);
@@ -73,7 +78,7 @@ function notAsked(): Promise<ProbeAnswer> {
   return Promise.resolve({ kind: "notAsked", reason: t`this pool sends no requests` });
 }
 
-/** The entry with each of its texts changed: those of findings, problems and events. */
+/** A copy of the update with `change` applied to the messages of its findings, problems and events. */
 export function withWords(entry: RecordedUpdate, change: (words: Message) => Message): RecordedUpdate {
   const problemOf = (problem: PoolProblem): PoolProblem => ({
     ...problem,

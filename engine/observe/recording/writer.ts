@@ -1,4 +1,7 @@
-/** Writes what it hears as lines of a recording, until a limit is reached. The caller decides where the lines go. */
+/**
+ * Writes updates as the lines of a recording, until a limit is reached. The caller decides where the lines
+ * go.
+ */
 import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
@@ -70,7 +73,7 @@ export class RecordingWriter implements UpdateSink {
     this.onFull("size");
   }
 
-  /** Call this now and then, because time also passes while nothing is heard. */
+  /** Checks the time limit. Call it periodically, because time also passes without updates. */
   tick(nowMs: number): void {
     const { startedAtMs, durationMsMax = Infinity } = this.options;
     if (this.hasEnded || nowMs - startedAtMs < durationMsMax) return;
@@ -91,12 +94,12 @@ export class RecordingWriter implements UpdateSink {
   }
 }
 
-// Encodes entries of a tape as lines of a recording. Leaves out the answers of vantages that have not changed.
+// Encodes updates as lines of a recording. Reporters' answers that haven't changed are left out.
 
 export class LineEncoder {
   private answers = new Map<string, Uint8Array>();
 
-  /** Texts are written in English, and once more as data, so that a reader can translate and redact them. */
+  /** Texts are written in English and again as data, so that a reader can translate and redact them. */
   lines(entry: RecordedUpdate): AnyLine[] {
     const entries =
       entry.kind === "events" ? entry.events.map((event) => ({ ...entry, events: [event] })) : [entry];
