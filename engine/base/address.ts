@@ -4,7 +4,9 @@ import { HIDDEN } from "./hideSecrets.ts";
 import { fail, ok, type Result } from "./result.ts";
 import { t } from "./message.ts";
 
-/** Where a socket listens: a canonical IP literal (IPv6 without brackets, v4-mapped shown as IPv4) and a port. */
+/**
+ * Where a socket listens: a canonical IP literal (IPv6 without brackets, v4-mapped shown as IPv4) and a port.
+ */
 export interface Address {
   readonly ip: string;
   readonly port: number;
@@ -72,7 +74,9 @@ export function parseHostPort(
   return ok({ host: host.replace(/^\[|\]$/g, ""), port });
 }
 
-/** Reads `10.1.0.0/16`; a bare address is a range of one. Host bits that are set are an error, not dropped. */
+/**
+ * Reads `10.1.0.0/16`; a bare address is a range of one. Host bits that are set are an error, not dropped.
+ */
 export function parseCidr(text: string): Result<Cidr, string> {
   const [addressText = "", bitsText, ...rest] = text.trim().split("/");
   const ip = parseIp(addressText);

@@ -26,8 +26,8 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /**
- * UTF-8 to text. A byte that is not valid UTF-8 becomes the lone surrogate U+DC00 + byte, so that `bytesFromText` gives
- * back exactly what came in: a peer with an invalid name keeps that name.
+ * UTF-8 to text. A byte that is not valid UTF-8 becomes the lone surrogate U+DC00 + byte, so that
+ * `bytesFromText` gives back exactly what came in: a peer with an invalid name keeps that name.
  */
 export function textFromBytes(bytes: Uint8Array): string {
   try {
@@ -98,7 +98,10 @@ export function base64FromBytes(bytes: Uint8Array): string {
   return text;
 }
 
-/** Reads standard base64 with padding; anything else is an error that never repeats the text, which may be a key. */
+/**
+ * Reads standard base64 with padding; anything else is an error that never repeats the text, which may be a
+ * key.
+ */
 export function bytesFromBase64(text: string): Result<Uint8Array, string> {
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return fail(t`has characters that standard base64 does not have`);
   if (text.length % 4 !== 0) return fail(t`is not a multiple of 4 characters long, so not whole base64`);

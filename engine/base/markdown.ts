@@ -13,7 +13,9 @@ export function markdownSentence(words: Message): string {
   return parts.map((part, i) => (i % 2 === 1 ? escapeControlChars(part) : markdownText(part))).join("");
 }
 
-/** Makes a code span. Escapes would be visible in it, so a longer fence protects the backticks of the text. */
+/**
+ * Makes a code span. Escapes would be visible in it, so a longer fence protects the backticks of the text.
+ */
 export function markdownCode(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   const fence = "`".repeat(1 + Math.max(0, ...runs.map((run) => run.length)));

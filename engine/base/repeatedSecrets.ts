@@ -1,11 +1,15 @@
 /**
- * Finds secrets that one line of a log names and another line repeats without a name, as the trace of `set -x` does.
- * The repetition may come first, so lines that were kept for the output are hidden after the whole log was read.
+ * Finds secrets that one line of a log names and another line repeats without a name, as the trace of `set
+ * -x` does. The repetition may come first, so lines that were kept for the output are hidden after the whole
+ * log was read.
  */
 import { HIDDEN, hideSecrets } from "./hideSecrets.ts";
 import { detached } from "./json.ts";
 
-/** A word that may be a secret. It needs a digit and a letter, or "token: permission denied" would hide "permission". */
+/**
+ * A word that may be a secret. It needs a digit and a letter, or "token: permission denied" would hide
+ * "permission".
+ */
 const CANDIDATE = /(?<![\w-])(?=[\w-]{0,200}\d)(?=[\w-]{0,200}[a-z])[\w-]{8,200}/gi;
 
 /** A cheap test for where `hideSecrets` is worth running: from a secret's name to the end of its line. */

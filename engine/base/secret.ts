@@ -31,7 +31,6 @@ export class Secret {
   }
 }
 
-
 /**
  * Without a salt, a fingerprint could be matched with a plain SHA-256 of the key that is published elsewhere.
  */

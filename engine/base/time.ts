@@ -16,7 +16,9 @@ export function earliest(a: Instant, b: Instant): Instant {
 // The only pure file that may use `Date`, since it never asks it for the time.
 /* eslint-disable no-restricted-globals */
 
-/** ms since 1970 of a time in UTC; months and days begin with 1. Undefined if there is no such date or time. */
+/**
+ * ms since 1970 of a time in UTC; months and days begin with 1. Undefined if there is no such date or time.
+ */
 export function utcMs(
   [year, month, day]: readonly [number, number, number],
   [hour, minute, second]: readonly [number, number, number],

@@ -1,6 +1,6 @@
 /**
- * A test cluster as plain data: its specification, the faults and commands that it can get, and its status. Shared by
- * command line, worker and extension; structured-clone safe.
+ * A test cluster as plain data: its specification, the faults and commands that it can get, and its status.
+ * Shared by command line, worker and extension; structured-clone safe.
  */
 import { unreachable } from "../base/assert.ts";
 import { msg, series, type Message } from "../base/message.ts";
@@ -137,8 +137,8 @@ export type ClusterCommand =
   | { readonly kind: "step" }
   | { readonly kind: "speed"; readonly speed: number }
   /**
-   * Runs as fast as possible until a member is suspect, until every member that is gone has failed everywhere, or until
-   * all members agree.
+   * Runs as fast as possible until a member is suspect, until every member that is gone has failed
+   * everywhere, or until all members agree.
    */
   | { readonly kind: "runUntil"; readonly what: "suspect" | "failed" | "converged" }
   /** Plays the rest of a scenario's step as fast as possible. */
@@ -162,7 +162,6 @@ export type ClusterCommand =
 export type ClusterAnswer =
   | { readonly isDone: true; readonly text: string; readonly status: ClusterStatus }
   | { readonly isDone: false; readonly text: string };
-
 
 export type ClusterWorkerCommand =
   /** Starts the cluster. With a guided `scenario`, starts the scenario's cluster and then plays it. */
@@ -195,7 +194,6 @@ export interface ScenarioChoice {
   readonly teaches: Message;
   readonly rules: readonly string[];
 }
-
 
 /** Describes a fault, the same on every surface: `partition dc1 | dc2`, `30 % loss dc1 ⇄ dc2`. */
 export function faultText(fault: Fault): Message {

@@ -8,8 +8,8 @@ export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float32Array | Fl
 export interface ColumnKind {
   readonly array: new (length: number) => Numbers;
   /**
-   * text, tagSet: an index into the view's `strings` or `tagSets`. state: a code of `MEMBER_STATES`. time: ms since 1970,
-   * 0 while unknown. duration: ms, NaN while unknown.
+   * text, tagSet: an index into the view's `strings` or `tagSets`. state: a code of `MEMBER_STATES`. time: ms
+   * since 1970, 0 while unknown. duration: ms, NaN while unknown.
    */
   readonly holds: "text" | "tagSet" | "state" | "number" | "time" | "duration";
   /** Entries per member, 1 if left out. */

@@ -101,8 +101,9 @@ function changedColumns(old: MemberColumns, { count, rows: { ids, columns } }: V
 }
 
 /**
- * The old column with the changed rows applied. If no value in it changed, this is the old column itself, not a copy,
- * so that its readers see that nothing is new. New members lie beyond the old column and always cause a copy.
+ * The old column with the changed rows applied. If no value in it changed, this is the old column itself, not
+ * a copy, so that its readers see that nothing is new. New members lie beyond the old column and always cause
+ * a copy.
  */
 function changedColumn(
   kind: ColumnKind,
@@ -124,7 +125,6 @@ function changedColumn(
   }
   return fresh ?? old;
 }
-
 
 /** Spare rows for members that join later. */
 const SPARE_ROWS = 64;

@@ -51,7 +51,6 @@ export interface PoolEvent {
 /** A fault that was injected into a test cluster. One that can't be undone has the number 0. */
 export type FaultNote = Pick<PoolEvent, "detail" | "sequel"> & { readonly fault: number };
 
-
 /** The most events of a pool that are kept and drawn. */
 export const EVENTS_SHOWN_MAX = 4_000;
 

@@ -1,9 +1,9 @@
 /**
- * The one filter language, the same in tree, dashboard and command line:
- * `state:suspect|failed -role:server addr:10.2.0.0/16 rtt>50ms "web 1" | name:db tag:build=1.8`.
- * A space means "and", a lone `|` means "or", `|` inside a value lists alternatives, `-` negates, quotes keep spaces.
- * `version:1.8` is the beginning of a version, `since:10m` a state that began in the last ten minutes.
- * `name:=db` is the whole name, `"=db 1"` one with a space.
+ * The one filter language, the same in tree, dashboard and command line: `state:suspect|failed -role:server
+ * addr:10.2.0.0/16 rtt>50ms "web 1" | name:db tag:build=1.8`. A space means "and", a lone `|` means "or", `|`
+ * inside a value lists alternatives, `-` negates, quotes keep spaces. `version:1.8` is the beginning of a
+ * version, `since:10m` a state that began in the last ten minutes. `name:=db` is the whole name, `"=db 1"`
+ * one with a space.
  */
 import { cidrContains, parseCidr } from "../base/address.ts";
 import { t } from "../base/message.ts";
@@ -109,8 +109,8 @@ function nameTest(values: readonly string[]): Test {
 }
 
 /**
- * `key=value` matches the beginning of the value; `key` alone matches every member with that tag. Members share tag
- * sets, so each set is read once.
+ * `key=value` matches the beginning of the value; `key` alone matches every member with that tag. Members
+ * share tag sets, so each set is read once.
  */
 function tagTest(values: readonly string[]): Test {
   const wanted = values.map((value) => {

@@ -26,7 +26,10 @@ export interface Incident {
   readonly fromMs: number;
   readonly noticedMs: number;
   readonly contact: FirstContact | undefined;
-  /** `merge` is undefined once it is over. Its kind may have changed since the peak, and with it the safe step. */
+  /**
+   * `merge` is undefined once it is over. Its kind may have changed since the peak, and with it the safe
+   * step.
+   */
   readonly last: { readonly atMs: number; readonly alive: number; readonly merge: FindingRow | undefined };
 }
 

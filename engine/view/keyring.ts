@@ -22,7 +22,9 @@ export const NO_KEYRING: KeyringAnswer = {
   reason: msg`Gossip keys are read only through Consul's HTTP API.`,
 };
 
-/** A rotation installs a key on all members, makes it the primary one on all, and then removes the old one. */
+/**
+ * A rotation installs a key on all members, makes it the primary one on all, and then removes the old one.
+ */
 export type Rotation = "none" | "partlyInstalled" | "installed" | "partlyPrimary" | "onePrimary";
 
 export function rotationOf({ keys, members }: KeyringReport): Rotation {

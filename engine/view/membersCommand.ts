@@ -1,5 +1,6 @@
 /**
- * Turns a filter into a command line for the pool's own agents, for people who have a shell there but not Lanekeeper.
+ * Turns a filter into a command line for the pool's own agents, for people who have a shell there but not
+ * Lanekeeper.
  */
 import { parseCidr } from "../base/address.ts";
 import { bytesFromText } from "../base/bytes.ts";
@@ -70,7 +71,8 @@ function listingOf(kind: PoolInfo["kind"], isWan: boolean): Listing | undefined 
 }
 
 /**
- * Undefined for what the listing does not have: round trips, incarnations, and suspicions, which agents do not report.
+ * Undefined for what the listing does not have: round trips, incarnations, and suspicions, which agents do
+ * not report.
  */
 function conditionOf(term: FilterTerm, listing: Listing): string | undefined {
   if (!("values" in term)) return undefined;

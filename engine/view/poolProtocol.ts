@@ -1,6 +1,6 @@
 /**
- * The messages between the extension and the worker thread of one pool. A worker has only one pool, so no message can
- * name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
+ * The messages between the extension and the worker thread of one pool. A worker has only one pool, so no
+ * message can name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
  */
 import type { Address } from "../base/address.ts";
 import type { ViewDelta } from "./delta.ts";
@@ -11,8 +11,8 @@ import type { AgentMetricsAnswer } from "./vitals.ts";
 import type { WireAnswer, WireWish } from "./wireMessages.ts";
 
 /**
- * TLS settings for an HTTPS address; certificates and keys are PEM text. The client's private key is a secret like a
- * token.
+ * TLS settings for an HTTPS address; certificates and keys are PEM text. The client's private key is a secret
+ * like a token.
  */
 export interface TlsIdentity {
   readonly ca?: string;
@@ -31,16 +31,23 @@ export interface HttpLogin {
   readonly basicAuth?: Uint8Array;
 }
 
-/** Access to an agent's HTTP API or RPC, which is asked instead of its gossip port. Secrets are UTF-8 bytes. */
+/**
+ * Access to an agent's HTTP API or RPC, which is asked instead of its gossip port. Secrets are UTF-8 bytes.
+ */
 export type ApiAccess =
   | (HttpLogin & {
       readonly kind: "consulHttp";
-      /** `http://host:port` or `https://host:port`, optionally with a path before `/v1`; or `unix:///path/of/socket`. */
+      /**
+       * `http://host:port` or `https://host:port`, optionally with a path before `/v1`; or
+       * `unix:///path/of/socket`.
+       */
       readonly url: string;
       readonly tls: TlsIdentity;
       /** Credentials per product. The product is detected first, by a request without credentials. */
       readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
-      /** The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent. */
+      /**
+       * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
+       */
       readonly partition?: string;
     })
   | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array };
@@ -91,7 +98,10 @@ export interface PreflightReport {
   /** `ip:port` that answered. */
   readonly answeredBy: string;
   readonly members: number;
-  /** Datacenters named in the answer, with their number of members; the one of the answering member comes first. */
+  /**
+   * Datacenters named in the answer, with their number of members; the one of the answering member comes
+   * first.
+   */
   readonly datacenters: readonly { readonly name: string; readonly members: number }[];
   /** Guessed from the answer; the user's choice wins. */
   readonly kind: PoolKind;

@@ -230,7 +230,6 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
   return { kind: view.info.kind, sides: [own, ...came] };
 }
 
-
 /** The kinds of merge that firewall rules or a force-leave make worse. */
 const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
 
@@ -268,8 +267,8 @@ export function saidOf(
 }
 
 /**
- * When an edge's members and the rest of the pool were first seen together, ms since 1970, and the member whose arrival
- * showed it. Undefined if the first list had both: then the time and the cause are unknown.
+ * When an edge's members and the rest of the pool were first seen together, ms since 1970, and the member
+ * whose arrival showed it. Undefined if the first list had both: then the time and the cause are unknown.
  */
 export function mergeStart(
   { columns: { firstSeenMs }, count }: PoolView,

@@ -107,7 +107,9 @@ export function hostOf(name: string): string {
 
 const ULID_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
-/** When an Alertmanager started, ms since 1970: its name is a ULID of that moment. Undefined for other names. */
+/**
+ * When an Alertmanager started, ms since 1970: its name is a ULID of that moment. Undefined for other names.
+ */
 export function startOfPeer(name: string): number | undefined {
   if (!/^0[0-9A-HJKMNP-TV-Z]{25}$/.test(name)) return undefined;
   return Array.from(name.slice(0, 10)).reduce((ms, digit) => ms * 32 + ULID_DIGITS.indexOf(digit), 0);

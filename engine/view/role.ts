@@ -24,8 +24,8 @@ function readRole(view: PoolView, id: MemberId): string {
 export type RaftRole = "leader" | "voter" | "nonvoter";
 
 /**
- * What a server is in Raft, as the asked servers report it; undefined if none lists it, or Raft wasn't read. Servers of
- * merged pools may share a name, so the node id decides, or else the address.
+ * What a server is in Raft, as the asked servers report it; undefined if none lists it, or Raft wasn't read.
+ * Servers of merged pools may share a name, so the node id decides, or else the address.
  */
 export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   if (view.raft === undefined || roleOf(view, id) !== "server") return undefined;
@@ -38,7 +38,6 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   if (listed.some(({ leader }) => leader)) return "leader";
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
-
 
 /** Cached by the list of edges, which is a new object whenever it changes. */
 const crossing = new WeakMap<PoolView["edges"], ReadonlySet<MemberId>>();

@@ -9,8 +9,8 @@ export interface Timings {
   /** After this time without an answer, a probe is repeated through other members, ms. */
   readonly probeTimeoutMs: number;
   /**
-   * From the first accusation until the member is declared failed, unless it refutes, ms: shortest with many accusers,
-   * longest with one.
+   * From the first accusation until the member is declared failed, unless it refutes, ms: shortest with many
+   * accusers, longest with one.
    */
   readonly suspicionMs: { readonly shortest: number; readonly longest: number };
 }
@@ -22,7 +22,9 @@ const PROFILES = {
 } as const;
 const LONGEST = 6;
 
-/** Nomad's servers use WAN times in every pool. Source: nomad config.go, DefaultConfig; memberlist util.go. */
+/**
+ * Nomad's servers use WAN times in every pool. Source: nomad config.go, DefaultConfig; memberlist util.go.
+ */
 export function timingsOf({ kind, poolType }: PoolInfo, members: number): Timings {
   const profile = kind === "nomad" || poolType === "wan" ? "WAN" : "LAN";
   const { suspicionMult, probeIntervalMs, probeTimeoutMs } = PROFILES[profile];

@@ -84,7 +84,9 @@ export interface StrayInstance {
   readonly isUnhealthy: boolean;
 }
 
-/** Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers". */
+/**
+ * Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers".
+ */
 export interface ReportedRaft {
   /** The address that was asked, as in `Reporter.address`. */
   readonly reporter: string;
@@ -105,7 +107,10 @@ export interface RaftPeer {
   readonly leader: boolean;
 }
 
-/** Network coordinate of a member, in seconds; only `error` has no unit. Source: serf coordinate/coordinate.go. */
+/**
+ * Network coordinate of a member, in seconds; only `error` has no unit. Source: serf
+ * coordinate/coordinate.go.
+ */
 export interface Coordinate {
   readonly vec: readonly number[];
   readonly error: number;
@@ -122,7 +127,10 @@ export interface Accusation {
   readonly incarnation: number;
 }
 
-/** A contact between two datacenters: members of one in the LAN pool of the other, or a WAN link between servers. */
+/**
+ * A contact between two datacenters: members of one in the LAN pool of the other, or a WAN link between
+ * servers.
+ */
 export interface EdgeRow {
   readonly id: string;
   readonly poolType: PoolType;
@@ -222,7 +230,9 @@ export interface PoolView {
   readonly traffic: OwnTraffic;
   /** Absent if the source does not count messages: an API, pasted output, a recording. */
   readonly vitals?: Vitals;
-  /** Raft evidence, one entry per server that was asked; absent for pools that are watched by gossip alone. */
+  /**
+   * Raft evidence, one entry per server that was asked; absent for pools that are watched by gossip alone.
+   */
   readonly raft?: readonly ReportedRaft[];
 }
 

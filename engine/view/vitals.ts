@@ -65,7 +65,10 @@ export function rttBucketEnd(bucket: number): number {
   return FIRST_MS * FACTOR ** bucket;
 }
 
-/** What happened between two samples of one source. `stepBetween` returns undefined if the source started anew. */
+/**
+ * What happened between two samples of one source. `stepBetween` returns undefined if the source started
+ * anew.
+ */
 export interface VitalsStep {
   readonly atMs: number;
   readonly seconds: number;

@@ -68,7 +68,6 @@ export class SeedName {
   }
 }
 
-
 /** The address of this machine that packets to `peer` leave from. Nothing is sent to find out. */
 export async function addressTowards({ ip, port }: Address): Promise<string> {
   const socket = createSocket(ip.includes(":") ? "udp6" : "udp4");

@@ -1,4 +1,7 @@
-/** AES-GCM by Node, with random nonces. Key objects are cached: creating one costs more than encrypting a packet. */
+/**
+ * AES-GCM by Node, with random nonces. Key objects are cached: creating one costs more than encrypting a
+ * packet.
+ */
 import {
   createCipheriv,
   createDecipheriv,

@@ -1,4 +1,6 @@
-/** Attaches to a pool as the user asked: resolves the name, wraps the secrets, and tries each address in turn. */
+/**
+ * Attaches to a pool as the user asked: resolves the name, wraps the secrets, and tries each address in turn.
+ */
 import { parseIp, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -183,7 +185,6 @@ function notBound(error: unknown): PoolProblem {
   return { kind: "refused", message, advice: t`Bind to an address of this machine, or to none.` };
 }
 
-
 /** Resolves when `isSeen` returns true (checked after each change), or after `longestMs`. */
 export function untilSeen(
   pools: readonly PoolSource[],
@@ -238,7 +239,6 @@ function kindOf(members: readonly MemberRow[]): PoolKind {
   if (members.some(({ tags }) => tags["role"] === "nomad")) return "nomad";
   return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
 }
-
 
 /** The name and address under which we would join. */
 export interface MemberAccess {

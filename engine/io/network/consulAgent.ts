@@ -109,7 +109,10 @@ export class ConsulAgent implements ApiAgent {
     return members === null ? fail(notInWan(this.http.url)) : ok({ ...list.value, members });
   }
 
-  /** Why the list may lack members: the agent's header says so, its own count is higher, or neither can be read. */
+  /**
+   * Why the list may lack members: the agent's header says so, its own count is higher, or neither can be
+   * read.
+   */
   private partial(
     { members, isFiltered }: ConsulMemberList & { members: readonly ListedMember[] },
     self: Result<ConsulSelf, PoolProblem>,

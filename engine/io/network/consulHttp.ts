@@ -1,6 +1,7 @@
 /**
- * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates, metrics. Nomad's
- * API has the same paths for members, Raft and leader. A body with the same bytes as before is not parsed again.
+ * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates,
+ * metrics. Nomad's API has the same paths for members, Raft and leader. A body with the same bytes as before
+ * is not parsed again.
  */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -32,11 +33,16 @@ import type { PoolType, PoolProblem } from "../../view/view.ts";
 import { HttpClient, type HttpAnswer } from "./http.ts";
 import type { HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
 
-/** Set by newer agents, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers. */
+/**
+ * Set by newer agents, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers.
+ */
 const FILTERED_HEADER = "x-consul-results-filtered-by-acls";
 
 export interface ConsulMemberList {
-  /** `null` for a client that was asked about the WAN. The same object as before if the body has the same bytes. */
+  /**
+   * `null` for a client that was asked about the WAN. The same object as before if the body has the same
+   * bytes.
+   */
   readonly members: readonly ListedMember[] | null;
   /** Whether ACLs hid members, as the agent says; undefined if it does not say. */
   readonly isFiltered: boolean | undefined;
@@ -197,7 +203,9 @@ export class ConsulHttp {
     return fail(httpRefusal(this.url, path, status, body.toString("utf8", 0, 400), headers.location));
   }
 
-  /** Source: consul agent_endpoint.go, AgentMembers; without the parameter it takes the agent's own partition. */
+  /**
+   * Source: consul agent_endpoint.go, AgentMembers; without the parameter it takes the agent's own partition.
+   */
   private inPartition(path: string): string {
     const { partition } = this;
     return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;

@@ -17,7 +17,10 @@ import { now } from "../clock.ts";
  * push/pulls.
  */
 const ACCEPTED_MAX = 256;
-/** After the machine closes a stream, its peer has this long to read the rest, ms. Memberlist's TCP timeout on a WAN. */
+/**
+ * After the machine closes a stream, its peer has this long to read the rest, ms. Memberlist's TCP timeout on
+ * a WAN.
+ */
 const LINGER_MS = 30_000;
 /** Longest timer, ms; Node fires longer ones at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -108,7 +111,10 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.socketTo(ip)?.send(bytes, port, ip);
   }
 
-  /** A pool may have IPv4 and IPv6 members. Unless we send from a fixed address, the other family gets its own socket. */
+  /**
+   * A pool may have IPv4 and IPv6 members. Unless we send from a fixed address, the other family gets its own
+   * socket.
+   */
   private socketTo(ip: string): Socket | undefined {
     const type = typeOf(ip);
     const mayOpen = this.server === undefined && this.from === undefined;
@@ -251,7 +257,10 @@ function typeOf(ip: string): SocketType {
   return ip.includes(":") ? "udp6" : "udp4";
 }
 
-/** We send only to IP addresses. Without this, Node would still call the resolver, a fifth of the time of a send. */
+/**
+ * We send only to IP addresses. Without this, Node would still call the resolver, a fifth of the time of a
+ * send.
+ */
 function noLookup(
   ip: string,
   _options: unknown,

@@ -61,7 +61,9 @@ export class GuestPool extends FedPool implements PoolSource {
   private nextProbeId = 1;
   /** The raw user state of the last answer, which belongs to the program above memberlist. */
   userState: Uint8Array = EMPTY_BYTES;
-  /** Called for every answer and every failure. The command line and the preflight wait for the first call. */
+  /**
+   * Called for every answer and every failure. The command line and the preflight wait for the first call.
+   */
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
 
   constructor(private readonly options: GuestPoolOptions) {
@@ -105,7 +107,10 @@ export class GuestPool extends FedPool implements PoolSource {
     await this.driver.start(this.options.seed, this.options.bindIp);
   }
 
-  /** Sends a probe that the user asked for, as soon as the budget allows it. Detaching answers all open probes. */
+  /**
+   * Sends a probe that the user asked for, as soon as the budget allows it. Detaching answers all open
+   * probes.
+   */
   probe(probe: MemberProbe): Promise<ProbeAnswer> {
     const probeId = this.nextProbeId;
     this.nextProbeId += 1;

@@ -49,7 +49,9 @@ export class HttpClient {
   private readonly isTls: boolean;
   private hasEnded = false;
 
-  /** `base` is `http://host:port` or `https://host:port`, perhaps with a path, or `unix:///path/of/socket`. */
+  /**
+   * `base` is `http://host:port` or `https://host:port`, perhaps with a path, or `unix:///path/of/socket`.
+   */
   constructor(
     private readonly base: URL,
     tls: TlsIdentity,

@@ -99,7 +99,10 @@ export class MemberPool extends FedPool implements PoolSource {
     });
   }
 
-  /** Listens and joins through the seed. If that fails, it resolves with the reason and leaves nothing running. */
+  /**
+   * Listens and joins through the seed. If that fails, it resolves with the reason and leaves nothing
+   * running.
+   */
   async start(): Promise<Result<undefined, PoolProblem>> {
     const { address } = this.options.wish;
     const problem = await this.member.start().then(
@@ -262,7 +265,6 @@ function notJoined(seed: Address, reason: Message): PoolProblem {
   return { kind: "refused", message, advice: msg`Observe it as a guest to see who is in it.` };
 }
 
-
 export type JoinOutcome = Extract<SerfEvent, { kind: "joinFinished" }>;
 
 export class LiveMember {
@@ -280,7 +282,10 @@ export class LiveMember {
     });
   }
 
-  /** Listens at the member's address. Rejects with the system's error if that address is not ours or already in use. */
+  /**
+   * Listens at the member's address. Rejects with the system's error if that address is not ours or already
+   * in use.
+   */
   async start(): Promise<void> {
     await this.driver.listen(this.node.options.address);
   }

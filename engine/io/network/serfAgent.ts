@@ -84,7 +84,6 @@ export class SerfAgent implements ApiAgent {
   }
 }
 
-
 /** Each answer must be complete within this time, ms. */
 const TIMEOUT_MS = 10_000;
 /** Most bytes that may arrive before an answer is complete. */
@@ -189,7 +188,10 @@ export class RpcConnection {
   }
 }
 
-/** Does the handshake on a new connection and authenticates if there is a key. If refused, it closes the connection. */
+/**
+ * Does the handshake on a new connection and authenticates if there is a key. If refused, it closes the
+ * connection.
+ */
 export async function greet(
   connection: RpcConnection,
   authKey: Secret | undefined,

@@ -7,7 +7,10 @@ const TIMEOUT_MS = 5_000;
 /** Pauses before the second and later attempts, ms. */
 const PAUSES_MS = [1_000, 5_000, 20_000];
 
-/** Tries again while the receiver is down or overloaded, and follows no redirect. The error says why it gave up. */
+/**
+ * Tries again while the receiver is down or overloaded, and follows no redirect. The error says why it gave
+ * up.
+ */
 export async function postJson(
   url: URL,
   body: unknown,

@@ -221,7 +221,6 @@ function isObject(value: readonly Json[] | JsonObject): value is JsonObject {
   return !Array.isArray(value);
 }
 
-
 /** Most lines per second; further ones are only counted. */
 const LINES_PER_SECOND_MAX = 100;
 

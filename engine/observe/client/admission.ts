@@ -194,7 +194,6 @@ function refused(message: Message, advice: Message): PoolProblem {
   return { kind: "refused", message, advice };
 }
 
-
 /** The most ranges to propose. They are /24 for IPv4 and /64 for IPv6, which a person can still review. */
 const RANGES_MAX = 50;
 

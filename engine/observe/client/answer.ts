@@ -68,7 +68,10 @@ export function memberAt(ledger: ViewBuilder, reporter: string, states: Uint8Arr
   return found;
 }
 
-/** The state in one row. Serf's list of members that left decides between failed and left, as in `serf members`. */
+/**
+ * The state in one row. Serf's list of members that left decides between failed and left, as in `serf
+ * members`.
+ */
 export function stateOfRow(
   rows: PushPullColumns,
   row: number,

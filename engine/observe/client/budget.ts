@@ -36,7 +36,10 @@ export function guestBudget(readIntervalMs: number): GuestBudget {
   };
 }
 
-/** Factor by which push/pulls become rarer in larger pools: 1 up to 64 members, then one more with each doubling. */
+/**
+ * Factor by which push/pulls become rarer in larger pools: 1 up to 64 members, then one more with each
+ * doubling.
+ */
 export function readScale(members: number): number {
   if (members <= SCALE_THRESHOLD) return 1;
   const doublings = Math.ceil(Math.log2(Math.min(members, LARGE_POOL) / SCALE_THRESHOLD));

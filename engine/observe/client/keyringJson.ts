@@ -1,6 +1,6 @@
 /**
- * Reads Consul's `/v1/operator/keyring`. The answer has the keys themselves: only their fingerprints leave this file, and no
- * error quotes the text.
+ * Reads Consul's `/v1/operator/keyring`. The answer has the keys themselves: only their fingerprints leave
+ * this file, and no error quotes the text.
  */
 import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";

@@ -202,7 +202,6 @@ function findingRow({ members, sinceMs, step, checks, ...rest }: Finding, nowMs:
   };
 }
 
-
 /** An address that a reporter lists for a member but the table doesn't, and for how long. */
 interface Saying {
   readonly address: string;
@@ -211,7 +210,9 @@ interface Saying {
 }
 
 const CLAIMS_MAX = 1_000;
-/** Only a disagreement that lasts this long, ms, counts: all members know a new address within about a minute. */
+/**
+ * Only a disagreement that lasts this long, ms, counts: all members know a new address within about a minute.
+ */
 const DISAGREEMENT_MS = 90_000;
 
 export class Claims {
@@ -272,7 +273,6 @@ export class Claims {
     return claims;
   }
 }
-
 
 /** Most edges in one view. */
 const EDGES_MAX = 500;

@@ -221,7 +221,10 @@ export class Observer {
     if (held !== UNKNOWN_ADDRESS) this.mixes.claims.handle(id, reporter, formatAddress(said), held, nowMs);
   }
 
-  /** A member that is missing from a complete list was reaped. One missing from a partial list may only be hidden. */
+  /**
+   * A member that is missing from a complete list was reaped. One missing from a partial list may only be
+   * hidden.
+   */
   private handleList(
     nowMs: number,
     reporter: string,

@@ -186,7 +186,6 @@ export class Reporters {
   }
 }
 
-
 /**
  * This many unanswered requests in a row make a pool silent, because asking all members would take too long.
  */

@@ -90,7 +90,10 @@ function ipOf({ address }: RingInstance): string {
 
 /** A member across its restarts, each of which gives it a new name. */
 interface Resident {
-  /** The last answer without it, and the first with it, ms since 1970; `absentAtMs` is 0 if it was always there. */
+  /**
+   * The last answer without it, and the first with it, ms since 1970; `absentAtMs` is 0 if it was always
+   * there.
+   */
   readonly absentAtMs: number;
   readonly cameAtMs: number;
   /** It was already running before it appeared in the pool. */

@@ -22,7 +22,10 @@ export interface PoolSource {
   takeEvents(): readonly PoolEvent[];
   /** `listener` is called as soon as there is something to take, at most once between two takes. */
   onChange(listener: () => void): void;
-  /** Sends a probe that the user asked for; absent if members cannot be asked. Detaching answers all open probes. */
+  /**
+   * Sends a probe that the user asked for; absent if members cannot be asked. Detaching answers all open
+   * probes.
+   */
   probe?(probe: MemberProbe): Promise<ProbeAnswer>;
   /** Reads the asked agent's own gossip counters; absent if no agent is asked. */
   agentMetrics?(): Promise<AgentMetricsAnswer>;

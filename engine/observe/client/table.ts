@@ -137,7 +137,6 @@ export class ViewTable {
   }
 }
 
-
 /**
  * A member's datacenter, from its tags or, in a Consul WAN pool, from its name `node.datacenter`. For a Nomad
  * server it is the region, which is the unit that shares a Raft.
@@ -150,7 +149,6 @@ export function datacenterOf(name: string, tags: Tags, { poolType }: PoolInfo): 
   if (tag !== undefined) return tag[1];
   return poolType === "wan" && name.includes(".") ? name.slice(name.lastIndexOf(".") + 1) : "";
 }
-
 
 /** The default limit on members. One is needed because names come from the network. */
 const MEMBERS_MAX = 20_000;
@@ -214,7 +212,6 @@ export class MemberLimit {
     return msg`${wholeText(gone)} of those shown are gone. Stop observing and start again to make room.`;
   }
 }
-
 
 const BYTES_FIRST = 16_384;
 

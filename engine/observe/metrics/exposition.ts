@@ -1,6 +1,6 @@
 /**
- * Writes metric families as OpenMetrics text. We use no client library: the format is only a page long, and the libraries
- * keep mutable registries, write no UNIT and no info, and have more code than our command line.
+ * Writes metric families as OpenMetrics text. We use no client library: the format is only a page long, and
+ * the libraries keep mutable registries, write no UNIT and no info, and have more code than our command line.
  * Source: OpenMetrics 1.0.0, "Text format".
  */
 

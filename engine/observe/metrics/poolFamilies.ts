@@ -263,7 +263,10 @@ function distinct(samples: readonly Sample[]): Sample[] {
   return [...new Map(samples.map((sample) => [Object.values(sample.labels).join("\n"), sample])).values()];
 }
 
-/** Members by state, for each of the largest datacenters and for all others together. A state without members is 0. */
+/**
+ * Members by state, for each of the largest datacenters and for all others together. A state without members
+ * is 0.
+ */
 function memberCounts({ labels, view }: Seen): Sample[] {
   const byDatacenter = new Map<string, number[]>();
   for (let id = 0; id < view.count; id += 1) {
@@ -313,7 +316,9 @@ function infoLabels(labels: Labels, { kind, poolType, attach, environment }: Poo
   return { ...labels, kind, plane: poolType, attach, environment };
 }
 
-/** Whether any asked member answers. A source that asks nobody, such as a test cluster, is always up to date. */
+/**
+ * Whether any asked member answers. A source that asks nobody, such as a test cluster, is always up to date.
+ */
 function isAnswering({ reporters }: PoolView): boolean {
   return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
 }

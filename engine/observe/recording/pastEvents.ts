@@ -69,7 +69,10 @@ export class LatestEvents {
 const MARKS_MAX = 1_000_000;
 const TROUBLE: ReadonlySet<PoolEvent["kind"]> = new Set(["memberSuspected", "memberFailed", "mixFound"]);
 
-/** When events happened in a recording, and whether they were trouble. Nine bytes each, so that long recordings fit. */
+/**
+ * When events happened in a recording, and whether they were trouble. Nine bytes each, so that long
+ * recordings fit.
+ */
 export class EventMarks {
   private times = new Float64Array(256);
   private troubles = new Uint8Array(256);

@@ -38,7 +38,9 @@ export class Pseudonyms {
     return this.remember(text, (turn) => `x${this.digest(text, turn).slice(0, 8)}`);
   }
 
-  /** Keeps the form `node.datacenter`, so that a WAN pool is still recognisable; the node may be an address. */
+  /**
+   * Keeps the form `node.datacenter`, so that a WAN pool is still recognisable; the node may be an address.
+   */
   private dotted(text: string, firstDot: number): string {
     const ends: string[] = [];
     let name = text;

@@ -1,6 +1,6 @@
 /**
- * The messages between the extension and the thread of one recording. A thread either writes a file, or shows one, or
- * copies one. Structured-clone safe.
+ * The messages between the extension and the thread of one recording. A thread either writes a file, or shows
+ * one, or copies one. Structured-clone safe.
  */
 import type { Playback } from "../../view/playback.ts";
 import type { PoolView } from "../../view/view.ts";

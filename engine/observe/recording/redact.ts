@@ -22,7 +22,10 @@ export class Redactor {
   private readonly names: Pseudonyms;
   private texts = 0;
 
-  /** `salt` must be random, have at least 16 bytes and be stored nowhere; otherwise somebody could try all addresses. */
+  /**
+   * `salt` must be random, have at least 16 bytes and be stored nowhere; otherwise somebody could try all
+   * addresses.
+   */
   constructor(salt: Uint8Array) {
     this.names = new Pseudonyms(salt);
   }
@@ -100,7 +103,9 @@ export class Redactor {
     };
   }
 
-  /** The pool's name and id contain what the user typed, so every word of them counts as a name from here on. */
+  /**
+   * The pool's name and id contain what the user typed, so every word of them counts as a name from here on.
+   */
   private info(info: PoolInfo): PoolInfo {
     for (const word of `${info.id} ${info.name}`.split(/[\s/]+/)) {
       if (!PLAIN_WORDS.has(word)) this.names.ofAddress(word.replace(/^\[|\]$/g, ""));
@@ -185,7 +190,10 @@ function isCommon(word: string): boolean {
   return COMMON.has(word) || COMMON.has(word.replace(/s$/, ""));
 }
 
-/** Common words of error messages, and of the texts in recordings without `sentences`. Redaction hides all others. */
+/**
+ * Common words of error messages, and of the texts in recordings without `sentences`. Redaction hides all
+ * others.
+ */
 const VOCABULARY = `
 a about above accept accepted acl add added address addresses after again agent ahead aimed alertmanager
 alerts algorithm alive all allowed alone already also always among an and announced another answer answered

@@ -14,7 +14,9 @@ export class Replay implements PoolSource {
   private deltas: ViewDelta[] = [];
   private listener: () => void = () => undefined;
 
-  /** `rest` follows the first view and is read only as it is needed: a recording may be larger than memory. */
+  /**
+   * `rest` follows the first view and is read only as it is needed: a recording may be larger than memory.
+   */
   constructor(first: PoolView, rest: Iterable<RecordedUpdate>) {
     this.fold = new ViewFold(first);
     this.rest = rest[Symbol.iterator]();

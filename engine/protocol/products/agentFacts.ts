@@ -1,4 +1,7 @@
-/** What a member says of itself by its tags, in one form for Consul, Nomad and Serf. */
+/**
+ * Reads what a member's tags say about it, in one form for Consul, Nomad and Serf. Nothing is guessed from
+ * names or ports.
+ */
 import { textFromBytes } from "../../base/bytes.ts";
 import { hideIn } from "../../base/hideSecrets.ts";
 import { decodeSerfPushPull } from "../serf/pushPullMessage.ts";
@@ -31,15 +34,18 @@ export interface AgentFacts {
   /** The server is configured to elect itself as leader. */
   readonly isBootstrap: boolean;
   readonly rpcPort: number;
-  /** The server's port in the WAN pool. Only its LAN tags have this: without it, the tags are those of the WAN pool. */
+  /**
+   * The server's port in the WAN pool. Only its LAN tags have this: without it, the tags are those of the WAN
+   * pool.
+   */
   readonly wanJoinPort: number;
-  /** A server of Consul says that it has no ACLs, so that none hide anybody. */
+  /** A Consul server says that it has no ACLs, so no member can be hidden. */
   readonly hasNoAcls: boolean;
   /** The tag `env`, `environment` or `stage` of a plain Serf agent. */
   readonly environment?: string;
   /** Its tag `cluster`. */
   readonly cluster?: string;
-  /** It is Lanekeeper, which joined as a member. */
+  /** The member is Lanekeeper itself. */
   readonly isObserver?: true;
 }
 
@@ -61,25 +67,25 @@ export const NO_FACTS: AgentFacts = {
   hasNoAcls: false,
 };
 
-// Reads tags as numbers and releases. An invalid value counts as missing.
-
 /** A whole number; 0 if the tag is missing or invalid. */
 function numberTag(tags: TagRecord, key: string): number {
   const text = tags[key] ?? "";
   return /^\d{1,9}$/.test(text) ? Number(text) : 0;
 }
 
-/** `1.20.1` for the tag `1.20.1+ent:abc`; "" if it has no release. Source: consul agent/metadata/build.go, Build. */
+/**
+ * `1.20.1` for the tag `1.20.1+ent:abc`; "" if it has no release. Source: consul agent/metadata/build.go,
+ * Build.
+ */
 export function releaseTag(tags: TagRecord, key: string): string {
   return /\d+\.\d+\.\d+/.exec((tags[key] ?? "").slice(0, 100))?.[0] ?? "";
 }
 
-// Tells what a member is by its Serf tags, for every product. Nothing is guessed from names or ports.
-
 /** Reads the tags of one member. */
 export function agentFacts(tags: TagRecord): AgentFacts {
   const role = tags["role"] ?? "";
-  // Others call a role `node` too, but only Consul's agents tell their protocol and datacenter beside it.
+  // Other programs use the role `node` too, but only Consul's agents also have tags for protocol and
+  // datacenter.
   const isConsul = tags["vsn"] !== undefined || tags["dc"] !== undefined || tags["build"] !== undefined;
   if ((role === "consul" || role === "node") && isConsul) return consulFacts(tags);
   return role === "nomad" ? nomadFacts(tags) : plainSerfFacts(tags);
@@ -99,14 +105,16 @@ function sharedFacts(tags: TagRecord): AgentFacts {
   };
 }
 
-/** Tags of a Serf agent outside Consul and Nomad. Users choose them freely; `dc` and `datacenter` are common. */
+/**
+ * Tags of a Serf agent outside Consul and Nomad. Users choose them freely; `dc` and `datacenter` are common.
+ */
 function plainSerfFacts(tags: TagRecord): AgentFacts {
   const isObserver = OBSERVER_TAGS.every(([name, value]) => tags[name] === value);
   const environment = tags["env"] ?? tags["environment"] ?? tags["stage"];
   const cluster = tags["cluster"];
   return {
     ...NO_FACTS,
-    // Findings repeat these three.
+    // These three appear in findings.
     ...(environment === undefined ? {} : { environment: hideIn("env", environment) }),
     ...(cluster === undefined ? {} : { cluster: hideIn("cluster", cluster) }),
     datacenter: hideIn("dc", tags["dc"] ?? tags["datacenter"] ?? ""),
@@ -114,12 +122,13 @@ function plainSerfFacts(tags: TagRecord): AgentFacts {
   };
 }
 
-// Consul's tags. Source: consul agent/consul/server_serf.go, client_serf.go; agent/metadata/server.go, IsConsulServer.
-
-/** The ports that an agent listens on unless it is told otherwise. Source: consul agent/config/default.go. */
+/** Consul's default ports. Source: consul agent/config/default.go. */
 export const CONSUL_PORTS = { rpc: 8300, lan: 8301, wan: 8302 } as const;
 
-/** Facts of a member whose role is `consul` or `node`. */
+/**
+ * Reads the tags of a member whose role is `consul` or `node`. Source: consul agent/consul/server_serf.go,
+ * client_serf.go; agent/metadata/server.go, IsConsulServer.
+ */
 function consulFacts(tags: TagRecord): AgentFacts {
   return {
     ...sharedFacts(tags),
@@ -132,19 +141,22 @@ function consulFacts(tags: TagRecord): AgentFacts {
   };
 }
 
-/** Only some releases write the default partition out, and the Community Edition refuses commands that name one. */
+/**
+ * Only some releases write the default partition out, and the Community Edition refuses commands that name
+ * one.
+ */
 export function partitionName(written = ""): string {
   return written === "default" ? "" : written;
 }
 
-/** Consul believes a server only when port, protocol and build can be read. */
+/** Consul accepts a member as a server only if its port, protocol and build can be read. */
 function isServer(tags: TagRecord): boolean {
   return numberTag(tags, "port") > 0 && numberTag(tags, "vsn") > 0 && releaseTag(tags, "build") !== "";
 }
 
 /**
- * Who leads, by what Serf carries in a push/pull: a new leader announces itself in its LAN pool.
- * Source: consul agent/consul/leader.go, newLeaderEvent.
+ * The leader, from the user events in a push/pull: a new leader announces itself in its LAN pool. Source:
+ * consul agent/consul/leader.go, newLeaderEvent.
  */
 export function leaderIn(userState: Uint8Array): string | undefined {
   const state = decodeSerfPushPull(userState);
@@ -156,13 +168,13 @@ export function leaderIn(userState: Uint8Array): string | undefined {
   return last === undefined ? undefined : textFromBytes(last.payload);
 }
 
-// Nomad's tags. Only servers gossip, all regions in one pool, under the name `node.region`.
-// Source: nomad nomad/server.go, setupSerf; nomad/util.go, isNomadServer.
-
-/** The ports that an agent listens on unless it is told otherwise. Source: nomad command/agent/config.go, DefaultConfig. */
+/** Nomad's default ports. Source: nomad command/agent/config.go, DefaultConfig. */
 export const NOMAD_PORTS = { http: 4646, rpc: 4647, gossip: 4648 } as const;
 
-/** Facts of a member whose role is `nomad`. */
+/**
+ * Reads the tags of a member whose role is `nomad`. Only servers gossip, all regions in one pool, under the
+ * name `node.region`. Source: nomad nomad/server.go, setupSerf; nomad/util.go, isNomadServer.
+ */
 function nomadFacts(tags: TagRecord): AgentFacts {
   return {
     ...sharedFacts(tags),

@@ -1,7 +1,7 @@
 /**
- * Reads the bodies of Consul's HTTP API, as far as they concern gossip. Each reader takes JSON text and returns plain
- * values, or a sentence that says what is wrong with the text.
- * Source: consul agent/agent_endpoint.go, operator_endpoint.go, coordinate_endpoint.go; api/agent.go.
+ * Reads the bodies of Consul's HTTP API, as far as they concern gossip. Each reader takes JSON text and
+ * returns plain values, or a sentence that says what is wrong with the text. Source: consul
+ * agent/agent_endpoint.go, operator_endpoint.go, coordinate_endpoint.go; api/agent.go.
  */
 import { parseIp } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -117,8 +117,8 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
 }
 
 /**
- * Whether a server's Raft log has ever had an entry, as `/v1/agent/self` of Consul or Nomad says: a new server gets its
- * first one from a leader. Undefined for a client.
+ * Whether a server's Raft log has ever had an entry, as `/v1/agent/self` of Consul or Nomad says: a new
+ * server gets its first one from a leader. Undefined for a client.
  */
 export function readHasRaftData(text: string): Result<boolean | undefined, string> {
   const json = parseJson(text);
@@ -157,7 +157,7 @@ export function readLeader(text: string): Result<string, string> {
   return leader === undefined ? fail(t`the body is no leader's address`) : ok(leader);
 }
 
-/** `/v1/regions`, which only Nomad has, and which it tells without a token. */
+/** `/v1/regions`, which only Nomad has, and which needs no token. */
 export function readRegions(text: string): Result<readonly unknown[], string> {
   const json = parseJson(text);
   if (!json.ok) return json;
@@ -221,7 +221,10 @@ function readTags(record: JsonRecord): Tags {
   return tags;
 }
 
-/** Agents write IPv4 addresses in canonical form. A list has thousands, and this pattern is much faster than parsing. */
+/**
+ * Agents write IPv4 addresses in canonical form. A list has thousands, and this pattern is much faster than
+ * parsing.
+ */
 const CANONICAL_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 function canonicalIp(text: string): string {

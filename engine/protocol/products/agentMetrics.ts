@@ -1,8 +1,8 @@
 /**
- * `/v1/agent/metrics`: what memberlist and Serf counted inside a Consul agent in the last full interval of ten seconds.
- * Other metrics are ignored. Newer agents label each with its pool; older ones count LAN and WAN together.
- * Source: consul agent/agent_endpoint.go, AgentMetrics; agent/consul addSerfMetricsLabels; go-metrics inmem_endpoint.go,
- * DisplayMetrics.
+ * `/v1/agent/metrics`: what memberlist and Serf counted inside a Consul agent in the last full interval of
+ * ten seconds. Other metrics are ignored. Newer agents label each with its pool; older ones count LAN and WAN
+ * together. Source: consul agent/agent_endpoint.go, AgentMetrics; agent/consul addSerfMetricsLabels;
+ * go-metrics inmem_endpoint.go, DisplayMetrics.
  */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
@@ -38,7 +38,7 @@ const LISTS = [
   ["Samples", "sample"],
 ] as const;
 
-/** What was counted in the agent's pool of this plane, if it tells its pools apart. */
+/** The agent's metrics for this type of pool, if the agent counts its pools separately. */
 export function readAgentMetrics(text: string, poolType: "lan" | "wan"): Result<ConsulMetrics, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
@@ -72,7 +72,7 @@ function readMetric(record: JsonRecord | undefined, kind: ConsulMetric["kind"]):
   return row === undefined ? [] : [{ network: asText(network), row }];
 }
 
-/** Tells rows of one name apart, such as `node_state=alive`. */
+/** Distinguishes rows of one name, such as `node_state=alive`. */
 function labelText([label, value]: [string, unknown]): string[] {
   return typeof value === "string" && value !== "" ? [`${label}=${value}`] : [];
 }

@@ -1,10 +1,13 @@
-/** Parses the address of an HTTP API as people write it: `10.1.0.4`, `consul.example:8500`, `https://consul.example/x`. */
+/**
+ * Parses the address of an HTTP API as people write it: `10.1.0.4`, `consul.example:8500`,
+ * `https://consul.example/x`.
+ */
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 
 export interface ApiUrl {
-  /** Without a slash at its end. */
+  /** Without a trailing slash. */
   readonly url: string;
   readonly host: string;
   readonly port: number;
@@ -23,7 +26,7 @@ export interface BareUrl {
   readonly login: string;
 }
 
-/** Takes the login out of `https://name:password@consul.example`. The error repeats nothing of it. */
+/** Splits the login off `https://name:password@consul.example`. The error never quotes it. */
 export function splitLogin(text: string): Result<BareUrl, string> {
   const [scheme = ""] = /^\s*(?:[a-z]+:\/\/)?/i.exec(text) ?? [];
   const rest = text.slice(scheme.length);
@@ -48,7 +51,10 @@ function percentDecoded(text: string): string | undefined {
 
 const CONSUL: UsualPorts = { http: 8500, https: 8501 };
 
-/** The scheme is `https` if `isTlsAsked`, even where `http://` is written: a token must not go out in clear then. */
+/**
+ * With `isTlsAsked` the scheme is `https` even if `http://` is written, so that a token is never sent in
+ * plain text.
+ */
 export function parseApiUrl(text: string, isTlsAsked = false, usual = CONSUL): Result<ApiUrl, string> {
   const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
   if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);

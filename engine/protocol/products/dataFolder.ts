@@ -1,8 +1,8 @@
 /**
- * What files in an agent's data folder make it do when it starts, whatever its configuration says: Serf's snapshots name the
- * members that it joins again, and `peers.json` replaces Raft's peers.
- * Source: consul agent/consul/server_serf.go, client_serf.go and server.go, setupRaft; nomad nomad/server.go; serf serf.go,
- * handleRejoin.
+ * Reads the files in an agent's data folder that take effect at its next start, whatever its configuration
+ * says: Serf's snapshots name the members that it rejoins, and `peers.json` replaces Raft's peers. Source:
+ * consul agent/consul/server_serf.go, client_serf.go and server.go, setupRaft; nomad nomad/server.go; serf
+ * serf.go, handleRejoin.
  */
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -19,7 +19,7 @@ export const START_FILES = {
   "server/raft/peers.json": "Raft peers",
 } as const;
 
-/** Beside `peers.json`. Without it, a server takes itself for new and deletes `peers.json` unread. */
+/** A file next to `peers.json`. Without it, a server considers itself new and deletes `peers.json` unread. */
 export const PEERS_INFO = "peers.info";
 
 export interface StartMember {
@@ -27,7 +27,9 @@ export interface StartMember {
   readonly name: string;
   readonly ip: string;
   readonly port: number;
-  /** Consul's datacenter or Nomad's region, which names in their wide pools end with; "" if it isn't in the name. */
+  /**
+   * Consul's datacenter or Nomad's region, from the end of the member's name; "" if the name doesn't have it.
+   */
   readonly datacenter: string;
 }
 
@@ -70,7 +72,10 @@ function poolOf(path: string): StartFile["pool"] {
   return name === "local.snapshot" ? "LAN pool" : name === "remote.snapshot" ? "WAN pool" : "Serf pool";
 }
 
-/** Raft protocol 2 has a list of addresses, protocol 3 one of records. Source: consul server.go; raft peersjson.go. */
+/**
+ * Raft protocol 2 has a list of addresses, protocol 3 one of records. Source: consul server.go; raft
+ * peersjson.go.
+ */
 function readPeers(path: string, text: string): Result<StartFile, string> {
   const json = parseJson(text);
   const list = json.ok ? asList(json.value) : undefined;

@@ -1,7 +1,8 @@
 /**
- * Decides who may be in a pool of Consul. `lanGuard` and `wanGuard` are Consul's own guards, with its messages and order.
- * `laneGuard` is ours and refuses members that those let through although they would mix pools.
- * Source: consul agent/consul/merge.go lanMergeDelegate, wanMergeDelegate; agent/metadata/server.go IsConsulServer.
+ * Decides who may be in a Consul pool. `lanGuard` and `wanGuard` are Consul's own guards, with its messages
+ * and order. `laneGuard` is ours: it also refuses members that those accept although they would merge pools.
+ * Source: consul agent/consul/merge.go, lanMergeDelegate, wanMergeDelegate; agent/metadata/server.go,
+ * IsConsulServer.
  */
 import { type Cidr, cidrContains } from "../../base/address.ts";
 import type { Candidate, MergeGuard, MergeRefusal } from "../serf/mergeGuard.ts";
@@ -19,7 +20,10 @@ export interface LanIdentity {
   readonly segment: string;
 }
 
-/** Since this version node ids are unique, so two members with the same id are a mistake. Source: uniqueIDMinVersion. */
+/**
+ * Since this version node ids are unique, so two members with the same id are a mistake. Source:
+ * uniqueIDMinVersion.
+ */
 const UNIQUE_ID_SINCE = [0, 8, 5] as const;
 
 /** The guard of a LAN pool: one datacenter, one segment, and no node id twice. */
@@ -53,7 +57,7 @@ export function nomadGuard(): MergeGuard {
   };
 }
 
-/** Whether Consul takes these tags for a server's. A single malformed tag is enough for no. */
+/** Whether Consul accepts these tags as a server's. One malformed tag makes it false. */
 export function isConsulServer(tags: Tags): boolean {
   if (tagValue(tags, "role") !== "consul") return false;
   const needed = ["port", "vsn"].every((name) => isInteger(tagValue(tags, name)));
@@ -76,7 +80,7 @@ export interface PoolLane {
   readonly ranges: readonly Cidr[];
   /** Whether a member of that name is known to be one of ours. */
   readonly isKnown: (name: string) => boolean;
-  /** Members that are no Consul agents and still belong here, by name: observers. */
+  /** The names of members that aren't Consul agents but belong here: observers. */
   readonly guests: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** The two names of a Consul server: `node` in its LAN, `node.dc` in the WAN. Source: consul server_serf.go, setupSerf. */
+/**
+ * The two names of a Consul server: `node` in its LAN, `node.dc` in the WAN. Source: consul server_serf.go,
+ * setupSerf.
+ */
 
 /** The node's name if `name` is `node.datacenter`, else undefined. */
 export function nodeOfWanName(name: string, datacenter: string): string | undefined {

@@ -1,6 +1,7 @@
 /**
- * How long a pool should remember a member that failed or left. Newer Consul agents can say so in a tag, for machines that
- * come and go. Source: consul agent/consul/config.go, advertise_reconnect_timeout; lib/serf, ReconnectOverride.
+ * How long a pool should remember a member that failed or left. Newer Consul agents can set this in a tag,
+ * for short-lived machines. Source: consul agent/consul/config.go, advertise_reconnect_timeout; lib/serf,
+ * ReconnectOverride.
  */
 import { tagValue, type Tags } from "../serf/tags.ts";
 
@@ -17,7 +18,10 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** The timeout in the member's tag, ms. `timeoutMs` if there is no valid one, or a zero, which stands for the default. */
+/**
+ * The timeout in the member's tag, ms. `timeoutMs` if there is no valid one, or a zero, which stands for the
+ * default.
+ */
 export function reconnectTimeoutMs(tags: Tags, timeoutMs: number): number {
   return durationMs(tagValue(tags, RECONNECT_TIMEOUT_TAG) ?? "") || timeoutMs;
 }

@@ -1,7 +1,7 @@
 /**
- * The tags that Consul's agents join with, with one function for each role and pool. Only for our own clusters and
- * simulations: we never join a live pool with the tags of an agent.
- * Source: consul agent/consul/server_serf.go setupSerfConfig; client_serf.go setupSerf.
+ * The tags that Consul's agents join with, with one function for each role and pool. Only for our own
+ * clusters and simulations: we never join a live pool with the tags of an agent. Source: consul
+ * agent/consul/server_serf.go setupSerfConfig; client_serf.go setupSerf.
  */
 import { tagValue, type Tags } from "../serf/tags.ts";
 
@@ -67,7 +67,7 @@ export const OBSERVER_TAGS: Tags = [
   ["by", "lanekeeper"],
 ];
 
-/** Whether somebody joined as such an observer. */
+/** Whether the tags are those of an observer. */
 export function isObserver(tags: Tags): boolean {
   return OBSERVER_TAGS.every(([name, value]) => tagValue(tags, name) === value);
 }

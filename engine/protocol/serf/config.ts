@@ -1,7 +1,7 @@
 /**
- * Serf's knobs under upstream's names (a duration ends in `Ms`), with the defaults of the library, of the `serf`
- * agent, of Consul's two pools, and of Nomad's servers.
- * Source: serf config.go DefaultConfig; cmd/serf/command/agent/config.go; consul agent/consul/config.go, lib/serf.
+ * Serf's knobs under upstream's names (a duration ends in `Ms`), with the defaults of the library, of the
+ * `serf` agent, of Consul's two pools, and of Nomad's servers. Source: serf config.go DefaultConfig;
+ * cmd/serf/command/agent/config.go; consul agent/consul/config.go, lib/serf.
  */
 import { lan, type SwimConfig, wan } from "../swim/config.ts";
 import type { Tags } from "./tags.ts";
@@ -13,7 +13,7 @@ export interface SerfConfig {
   readonly protocolVersion: 2 | 3 | 4 | 5;
   /** How long we wait until a broadcast has been sent its full number of times. */
   readonly broadcastTimeoutMs: number;
-  /** How long a member keeps running after it has announced that it leaves, so that the news can spread. */
+  /** How long a member keeps running after announcing its leave, so that the announcement can spread. */
   readonly leavePropagateDelayMs: number;
   readonly reapIntervalMs: number;
   /** How long an intent about an unknown member is kept. */
@@ -23,12 +23,12 @@ export interface SerfConfig {
   readonly reconnectTimeoutMs: number;
   /** How long a member that left is remembered. */
   readonly tombstoneTimeoutMs: number;
-  /** Lets a member's tags change how long it is remembered, as in Consul (`consul/reconnectTimeout.ts`). */
+  /** Lets a member's tags change how long it is remembered, as in Consul (`products/reconnectTimeout.ts`). */
   readonly timeoutOverride: ((tags: Tags, timeoutMs: number) => number) | undefined;
   readonly queueCheckIntervalMs: number;
   /**
-   * The most messages that one queue may hold. If `minQueueDepth` is set, the limit is twice the members, but at least
-   * that.
+   * The most messages that one queue may hold. If `minQueueDepth` is set, the limit is twice the members, but
+   * at least that.
    */
   readonly maxQueueDepth: number;
   readonly minQueueDepth: number;
@@ -51,8 +51,8 @@ export function serfAgent(overrides: Partial<SerfConfig> = {}): SerfConfig {
 }
 
 /**
- * Consul's LAN pool of one datacenter, as a client is configured. Servers turn name conflict resolution off in both
- * pools. Source: consul agent/consul/server_serf.go, client_serf.go.
+ * Consul's LAN pool of one datacenter, as a client is configured. Servers turn name conflict resolution off
+ * in both pools. Source: consul agent/consul/server_serf.go, client_serf.go.
  */
 export function consulLan({ swim = lan(), ...overrides }: Partial<SerfConfig> = {}): SerfConfig {
   return { ...CONSUL, ...overrides, swim: { ...swim, deadNodeReclaimTimeMs: RECLAIM_MS } };
@@ -67,7 +67,10 @@ export function consulWan({
   return { ...config, swim: { ...swim, deadNodeReclaimTimeMs: RECLAIM_MS } };
 }
 
-/** A server of Nomad, in the one pool of all regions. Source: nomad nomad/config.go, nomad/server.go setupSerf. */
+/**
+ * A server of Nomad, in the one pool of all regions. Source: nomad nomad/config.go, nomad/server.go
+ * setupSerf.
+ */
 export function nomadServer(): SerfConfig {
   return {
     ...DEFAULT,
@@ -99,7 +102,10 @@ const DEFAULT: SerfConfig = {
   disableCoordinates: false,
 };
 
-/** After this time a new machine may have the name of one that failed. Source: consul agent/consul/config.go, DefaultConfig. */
+/**
+ * After this time a new machine may have the name of one that failed. Source: consul agent/consul/config.go,
+ * DefaultConfig.
+ */
 const RECLAIM_MS = 30 * SECOND_MS;
 
 const CONSUL: SerfConfig = {
@@ -111,8 +117,8 @@ const CONSUL: SerfConfig = {
 };
 
 /**
- * The swim configuration, with the Serf protocols that we speak. All of them run on memberlist's protocol 2. Source:
- * serf config.go, ProtocolVersionMap.
+ * The swim configuration, with the Serf protocols that we speak. All of them run on memberlist's protocol 2.
+ * Source: serf config.go, ProtocolVersionMap.
  */
 export function swimConfigOf({ swim, protocolVersion }: SerfConfig): SwimConfig {
   return { ...swim, delegateVersions: [2, 5, protocolVersion] };

@@ -15,7 +15,7 @@ const PING_VERSION = 1;
 export const DIMENSIONS = 8;
 const SCHEMA = new StructSchema("coordinate", ["Vec", "Error", "Adjustment", "Height"]);
 
-/** A place in a space where distance is round-trip time, in seconds; only `error` has no unit. */
+/** A point in a space where distance is round-trip time, in seconds; only `error` has no unit. */
 export interface VivaldiCoordinate {
   readonly vec: readonly number[];
   readonly error: number;
@@ -117,9 +117,12 @@ const VIVALDI = {
   rttMaxMs: 10_000,
 } as const;
 
-/** Two coordinates that are closer than this, in seconds, are at the same place. */
+/** Two coordinates that are closer than this, in seconds, count as equal. */
 const ZERO_SECONDS = 1e-6;
-/** The most members whose last samples are kept. Differs from serf, which keeps every member's until it is reaped. */
+/**
+ * The most members whose last samples are kept. Differs from serf, which keeps every member's until it is
+ * reaped.
+ */
 const FILTERED_MEMBERS_MAX = 16_384;
 
 export const ORIGIN: VivaldiCoordinate = {
@@ -137,7 +140,7 @@ export class VivaldiClient {
   private readonly samples = new Float64Array(VIVALDI.adjustmentWindowSize);
   /** The last two round trips to each member, seconds, the older one first; it is NaN after a single ping. */
   private readonly lastTwo: number[] = [];
-  /** Where a member's two stand there. A pair of its own would take four times the room. */
+  /** Each member's index in `lastTwo`. An array per member would take four times the memory. */
   private readonly places = new Map<string, number>();
   private readonly freePlaces: number[] = [];
 
@@ -169,7 +172,9 @@ export class VivaldiClient {
     this.places.delete(node);
   }
 
-  /** The median of the member's last three samples, the upper one of two. Source: client.go, latencyFilter. */
+  /**
+   * The median of the member's last three samples, the upper one of two. Source: client.go, latencyFilter.
+   */
   private filtered(node: string, rtt: number): number {
     const { lastTwo, places } = this;
     const known = places.get(node);
@@ -224,7 +229,7 @@ export class VivaldiClient {
     own.height = Math.max(height, VIVALDI.heightMinSeconds);
   }
 
-  /** A random unit vector, for two coordinates at the same place. */
+  /** A random unit vector, for two equal coordinates. */
   private anyDirection(): number[] {
     const chosen = ORIGIN.vec.map(() => this.random.float() - 0.5);
     const length = distanceBetween(chosen, ORIGIN.vec);
@@ -243,7 +248,7 @@ function copyOf({ vec, error, adjustment, height }: VivaldiCoordinate): MovingCo
   return { vec: vec.slice(), error, adjustment, height };
 }
 
-/** What a ping between two coordinates should take, seconds, cut to whole ns as Go's durations are. */
+/** The estimated round trip between two coordinates, seconds, truncated to whole ns like Go's durations. */
 export function estimatedRttSeconds(a: VivaldiCoordinate, b: VivaldiCoordinate): number {
   const raw = rawDistance(a, b);
   const adjusted = raw + a.adjustment + b.adjustment;

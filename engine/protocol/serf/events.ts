@@ -11,8 +11,9 @@ import type { GossipQueue } from "./gossipQueues.ts";
 
 export type SerfCommand =
   /**
-   * Joins through each address; answered by `joinFinished`. With a guard, we first read the other side's table, and
-   * send nothing of ours if the guard refuses it. `ignoreOld` drops user events from before the join, as Consul does.
+   * Joins through each address; answered by `joinFinished`. With a guard, we first read the other side's
+   * table, and send nothing of ours if the guard refuses it. `ignoreOld` drops user events from before the
+   * join, as Consul does.
    */
   | {
       readonly kind: "join";
@@ -26,19 +27,19 @@ export type SerfCommand =
   | { readonly kind: "forceLeave"; readonly node: string; readonly prune: boolean }
   | { readonly kind: "setTags"; readonly tags: Tags }
   /**
-   * Cuts us off from a pool that turns out to be the wrong one. From now on we neither begin nor answer a push/pull,
-   * and relay and pass on nothing; then we leave. Answered by `left`.
+   * Isolates this node from a pool that turned out to be the wrong one: it no longer begins or answers a
+   * push/pull, relays or forwards anything, and then leaves. Answered by `left`.
    */
   | { readonly kind: "withdraw" }
   /** One direct ping; answered by swim's `pingFinished`. */
   | { readonly kind: "ping"; readonly node: string; readonly address: Address }
-  /** Stops at once, without telling anybody. */
+  /** Stops at once, without announcing it. */
   | { readonly kind: "shutdown" };
 
 export type SerfEvent =
   | MemberEvent
   | ({ readonly kind: "userEvent" } & UserEvent)
-  /** Another member asks. We have no application that would answer. */
+  /** A query from another member. No application here answers it. */
   | ({ readonly kind: "query" } & Query)
   | {
       readonly kind: "joinFinished";
@@ -46,7 +47,10 @@ export type SerfEvent =
       readonly reached: number;
       readonly failures: readonly ExchangeFailure[];
     }
-  /** The guard kept members out. `isJoin`: it refused a whole table at a join, not a single member's alive message. */
+  /**
+   * The guard kept members out. `isJoin`: it refused a whole table at a join, not a single member's alive
+   * message.
+   */
   | { readonly kind: "mergeRefused"; readonly refusal: MergeRefusal; readonly isJoin: boolean }
   | { readonly kind: "forceLeaveFinished"; readonly node: string; readonly isSpread: boolean }
   | {
@@ -70,10 +74,12 @@ export type SerfEvent =
   /** What happens below Serf: suspicion, refutation, awareness, probes. */
   | { readonly kind: "swim"; readonly event: SwimEvent };
 
-/** What the parts of a Serf node may do during a step: know the time, report events, send and spread messages. */
+/**
+ * What the parts of a Serf node may do during a step: know the time, report events, send and spread messages.
+ */
 export interface StepContext {
   readonly now: Instant;
-  /** Tells the layer above. */
+  /** Emits an event to the layer above. */
   event(event: SerfEvent): void;
   /** Sends a Serf message directly to an address, if `mayReach` allows it. */
   send(to: Address, payload: Uint8Array): void;

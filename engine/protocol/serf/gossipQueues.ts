@@ -1,6 +1,6 @@
 /**
- * Messages that Serf spreads, in three queues that fill a packet in this order: intents, queries, user events. No
- * message replaces another. Source: serf delegate.go GetBroadcasts; serf.go checkQueueDepth.
+ * Messages that Serf spreads, in three queues that fill a packet in this order: intents, queries, user
+ * events. No message replaces another. Source: serf delegate.go GetBroadcasts; serf.go checkQueueDepth.
  */
 import { TransmitLimitedQueue } from "../swim/broadcasts.ts";
 

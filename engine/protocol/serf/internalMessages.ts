@@ -1,7 +1,7 @@
 /**
- * The payloads of Serf's own queries: a member as another one sees it, and key management. A key response contains
- * keys: it goes to the member that asked, never into a log or a view.
- * Source: serf messages.go; internal_query.go nodeKeyResponse; serf.go Member.
+ * The payloads of Serf's own queries: a member as another one sees it, and key management. A key response
+ * contains keys: it goes to the member that asked, never into a log or a view. Source: serf messages.go;
+ * internal_query.go nodeKeyResponse; serf.go Member.
  */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";

@@ -1,7 +1,7 @@
 /**
- * The joins that are running. A join is begun by the application, by the reconnection to a failed member, or by the
- * return after a restart. Only the application's joins are announced with a join intent, as upstream does.
- * Source: serf serf.go, Join, reconnect, handleRejoin.
+ * The joins that are running. A join is begun by the application, by the reconnection to a failed member, or
+ * by the return after a restart. Only the application's joins are announced with a join intent, as upstream
+ * does. Source: serf serf.go, Join, reconnect, handleRejoin.
  */
 import { parseHostPort, parseIp, type Address } from "../../base/address.ts";
 import type { Random } from "../../base/random.ts";

@@ -1,13 +1,13 @@
 /**
- * Lamport's logical clock: orders the messages of members without comparing their clocks. A pool has three of them, for
- * intents, user events and queries; they never carry a value into another pool.
- * Source: Lamport 1978; serf lamport.go.
+ * Lamport's logical clock: orders the messages of members without comparing their clocks. A pool has three of
+ * them, for intents, user events and queries; they never carry a value into another pool. Source: Lamport
+ * 1978; serf lamport.go.
  */
 
 /**
- * A count of messages, never of time. Upstream has 64 bits. We keep what a double holds exactly, and refuse larger
- * values when decoding: no pool counts to 2^53, so such a value is damage or an attack, and would spread to all
- * members.
+ * A count of messages, never of time. Upstream has 64 bits. We keep what a double holds exactly, and refuse
+ * larger values when decoding: no pool counts to 2^53, so such a value is damage or an attack, and would
+ * spread to all members.
  */
 export type LamportTime = number;
 
@@ -35,7 +35,9 @@ export class LamportClock {
 
 /** Slots of the ring. Source: serf config.go. */
 export const RING_SLOTS = 512;
-/** The most items of one Lamport time. Differs from serf, which has no limit: further items count as heard before. */
+/**
+ * The most items of one Lamport time. Differs from serf, which has no limit: further items count as repeats.
+ */
 export const SLOT_ITEMS_MAX = 512;
 
 export type RingVerdict = "new" | "heardBefore" | "beforeMinimum" | "tooOld";
@@ -46,9 +48,9 @@ export interface RingSlot<T> {
 }
 
 /**
- * Remembers recent user events or queries by Lamport time, in a ring of slots (slot = time mod size). It tells whether
- * an item is new, a repeat, or too old to decide.
- * Source: serf serf.go, handleUserEvent and handleQuery; config.go, EventBuffer and QueryBuffer.
+ * Remembers recent user events or queries by Lamport time, in a ring of slots (slot = time mod size). It
+ * tells whether an item is new, a repeat, or too old to decide. Source: serf serf.go, handleUserEvent and
+ * handleQuery; config.go, EventBuffer and QueryBuffer.
  */
 export class LamportRing<T> {
   private readonly slots: ({ time: LamportTime; items: T[] } | undefined)[] = [];

@@ -65,7 +65,9 @@ const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
 const OLD_NEWS: IntentOutcome = { isNews: false, events: [] };
 const NEWS: IntentOutcome = { isNews: true, events: [] };
 
-/** In columns by name number, like swim's table. A member that swim has removed stays here for a day or more. */
+/**
+ * In columns by name number, like swim's table. A member that swim has removed stays here for a day or more.
+ */
 export class SerfMembers {
   private status = new SharedColumn();
   private identity = new SharedColumn();
@@ -106,7 +108,7 @@ export class SerfMembers {
     return this.event("memberJoined", known);
   }
 
-  /** memberlist has given a member up, or heard that it left: only a leave intent tells which. */
+  /** memberlist reports a member as dead. Only a leave intent shows whether it failed or left. */
   gone(now: Instant, name: string): MemberEvent | undefined {
     const id = this.idOf(name);
     if (id < 0 || this.status.get(id) > LEAVING) return undefined;
@@ -116,7 +118,7 @@ export class SerfMembers {
     return this.event(isLeft ? "memberLeft" : "memberFailed", id);
   }
 
-  /** memberlist heard new tags, a new address or new versions. */
+  /** memberlist has received new tags, a new address or new versions. */
   updated(node: Identity): MemberEvent | undefined {
     const id = this.idOf(node.name);
     if (id < 0) return undefined;
@@ -145,7 +147,8 @@ export class SerfMembers {
     const id = this.idOf(node);
     if (id < 0) return this.intents.upsert(now, node, "leave", time) ? NEWS : OLD_NEWS;
     if (time <= this.statusTime.get(id)) return OLD_NEWS;
-    // Set for every status: otherwise two intents about a member that left would circulate in the pool for ever.
+    // Set for every status: otherwise two intents about a member that left would circulate in the pool for
+    // ever.
     this.statusTime.set(id, time);
     const events = this.handleLeave(now, id);
     if (prune) events.push(...this.prune(now, id));
@@ -175,8 +178,9 @@ export class SerfMembers {
   }
 
   /**
-   * A failed member to try again, or none. Each member picks one only with probability failed / (members − failed −
-   * left), so that the whole pool together tries each about once an interval. Source: serf serf.go, reconnect.
+   * A failed member to try again, or none. Each member picks one only with probability failed / (members −
+   * failed − left), so that the whole pool together tries each about once an interval. Source: serf serf.go,
+   * reconnect.
    */
   pickToReconnect(random: Random): SerfMember | undefined {
     const failed = [...this.failed.keys()];
@@ -204,8 +208,8 @@ export class SerfMembers {
   }
 
   /**
-   * Replaces the content by a copy of another table that shares our identities; for simulations that start converged.
-   * Swim's table, which lists the same, is copied first and keeps them for good.
+   * Replaces the content by a copy of another table that shares our identities; for simulations that start
+   * converged. Swim's table must be copied first, because it keeps the identities alive.
    */
   copyFrom(other: SerfMembers): void {
     for (const id of [...this.ids()]) this.erase(id, false);
@@ -266,8 +270,8 @@ export class SerfMembers {
   }
 
   /**
-   * Differs from serf, where an agent holds its member lock and sleeps while a pruned member is leaving. Here only the
-   * row waits, for the same time.
+   * Differs from serf, where an agent holds its member lock and sleeps while a pruned member is leaving. Here
+   * only the row waits, for the same time.
    */
   private prune(now: Instant, id: number): MemberEvent[] {
     if (this.status.get(id) !== LEAVING) return [this.erase(id, true)];
@@ -318,14 +322,14 @@ export interface RecentIntent {
 }
 
 /**
- * The most names that are kept; beyond this, the oldest is dropped. Differs from serf, which keeps all that the network
- * sends within five minutes, although anybody can send names.
+ * The most names that are kept; beyond this, the oldest is dropped. Differs from serf, which keeps all that
+ * the network sends within five minutes, although anybody can send names.
  */
 export const RECENT_INTENTS_MAX = 8_192;
 
 /**
- * Intents about members that we don't know yet. Serf's and memberlist's gossip travel separately, so we may hear that a
- * member leaves before we hear that it exists. Only the newest intent about a name is kept.
+ * Intents about members that we don't know yet. Serf's and memberlist's gossip travel separately, so we may
+ * hear that a member leaves before we hear that it exists. Only the newest intent about a name is kept.
  * Source: serf serf.go, upsertIntent, recentIntent, reapIntents.
  */
 export class IntentBuffer {
@@ -335,7 +339,10 @@ export class IntentBuffer {
     return this.intents.size;
   }
 
-  /** Keeps an intent if it is newer than the one we have. Returns whether it was, and so whether to pass it on. */
+  /**
+   * Keeps an intent if it is newer than the one we have. Returns whether it was, and so whether to pass it
+   * on.
+   */
   upsert(now: Instant, node: string, kind: RecentIntent["kind"], time: LamportTime): boolean {
     const held = this.intents.get(node);
     if (held !== undefined && time <= held.time) return false;
@@ -351,7 +358,7 @@ export class IntentBuffer {
     return this.intents.get(node);
   }
 
-  /** Forgets what was heard more than `timeoutMs` ago. */
+  /** Forgets intents that were received more than `timeoutMs` ago. */
   reap(now: Instant, timeoutMs: number): void {
     for (const [node, { heardAt }] of this.intents) {
       if (now - heardAt <= timeoutMs) return;

@@ -1,6 +1,7 @@
 /**
- * Handles intents: members announce that they joined or leave, we announce ourselves, and operators force members out.
- * Source: serf serf.go, broadcastJoin, Leave, forceLeave, handleNodeJoinIntent, handleNodeLeaveIntent.
+ * Handles intents: members announce that they joined or leave, we announce ourselves, and operators force
+ * members out. Source: serf serf.go, broadcastJoin, Leave, forceLeave, handleNodeJoinIntent,
+ * handleNodeLeaveIntent.
  */
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { Identities } from "../swim/identities.ts";
@@ -17,7 +18,10 @@ export class SerfMembership {
   /** Members that we force out, and until when each of these intents may take to spread. */
   private readonly forcing = new Map<string, Instant>();
 
-  /** `sayGoodbye` makes memberlist announce that we leave; `farewell.goodbyeSpread` is called when that is done. */
+  /**
+   * `sayGoodbye` makes memberlist announce that we leave; `farewell.goodbyeSpread` is called when that is
+   * done.
+   */
   constructor(
     private readonly name: string,
     private readonly config: SerfConfig,
@@ -117,7 +121,7 @@ export class SerfMembership {
     if (this.forcing.delete(node)) this.context.event({ kind: "forceLeaveFinished", node, isSpread });
   }
 
-  /** If no other member is alive, nobody needs to be told. */
+  /** If no other member is alive, there is nothing to spread. */
   private spreadLeave(intent: LeaveIntent, onFinished: () => void): void {
     for (const { name, status } of this.members.all())
       if (status === "alive" && name !== this.name)
@@ -127,8 +131,8 @@ export class SerfMembership {
 }
 
 /**
- * Leaving, in three steps: Serf's leave intent is spread, memberlist announces that we leave, and then we keep
- * answering for a while, so that nobody takes us for failed. Source: serf serf.go, Leave.
+ * Leaving, in three steps: Serf's leave intent is spread, memberlist announces that we leave, and then we
+ * keep answering for a while, so that nobody takes us for failed. Source: serf serf.go, Leave.
  */
 export type FarewellPhase = "staying" | "spreadingIntent" | "sayingGoodbye" | "lingering" | "left";
 
@@ -148,7 +152,8 @@ export class Farewell {
   }
 
   /**
-   * The intent has been sent its full number of times, or its time is over. Next, memberlist announces that we leave.
+   * The intent has been sent its full number of times, or its time is over. Next, memberlist announces that
+   * we leave.
    */
   intentSpread(isSpread: boolean): void {
     this.phase = "sayingGoodbye";

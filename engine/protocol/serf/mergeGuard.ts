@@ -1,6 +1,6 @@
 /**
- * Decides who may be in a pool, before any member is merged. Serf only calls the guard; for the rules see
- * `consul/merge.ts`. Source: serf merge_delegate.go.
+ * The interface for deciding who may be in a pool, before any member is merged. The rules are in
+ * `products/merge.ts`. Source: serf merge_delegate.go.
  */
 import type { HeardAlive, PushPullNode, Versions } from "../wire/messages.ts";
 import { decodeTags, type Tags } from "./tags.ts";
@@ -16,7 +16,10 @@ export interface Candidate {
   readonly versions: Versions | undefined;
 }
 
-/** Why a pool must not be merged: the member that offends, and the reason, in upstream's words where it has some. */
+/**
+ * Why a pool must not be merged: the member that offends, and the reason, in upstream's words where it has
+ * some.
+ */
 export interface MergeRefusal {
   readonly member: string;
   readonly reason: string;

@@ -239,7 +239,7 @@ function decodeRelay(payload: Uint8Array): Result<SerfMessage, WireError> {
   return ok({ kind: "relay", ip: to.ip, port: to.port, node, message });
 }
 
-/** Reads a leave intent, as a guest hears it; undefined when it is another Serf message. */
+/** Reads a leave intent; undefined for any other Serf message. */
 export function decodeLeaveIntent(payload: Uint8Array): Result<LeaveIntent | undefined, WireError> {
   return payload[0] === SERF_TYPE.leave ? decodeTyped(payload, LEAVE) : ok(undefined);
 }

@@ -1,7 +1,7 @@
 /**
- * One member of a Serf pool: a `SwimNode` below, and above it Serf's joins, leaves, events and queries. This file turns
- * swim's events into Serf's. `serfDelegate.ts` answers what swim asks, `membership.ts` handles intents, and
- * `queries.ts` handles queries. Source: serf serf.go, Create and the commands below it.
+ * One member of a Serf pool: a `SwimNode` below, and above it Serf's joins, leaves, events and queries. This
+ * file turns swim's events into Serf's. `serfDelegate.ts` answers what swim asks, `membership.ts` handles
+ * intents, and `queries.ts` handles queries. Source: serf serf.go, Create and the commands below it.
  */
 import type { Address } from "../../base/address.ts";
 import { assert, unreachable } from "../../base/assert.ts";
@@ -28,7 +28,6 @@ import { Snapshotter, type SerfSnapshot } from "./snapshot.ts";
 import { encodeTags, type Tags } from "./tags.ts";
 import { VivaldiClient } from "./coordinate.ts";
 
-/** The options of a Serf node. */
 export interface SerfOptions {
   /** Unique in the pool. */
   readonly name: string;
@@ -42,15 +41,18 @@ export interface SerfOptions {
   readonly keyring?: Keyring | undefined;
   /** "" for none. */
   readonly label?: string;
-  /** Decides who may be in this pool. With a guard, a join reads the other side's table before it sends ours. */
+  /**
+   * Decides who may be in this pool. With a guard, a join reads the other side's table before it sends ours.
+   */
   readonly guard?: MergeGuard | undefined;
   /**
-   * Makes a guarded join send our table before it checks the other side's, as Consul does; for our own test clusters.
+   * Makes a guarded join send our table before it checks the other side's, as Consul does; for our own test
+   * clusters.
    */
   readonly tellsFirst?: boolean;
   /**
-   * Whether answers and relayed messages may go to an address, which the sender of a query chooses. If absent, they may
-   * go anywhere, as upstream.
+   * Whether answers and relayed messages may go to an address, which the sender of a query chooses. If
+   * absent, they may go anywhere, as upstream.
    */
   readonly mayReach?: (to: Address) => boolean;
   readonly snapshot?: SerfSnapshot | undefined;
@@ -74,7 +76,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
   private readonly tickers: Readonly<Record<"reap" | "reconnect" | "checkQueues", Ticker>>;
   private ownTags: Tags;
   private life: "unborn" | "running" | "stopped" = "unborn";
-  /** Cut off from the pool: see the command `withdraw`. */
+  /** Isolated from the pool: see the command `withdraw`. */
   private isWithdrawn = false;
   private deniedDials = 0;
   /** Something was queued for gossip. Swim may have stopped its gossip rounds, so it needs another step. */
@@ -156,8 +158,6 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     this.deadline = this.isStopped ? NEVER : Math.min(this.swim.deadline, this.ownDeadline);
   }
 
-  // State.
-
   /** All members that Serf remembers, whatever their status. */
   get members(): SerfMembers {
     return this.membership.members;
@@ -179,12 +179,10 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     return this.life === "stopped";
   }
 
-  /** How far we are with leaving. */
+  /** How far leaving has progressed. */
   get phase(): FarewellPhase {
     return this.membership.farewell.phase;
   }
-
-  // What our parts may use during a step.
 
   get now(): Instant {
     return this.current?.now ?? 0;
@@ -226,8 +224,6 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     if (name !== this.name || !enableNameConflictResolution) return;
     this.queries.voteOnName(this, () => this.shutdown());
   }
-
-  // Commands.
 
   private handleCommand(command: SerfCommand): void {
     const reason = this.carryOut(command);
@@ -283,8 +279,6 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     this.life = "stopped";
   }
 
-  // Time.
-
   /** When one of Serf's own parts is due. */
   private get ownDeadline(): Instant {
     const { reap, reconnect, checkQueues } = this.tickers;
@@ -329,8 +323,6 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
       this.queues.prune(minQueueDepth > 0 ? Math.max(minQueueDepth, 2 * this.members.size) : maxQueueDepth);
     }
   }
-
-  // Swim below.
 
   private get isGuarded(): boolean {
     return this.options.guard !== undefined && this.options.tellsFirst !== true;
@@ -404,9 +396,8 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
 }
 
 /**
- * Makes Serf nodes know each other from the start, as if all had joined long ago: gathering a large pool takes too
- * long.
- * Call it before the first step of any node; the nodes must share their identities.
+ * Makes Serf nodes know each other from the start, because really joining a large pool takes too long. Call
+ * it before the first step of any node; the nodes must share their identities.
  */
 export function introduce(nodes: readonly SerfNode[]): void {
   const [first, ...others] = nodes;

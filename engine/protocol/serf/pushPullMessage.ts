@@ -43,7 +43,7 @@ const EVENT_SLOT = new StructCodec<EventSlot>("serf pushPull", {
   time: ["LTime", uint()],
   events: ["Events", list(RECENT_EVENT)],
 });
-/** One slot for each time modulo the ring's size; nil where no event was heard, which is most of them. */
+/** One slot for each time modulo the ring's size; most are nil, because they have no event. */
 const EVENT_RING: FieldCodec<readonly EventSlot[]> = {
   absent: [],
   read(reader) {
@@ -93,13 +93,16 @@ export function decodeSerfPushPull(userState: Uint8Array): Result<SerfPushPull, 
   return fail(serfError("unsupported", `Remote state has bad type prefix: ${userState[0]}`));
 }
 
-/** What an observer needs of it. Failed members have no list: they are the names that are neither left nor among memberlist's nodes. */
+/**
+ * The part of Serf's state that an observer needs. Failed members have no list: they are the names that are
+ * neither left nor among memberlist's nodes.
+ */
 export interface SerfState {
-  /** The pool's Lamport clock, as far as the sender has heard. */
+  /** The sender's Lamport clock. */
   readonly time: number;
   /**
-   * Every member that the sender remembers, whatever its status, with the clock's time when it last joined or left; 0 if
-   * the sender has not heard of it, as of a member that never joined anybody.
+   * Every member that the sender remembers, with the Lamport time of its last join or leave. The time is 0 if
+   * the sender has received neither, as for a member that never joined anybody.
    */
   readonly known: ReadonlyMap<string, number>;
   readonly left: ReadonlySet<string>;

@@ -1,6 +1,7 @@
 /**
- * Acknowledges the queries of others, and answers those that Serf answers by itself. The only one that we ask is the vote on our name.
- * Source: serf serf.go Query, handleQuery, handleQueryResponse; query.go relayResponse; internal_query.go.
+ * Acknowledges other members' queries, and answers those that Serf answers by itself. The only query that we
+ * send is the vote on our name. Source: serf serf.go, Query, handleQuery, handleQueryResponse; query.go,
+ * relayResponse; internal_query.go.
  */
 import type { Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -58,8 +59,8 @@ interface QueriesOptions {
 }
 
 /**
- * Another address claims our name, and the pool votes. The address that more than half of the answers name keeps it.
- * Source: serf serf.go, resolveNodeConflict.
+ * Another address claims our name, and the pool votes. The address that more than half of the answers name
+ * keeps it. Source: serf serf.go, resolveNodeConflict.
  */
 interface NameVote {
   readonly query: Query;
@@ -187,7 +188,9 @@ export class Queries {
     return encodeSerfMessage({ kind: "queryResponse", time, id, from: this.options.name, flags: 0, payload });
   }
 
-  /** Sends an answer directly to the asking member, and copies of it through others if that member wants them. */
+  /**
+   * Sends an answer directly to the asking member, and copies of it through others if that member wants them.
+   */
   private reply(context: StepContext, query: Query, response: QueryResponse): void {
     const message = encodeSerfMessage({ kind: "queryResponse", ...response });
     const { ip, port, sourceNode: node, relayFactor } = query;
@@ -222,7 +225,10 @@ export class Queries {
  */
 const NODE_FILTER = 0;
 const TAG_FILTER = 1;
-/** The most filters that a query may have; upstream's limit of 1,024 bytes for a query leaves room for few more. */
+/**
+ * The most filters that a query may have; upstream's limit of 1,024 bytes for a query leaves room for few
+ * more.
+ */
 const FILTERS_MAX = 64;
 
 const TAG = new StructCodec<{ readonly tag: string; readonly expression: string }>("serf filter", {
@@ -231,7 +237,10 @@ const TAG = new StructCodec<{ readonly tag: string; readonly expression: string 
 });
 const NAMES = list(text);
 
-/** Whether a query is for the member with this name and these tags. Calls `report` for a filter that cannot be used. */
+/**
+ * Whether a query is for the member with this name and these tags. Calls `report` for a filter that cannot be
+ * used.
+ */
 function isMeant(
   filters: readonly Uint8Array[],
   name: string,
@@ -260,16 +269,16 @@ function isMeant(
   });
 }
 
-// Key management over queries: how a member answers. Keys are kept as
-// `Secret` and leave only inside an answer. Source: serf internal_query.go; keymanager.go.
-
 export type KeyOperation = "install" | "use" | "remove" | "list";
 
 /** Size of the shortest key in base64 with its header: limits how many keys can fit into an answer. */
 const ENCODED_KEY_BYTES_MIN = 25;
 const KEY_SIZES: readonly number[] = [16, 24, 32];
 
-/** Carries out a key query and returns the answer to it. */
+/**
+ * Carries out a key query and returns its answer. Keys are kept as `Secret` and leave only inside an answer.
+ * Source: serf internal_query.go; keymanager.go.
+ */
 export function answerKeyQuery(
   operation: KeyOperation,
   payload: Uint8Array,

@@ -1,7 +1,7 @@
 /**
- * Requests to a Serf agent's RPC port, and the bodies of its replies. Only reads: no command here changes a pool. The
- * format is plain msgpack values, one after the other: a header and then, for some commands, a body.
- * Source: serf cmd/serf/command/agent/ipc.go.
+ * Requests to a Serf agent's RPC port, and the bodies of its replies. Only reads: no command here changes a
+ * pool. The format is plain msgpack values, one after the other: a header and then, for some commands, a
+ * body. Source: serf cmd/serf/command/agent/ipc.go.
  */
 import { ipFromBytes } from "../../base/address.ts";
 import { textFromBytes } from "../../base/bytes.ts";

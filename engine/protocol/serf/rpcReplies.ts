@@ -1,6 +1,6 @@
 /**
- * Splits the bytes of one RPC connection into replies as they arrive. Replies have no length in front: each is read as
- * soon as it is complete, a long member list one member at a time, so that nothing is read twice.
+ * Splits the bytes of one RPC connection into replies as they arrive. Replies have no length in front: each
+ * is read as soon as it is complete, a long member list one member at a time, so that nothing is read twice.
  */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -27,7 +27,7 @@ const MEMBERS = new StructSchema("rpc members", ["Members"]);
 
 export type RpcReply =
   | { readonly kind: "done"; readonly seq: number }
-  /** The agent's own words. */
+  /** The agent's own error text. */
   | { readonly kind: "refused"; readonly seq: number; readonly error: string }
   | { readonly kind: "members"; readonly seq: number; readonly members: readonly ListedMember[] }
   | { readonly kind: "stats"; readonly seq: number; readonly stats: RpcStats }

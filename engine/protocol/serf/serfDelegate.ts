@@ -99,7 +99,7 @@ export class SerfDelegate implements SwimDelegate {
   }
 
   notifyAlive(alive: HeardAlive): string | undefined {
-    // A guard is about others: we are in the pool already.
+    // The guard doesn't apply to this node itself, which is in the pool already.
     return alive.node === this.node.options.name ? undefined : this.refusal([alive], false);
   }
 
@@ -159,8 +159,8 @@ export class SerfDelegate implements SwimDelegate {
   }
 
   /**
-   * Takes members that left first, with a time one above their last intent, because they left after it. Then takes all
-   * others as joins.
+   * Takes members that left first, with a time one above their last intent, because they left after it. Then
+   * takes all others as joins.
    */
   private mergeIntents({ left, statusTimes }: SerfPushPull): void {
     const gone = new Set(left);

@@ -101,8 +101,8 @@ class Replay implements ReadSnapshot {
 const PROBLEMS_MAX = 20;
 
 /**
- * Records changes: gathers lines for half a second before it writes them, and rewrites the file when it has grown too
- * long.
+ * Records changes: gathers lines for half a second before it writes them, and rewrites the file when it has
+ * grown too long.
  */
 export class Snapshotter {
   private readonly alive: Map<string, string>;
@@ -138,8 +138,8 @@ export class Snapshotter {
   }
 
   /**
-   * Does not record a name with a line break, because the name could add lines of its own. Differs from serf, which
-   * writes it.
+   * Does not record a name with a line break, because the name could add lines of its own. Differs from serf,
+   * which writes it.
    */
   joined(now: Instant, name: string, address: Address): void {
     if (name.includes("\n")) return;

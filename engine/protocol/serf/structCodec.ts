@@ -1,6 +1,6 @@
 /**
- * Reads and writes the structs of Serf's messages, each from a single declaration. It lists the fields in the order of
- * the Go struct, which is the order of the array form; they are written as a map with sorted keys.
+ * Reads and writes the structs of Serf's messages, each from a single declaration. It lists the fields in the
+ * order of the Go struct, which is the order of the array form; they are written as a map with sorted keys.
  * Source: go-msgpack, codecs of structs; serf messages.go, encodeMessage and decodeMessage.
  */
 import { assert } from "../../base/assert.ts";

@@ -1,6 +1,6 @@
 /**
- * A member's tags, which memberlist carries as opaque meta: `ff` and a msgpack map of texts. Any other meta is a role
- * without tags, as in protocol 2. Source: serf serf.go, encodeTags and decodeTags.
+ * A member's tags, which memberlist carries as opaque meta: `ff` and a msgpack map of texts. Any other meta
+ * is a role without tags, as in protocol 2. Source: serf serf.go, encodeTags and decodeTags.
  */
 import { textFromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -42,13 +42,14 @@ export function tagValue(tags: Tags, name: string): string | undefined {
   return tags.find(([key]) => key === name)?.[1];
 }
 
-// A member as agents list it over HTTP or RPC; both use Serf's own struct.
-
 /** Source: serf serf.go, MemberStatus; the position is the number that Consul writes. */
 export const SERF_STATUSES = ["none", "alive", "leaving", "left", "failed"] as const;
 export type SerfStatus = (typeof SERF_STATUSES)[number];
 
-/** Has no suspicion and no incarnation: memberlist keeps these, and no agent lists them. */
+/**
+ * A member as agents list it over HTTP or RPC. It has no suspicion and no incarnation, which only memberlist
+ * knows.
+ */
 export interface ListedMember {
   readonly name: string;
   /** Canonical, "" if the agent gave no readable address. */

@@ -63,7 +63,7 @@ export class Announcements implements Sleeper {
     return meta;
   }
 
-  /** If no other member is there, nobody needs to be told, and the wait is over at once. */
+  /** If no other member is there, there is nothing to spread, and the wait is over at once. */
   private wait(now: Instant, kind: Wait["kind"], timeoutMs: number): Wait {
     const { table } = this.membership;
     let isAlone = true;

@@ -1,8 +1,7 @@
 /**
- * Local health: how well this node itself keeps up with the protocol. Missed nacks, failed probes and having to refute
- * make the score worse, answered probes make it better. An unhealthy node probes more slowly and so accuses fewer
- * members.
- * Source: Lifeguard, Local Health Multiplier; memberlist awareness.go.
+ * Local health: how well this node itself keeps up with the protocol. Missed nacks, failed probes and having
+ * to refute make the score worse, answered probes make it better. An unhealthy node probes more slowly and so
+ * accuses fewer members. Source: Lifeguard, Local Health Multiplier; memberlist awareness.go.
  */
 export class Awareness {
   /** 0 is healthy, `max` − 1 the worst. */

@@ -59,8 +59,8 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
   }
 
   /**
-   * Takes the messages for one packet. Each costs its length plus `overheadBytes`, all together at most `limitBytes`.
-   * Goes through the queue in its order and takes every message that still fits.
+   * Takes the messages for one packet. Each costs its length plus `overheadBytes`, all together at most
+   * `limitBytes`. Goes through the queue in its order and takes every message that still fits.
    */
   getBroadcasts(overheadBytes: number, limitBytes: number): Message[] {
     const { ranks } = this;
@@ -87,7 +87,9 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
     for (const rank of this.ranks.splice(retainMax)) this.finish(slotOf(rank));
   }
 
-  /** Merges the messages that were just sent into the first `kept` ranks, unless they have reached the limit. */
+  /**
+   * Merges the messages that were just sent into the first `kept` ranks, unless they have reached the limit.
+   */
   private requeue(kept: number, sent: number): void {
     const { ranks } = this;
     const limit = Math.min(TRANSMITS_MAX, retransmitLimit(this.retransmitMult, this.pool.size));

@@ -1,6 +1,6 @@
 /**
- * Turns messages into packets and back. On sockets this is plain `wire`. In a simulated world, where sender and
- * receiver share memory, `simulate/world/sharedCodec.ts` reuses what was already encoded or read.
+ * Turns messages into packets and back. On sockets this is plain `wire`. In a simulated world, where sender
+ * and receiver share memory, `simulate/world/sharedCodec.ts` reuses what was already encoded or read.
  */
 import { ok, type Result } from "../../base/result.ts";
 import type { WireError } from "../wire/error.ts";
@@ -21,7 +21,7 @@ export interface HeardMessage {
   readonly message: PacketMessage;
   /** Its type byte. */
   readonly type: number;
-  /** Of a rumour (alive, suspect, dead), if the codec gives one; else 0. Equal numbers say the same. */
+  /** For a rumour (alive, suspect, dead), a number that equal rumours share; 0 if the codec gives none. */
   readonly number: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * An array of whole numbers, 0 by default, with cells just wide enough for the largest. A copy shares the cells of its
- * original and stores only the differences, because ten thousand tables of ten thousand members are nearly the same.
+ * An array of whole numbers, 0 by default, with cells just wide enough for the largest. A copy shares the
+ * cells of its original and stores only the differences, because ten thousand tables of ten thousand members
+ * are nearly the same.
  */
 type Cells =
   | Uint8Array<ArrayBuffer>
@@ -8,22 +9,27 @@ type Cells =
   | Uint32Array<ArrayBuffer>
   | Float64Array<ArrayBuffer>;
 
-/** A copy gets cells of its own when it needs room for one difference per this many cells: a difference takes 8 bytes. */
+/**
+ * A copy gets its own cells once it has one difference per this many cells, since a difference takes 8 bytes.
+ */
 const CELLS_A_DIFFERENCE = 4;
 /** The most spare cells that are added at once. */
 const SPARE_MAX = 256;
 const NO_CELLS = new Uint8Array(0);
 
-/** Where any of the copies of one column differs from their cells. Mostly all differ in the same few places. */
+/**
+ * The indices at which any copy of one column differs from the shared cells. Copies mostly differ at the same
+ * few.
+ */
 interface Differences {
   readonly indices: number[];
-  /** By index: its place in `indices`. */
+  /** The position of each index in `indices`. */
   readonly places: Map<number, number>;
 }
 
 export class SharedColumn {
   private cells: Cells = NO_CELLS;
-  /** While another column reads these cells too, our changes go into `own`, by their place. */
+  /** While another column reads these cells too, changes go into `own`, by their position. */
   private shared: Differences | undefined;
   private own: number[] = [];
 

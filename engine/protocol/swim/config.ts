@@ -6,9 +6,14 @@
 import type { Cidr } from "../../base/address.ts";
 
 export interface SwimConfig {
-  /** The protocol that we speak, 1 to 5. Members understand all of them; 1 ignores ports and encrypts the old way. */
+  /**
+   * The protocol that we speak, 1 to 5. Members understand all of them; 1 ignores ports and encrypts the old
+   * way.
+   */
   readonly protocolVersion: number;
-  /** What the delegate speaks: [min, max, current]. Serf: [2, 5, 4] or [2, 5, 5]; zeros when there is none. */
+  /**
+   * What the delegate speaks: [min, max, current]. Serf: [2, 5, 4] or [2, 5, 5]; zeros when there is none.
+   */
   readonly delegateVersions: readonly [min: number, max: number, current: number];
   /** Time limit for opening a stream, and again for the exchange on it. */
   readonly tcpTimeoutMs: number;
@@ -31,8 +36,8 @@ export interface SwimConfig {
   /** The awareness score runs from 0 to this minus 1. Lifeguard's S; 1 turns LHA-Probe off. */
   readonly awarenessMaxMultiplier: number;
   /**
-   * Whether a ping to a suspect carries the accusation, so that it can refute at once. Lifeguard's buddy system; always
-   * on upstream.
+   * Whether a ping to a suspect carries the accusation, so that it can refute at once. Lifeguard's buddy
+   * system; always on upstream.
    */
   readonly buddySystem: boolean;
   /** Time between rounds of gossip, each to `gossipNodes` random members; 0 turns gossip off. */
@@ -48,14 +53,15 @@ export interface SwimConfig {
   /** Largest datagram that we fill with gossip. Upstream's UDPBufferSize. */
   readonly udpBufferSizeBytes: number;
   /**
-   * The most gossiped messages that may wait to be handled; more are dropped. Alive messages have a queue of their own.
+   * The most gossiped messages that may wait to be handled; more are dropped. Alive messages have a queue of
+   * their own.
    */
   readonly handoffQueueDepth: number;
   /** How long after a member's death another address may take its name; 0 for never. */
   readonly deadNodeReclaimTimeMs: number;
   /**
-   * Whether to check the other side's table before we answer a push/pull with ours, so that a foreign pool learns no
-   * member of this one. Differs from memberlist, which always answers first.
+   * Whether to check the other side's table before we answer a push/pull with ours, so that a foreign pool
+   * learns no member of this one. Differs from memberlist, which always answers first.
    */
   readonly verifiesBeforeReply: boolean;
   /** The address ranges that members must be in; undefined for any. */
@@ -128,9 +134,9 @@ const LAN: SwimConfig = {
   cidrsAllowed: undefined,
 };
 
-// How the protocol's numbers grow with the pool, n = rows of the table. Logarithms are rounded first: their last digit
-// differs between JavaScript engines, which would matter at 1,000 members.
-// Source: memberlist util.go.
+// How the protocol's numbers grow with the pool, n = rows of the table. Logarithms are rounded first: their
+// last digit differs between JavaScript engines, which would matter at 1,000 members. Source: memberlist
+// util.go.
 
 /** How often a broadcast is sent: retransmitMult · ⌈log10(n + 1)⌉. */
 export function retransmitLimit(retransmitMult: number, n: number): number {
@@ -138,7 +144,8 @@ export function retransmitLimit(retransmitMult: number, n: number): number {
 }
 
 /**
- * The shortest suspicion, in ms: suspicionMult · max(1, log10 n) · probeInterval, the logarithm cut to three decimals.
+ * The shortest suspicion, in ms: suspicionMult · max(1, log10 n) · probeInterval, the logarithm cut to three
+ * decimals.
  */
 export function suspicionTimeoutMs(suspicionMult: number, n: number, probeIntervalMs: number): number {
   const scale = Math.max(1, rounded(Math.log10(Math.max(1, n))));

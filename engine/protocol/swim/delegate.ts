@@ -1,7 +1,8 @@
 /**
- * All that swim may ask of the layer above, under upstream's names. Each call must return at once and must not step the
- * node that calls. Events that need no answer are reported as `SwimEvent`, in the order in which they happened.
- * Source: memberlist delegate.go, alive_delegate.go, merge_delegate.go, conflict_delegate.go, ping_delegate.go.
+ * All that swim may ask of the layer above, under upstream's names. Each call must return at once and must
+ * not step the node that calls. Events that need no answer are reported as `SwimEvent`, in the order in which
+ * they happened. Source: memberlist delegate.go, alive_delegate.go, merge_delegate.go, conflict_delegate.go,
+ * ping_delegate.go.
  */
 import type { Address } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
@@ -11,7 +12,9 @@ import type { Member } from "./members.ts";
 export interface SwimDelegate {
   /** Our own meta, at most `limitBytes` long; asked at the start and on `updateNode`. */
   nodeMeta(limitBytes: number): Uint8Array;
-  /** A message of the layer above arrived: by gossip, directly, or over a stream. `payload` is without type 8. */
+  /**
+   * A message of the layer above arrived: by gossip, directly, or over a stream. `payload` is without type 8.
+   */
   notifyMsg(payload: Uint8Array, from: Address): void;
   /**
    * Messages of the layer above to send along in a packet, without their type 8. Each costs its length plus
@@ -19,8 +22,8 @@ export interface SwimDelegate {
    */
   getBroadcasts(overheadBytes: number, limitBytes: number): Uint8Array[];
   /**
-   * Whether `getBroadcasts` has any messages. If it has none and swim has none either, the node skips its gossip
-   * rounds.
+   * Whether `getBroadcasts` has any messages. If it has none and swim has none either, the node skips its
+   * gossip rounds.
    */
   hasBroadcasts(): boolean;
   /** State to send along with our table in a push/pull; empty for none. */
@@ -55,10 +58,11 @@ export const SILENT_DELEGATE: SwimDelegate = {
 };
 
 /**
- * How blocked sending slows a node down. In memberlist, a goroutine stops while its send is blocked: the probe loop in
- * its ping, gossip in its packet, push/pull in its dialing; each then continues from there. Packets are received in one
- * goroutine and handled in another: while more packets wait, gossip piles up, and the newest is handled first. Real
- * sockets never block us; the simulator does, because Lifeguard's experiments did.
+ * How blocked sending slows a node down. In memberlist, a goroutine stops while its send is blocked: the
+ * probe loop in its ping, gossip in its packet, push/pull in its dialing; each then continues from there.
+ * Packets are received in one goroutine and handled in another: while more packets wait, gossip piles up, and
+ * the newest is handled first. Real sockets never block us; the simulator does, because Lifeguard's
+ * experiments did.
  */
 export interface Uplink {
   /** Sending is blocked for now. */

@@ -1,4 +1,7 @@
-/** The commands and events of a swim node, under upstream's names; the first three events are memberlist's own. */
+/**
+ * The commands and events of a swim node, under upstream's names; the first three events are memberlist's
+ * own.
+ */
 import type { Address } from "../../base/address.ts";
 import type { Instant } from "../../base/time.ts";
 import type { WireError } from "../wire/error.ts";
@@ -6,8 +9,8 @@ import type { Member } from "./members.ts";
 
 export type SwimCommand =
   /**
-   * Push/pull with each address in turn, as Join does; answered by `joinFinished`. With `lookFirst`, we first read the
-   * other side's table without sending ours, and `notifyMerge` decides whether to go on.
+   * Push/pull with each address in turn, as Join does; answered by `joinFinished`. With `lookFirst`, we first
+   * read the other side's table without sending ours, and `notifyMerge` decides whether to go on.
    */
   | {
       readonly kind: "join";
@@ -16,15 +19,15 @@ export type SwimCommand =
       readonly lookFirst?: boolean;
     }
   /**
-   * Announces that we leave, and keeps running to spread this; answered by `leaveFinished`, at the latest after
-   * `timeoutMs`.
+   * Announces that we leave, and keeps running to spread this; answered by `leaveFinished`, at the latest
+   * after `timeoutMs`.
    */
   | { readonly kind: "leave"; readonly timeoutMs: number }
   /** Asks the delegate for new meta and spreads it; answered by `updateFinished`. */
   | { readonly kind: "updateNode"; readonly timeoutMs: number }
   /** One direct ping outside of the probe rounds; answered by `pingFinished`. */
   | { readonly kind: "ping"; readonly name: string; readonly address: Address }
-  /** Stops at once without telling anybody; the others will detect it as a failure. */
+  /** Stops at once without announcing it; the others will detect a failure. */
   | { readonly kind: "shutdown" };
 
 /** How a probe round ended. */
@@ -92,7 +95,7 @@ export type SwimEvent =
   | { readonly kind: "pushPullFailed"; readonly failure: ExchangeFailure; readonly isOurs: boolean }
   | { readonly kind: "packetDropped"; readonly from: Address; readonly reason: WireError | PacketProblem };
 
-/** Why a push/pull failed, in words for people. */
+/** Why a push/pull failed, as text for users. */
 export interface ExchangeFailure {
   readonly peer: Address;
   readonly reason: string;

@@ -1,7 +1,6 @@
 /**
- * Sends the queued messages to a few random members in every interval. Members that died recently are among them, so
- * that they can hear of their death and refute it.
- * Source: SWIM §4.1; memberlist state.go gossip.
+ * Sends the queued messages to a few random members in every interval. Members that died recently are among
+ * them, so that they can hear of their death and refute it. Source: SWIM §4.1; memberlist state.go gossip.
  */
 import type { Outbox } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
@@ -17,7 +16,7 @@ export class Gossip implements Sleeper {
   private readonly ticker: Ticker;
   /** When the next round is due; `NEVER` while nothing is queued. */
   private next: Instant = NEVER;
-  /** Members still to be told in a round that is stuck in a blocked send. */
+  /** The remaining recipients of a round that is stuck in a blocked send. */
   private stuck: number[] | undefined = undefined;
 
   constructor(
@@ -71,8 +70,8 @@ export class Gossip implements Sleeper {
   }
 
   /**
-   * If the first message is queued exactly when a round is due, chance decides whether this round still sends it, as it
-   * does among memberlist's goroutines.
+   * If the first message is queued exactly when a round is due, it is random whether this round still sends
+   * it, as it is among memberlist's goroutines.
    */
   private firstBeat(now: Instant): Instant {
     const beat = this.ticker.nextFrom(now);

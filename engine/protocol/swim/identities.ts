@@ -1,6 +1,7 @@
 /**
- * What members say about themselves (name, address, meta, versions), stored once for all tables that share it; a table
- * keeps only two small numbers. The nodes of one simulated pool share one `Identities`; a live node has its own.
+ * What members say about themselves (name, address, meta, versions), stored once for all tables that share
+ * it; a table keeps only two small numbers. The nodes of one simulated pool share one `Identities`; a live
+ * node has its own.
  *
  * Entries that no table uses any more are removed, and their numbers are used again.
  */

@@ -32,14 +32,20 @@ const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 /** The most members that a table takes: a push/pull cannot carry more. Source: net.go, maxPushStateNodes. */
 const MEMBERS_MAX = 1_048_576;
 
-/** From this size on, copies of a table share its order: ten thousand orders of ten thousand members would take 200 MB. */
+/**
+ * From this size on, copies of a table share its order: ten thousand orders of ten thousand members would
+ * take 200 MB.
+ */
 const SHARED_ORDER_MIN = 2_048;
 
 type Order = Uint16Array<ArrayBuffer> | Uint32Array<ArrayBuffer>;
 
 export class MemberTable {
   private order: Order = new Uint16Array(0);
-  /** While other tables read `order` too: where in it our order begins, and its step. To each member that looks like chance. */
+  /**
+   * While other tables share `order`: this table's start and step in it, which makes each member's order look
+   * random.
+   */
   private walk: { readonly start: number; readonly step: number } | undefined;
   private row = new SharedColumn();
   private incarnations = new SharedColumn();
@@ -150,7 +156,10 @@ export class MemberTable {
     else this.goneSince.delete(id);
   }
 
-  /** Removes members that died or left more than `keepMs` ago and shuffles the rest; returns the removed names. */
+  /**
+   * Removes members that died or left more than `keepMs` ago and shuffles the rest; returns the removed
+   * names.
+   */
   reap(keepMs: number, random: Random, now: Instant): string[] {
     this.ownOrder();
     const forgotten: string[] = [];
@@ -171,7 +180,8 @@ export class MemberTable {
   }
 
   /**
-   * Replaces the content by a copy of another table that shares our identities; for simulations that start converged.
+   * Replaces the content by a copy of another table that shares our identities; for simulations that start
+   * converged.
    */
   copyFrom(other: MemberTable, random: Random): void {
     for (const id of [...this.ids()]) this.forget(id);
@@ -179,7 +189,7 @@ export class MemberTable {
     this.incarnations = other.incarnations.copy();
     this.goneSince = new Map(other.goneSince);
     this.count = other.count;
-    // A table that already shares its order has been here before.
+    // A table that already shares its order was prepared by an earlier copy.
     if (other.walk === undefined)
       for (const id of other.ids()) this.identities.keep(id, other.row.get(id) >>> 2);
     if (this.count < SHARED_ORDER_MIN) {
@@ -200,8 +210,8 @@ export class MemberTable {
   }
 
   /**
-   * Picks up to `k` different random members that `suits` accepts. Looks at all members of a small table; in a larger
-   * one, 3n draws may miss some.
+   * Picks up to `k` different random members that `suits` accepts. Looks at all members of a small table; in
+   * a larger one, 3n draws may miss some.
    */
   pick(k: number, random: Random, suits: (id: number) => boolean): number[] {
     const picked: number[] = [];
@@ -250,7 +260,7 @@ function areCoprime(a: number, b: number): boolean {
   return a === 0 ? b === 1 : areCoprime(b % a, a);
 }
 
-/** Fisher and Yates. */
+/** A Fisher–Yates shuffle. */
 function shuffle(ids: Order, random: Random): void {
   for (let i = ids.length - 1; i > 0; i -= 1) {
     const j = random.below(i + 1);

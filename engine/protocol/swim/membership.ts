@@ -80,7 +80,7 @@ export class Membership implements Sleeper {
     this.handleAlive(now, alive, out, { isBootstrap: true, onFinished });
   }
 
-  /** Returns whether the message is settled: hearing it again would change nothing. */
+  /** Returns whether the message is settled, so that receiving it again would change nothing. */
   alive(now: Instant, alive: HeardAlive, out: Out): boolean {
     const refusal = this.refusalOf(alive);
     if (refusal === undefined) {
@@ -123,9 +123,8 @@ export class Membership implements Sleeper {
   }
 
   /**
-   * Merges the other side's table. A member that is dead there only becomes suspect here: the other side may be wrong,
-   * or late.
-   * Source: state.go mergeState.
+   * Merges the other side's table. A member that is dead there only becomes suspect here: the other side may
+   * be wrong, or late. Source: state.go mergeState.
    */
   merge(now: Instant, rows: readonly PushPullNode[], out: Out): void {
     for (const { name, ip, port, meta, incarnation, state, versions } of rows) {
@@ -144,7 +143,9 @@ export class Membership implements Sleeper {
     }
   }
 
-  /** Removes members that are long dead, each time a pass over the table begins. Source: state.go resetNodes. */
+  /**
+   * Removes members that are long dead, each time a pass over the table begins. Source: state.go resetNodes.
+   */
   reap(now: Instant, out: Out): void {
     const forgotten = this.table.reap(this.config.gossipToTheDeadTimeMs, this.parts.random, now);
     if (forgotten.length > 0) this.duplicates?.clear();
@@ -155,7 +156,8 @@ export class Membership implements Sleeper {
   private refusalOf(alive: HeardAlive): string | undefined {
     if (this.hasLeft && alive.node === this.name) return "we have left";
     const { versions } = alive;
-    // Differs from memberlist, which accepts an alive message without versions. Passing it on would crash old agents.
+    // Differs from memberlist, which accepts an alive message without versions. Passing it on would crash old
+    // agents.
     if (versions === undefined) return "it does not tell its versions";
     const [pMin, pMax] = versions;
     if (pMin === 0 || pMax === 0 || pMin > pMax) return `protocol versions ${pMin} to ${pMax} are no range`;
@@ -210,7 +212,8 @@ export class Membership implements Sleeper {
   }
 
   /**
-   * An alive message about us that we did not send: an echo of ours, or from an earlier node with our name and address.
+   * An alive message about us that we did not send: an echo of ours, or from an earlier node with our name
+   * and address.
    */
   private denyAlive(id: number, alive: HeardAlive, out: Out): void {
     const { meta, versions } = this.table.identity(id);
@@ -310,9 +313,9 @@ function hasVersions(alive: HeardAlive): alive is Alive {
 }
 
 /**
- * Stops gossip about joins while a test cluster is created. Its members learn of each other by push/pull; gossip would
- * only repeat this, with every member passing on every join up to sixteen times. Accusations and deaths are passed on
- * as always, and an accused member can still refute.
+ * Stops gossip about joins while a test cluster is created. Its members learn of each other by push/pull;
+ * gossip would only repeat this, with every member passing on every join up to sixteen times. Accusations and
+ * deaths are passed on as always, and an accused member can still refute.
  */
 export interface JoinGossip {
   isMuted: boolean;

@@ -1,6 +1,6 @@
 /**
- * One member of a gossip pool: memberlist without goroutines. Each input goes to the part that owns it. The node starts
- * with its first step; any input will do, usually `deadline`.
+ * One member of a gossip pool: memberlist without goroutines. Each input goes to the part that owns it. The
+ * node starts with its first step; any input will do, usually `deadline`.
  */
 import type { Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -194,8 +194,8 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   }
 
   /**
-   * Sends a message of the layer above in a packet of its own. Changes no state, so a delegate may call it from inside
-   * its callbacks. Source: memberlist.go, SendToAddress.
+   * Sends a message of the layer above in a packet of its own. Changes no state, so a delegate may call it
+   * from inside its callbacks. Source: memberlist.go, SendToAddress.
    */
   sendUser(address: Address, payload: Uint8Array, out: PacketOutbox): void {
     this.packets.sendParts({ address, versions: undefined }, [userMessage(payload)], out);
@@ -214,7 +214,9 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     }
   }
 
-  /** Copies the table of another node, which must share our identities; for simulations that start converged. */
+  /**
+   * Copies the table of another node, which must share our identities; for simulations that start converged.
+   */
   adopt(other: SwimNode): void {
     this.table.copyFrom(other.table, this.options.random);
     this.membership.nextIncarnation();
@@ -228,7 +230,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     this.pushPulls.start(now);
   }
 
-  /** Tells the pool who we are now. */
+  /** Announces this node's current identity to the pool. */
   private announce(now: Instant, out: Out, onFinished?: () => void): void {
     const alive = this.ownAlive(this.membership.nextIncarnation());
     this.membership.announce(now, alive, out, onFinished);

@@ -28,7 +28,10 @@ export interface Recipient {
   readonly versions: Versions | undefined;
 }
 
-/** Header of a compound, and what each part of it adds. Source: net.go, compoundHeaderOverhead, compoundOverhead. */
+/**
+ * Header of a compound, and what each part of it adds. Source: net.go, compoundHeaderOverhead,
+ * compoundOverhead.
+ */
 const COMPOUND_HEADER_BYTES = 2;
 const COMPOUND_PART_BYTES = 2;
 const USER_TYPE_BYTES = 1;
@@ -54,7 +57,7 @@ export class Packets {
     this.checkedSealing = sealingOf(config, security, true);
   }
 
-  /** Whether a round of gossip would have anything to say. */
+  /** Whether a round of gossip would have anything to send. */
   get hasBroadcasts(): boolean {
     return this.broadcasts.length > 0 || this.delegate.hasBroadcasts();
   }
@@ -69,7 +72,7 @@ export class Packets {
     this.sendParts({ address: to, versions: undefined }, parts, out);
   }
 
-  /** Sends one packet of gossip; false when there was nothing to say. */
+  /** Sends one packet of gossip; false if there was nothing to send. */
   sendGossip(to: Recipient, out: PacketOutbox): boolean {
     // Like upstream, leaves room for encryption here even if outgoing packets are not encrypted.
     const messages = this.takeBroadcasts(this.spareBytes(this.security.keyring !== undefined));
@@ -88,8 +91,8 @@ export class Packets {
   }
 
   /**
-   * Without versions, looks for a member whose name is the address, as upstream does. So it finds one only in pools
-   * that name members by address.
+   * Without versions, looks for a member whose name is the address, as upstream does. So it finds one only in
+   * pools that name members by address.
    */
   private understandsCrc({ address, versions }: Recipient): boolean {
     if (versions !== undefined) return versions[1] >= CRC_SINCE;
@@ -135,9 +138,8 @@ export function sealingOf(
   };
 }
 
-// Queues gossiped messages until the pings and acks of their packet are served. Then handles the newest first, and
-// alive messages before all others.
-// Source: memberlist net.go, handleCommand, getNextMessage.
+// Queues gossiped messages until the pings and acks of their packet are served. Then handles the newest
+// first, and alive messages before all others. Source: memberlist net.go, handleCommand, getNextMessage.
 
 type Out = Outbox<SwimEvent>;
 type Gossiped = HeardAlive | Suspect | Dead | User;
@@ -202,7 +204,7 @@ export class Handoff {
     }
   }
 
-  /** An accusation of somebody whom we don't know yet may count once we do. */
+  /** An accusation of an unknown member isn't settled: it may count once the member is known. */
   private settle({ node }: Suspect | Dead, number: number): void {
     const { table, duplicates } = this.membership;
     if (duplicates !== undefined && table.find(node) >= 0) duplicates.add(number);

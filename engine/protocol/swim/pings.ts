@@ -23,7 +23,10 @@ export interface AckHandler {
  * setProbeChannels, invokeAckHandler.
  */
 export class Acks {
-  /** Mostly only the latest ping waits. It stays out of the map, which would be rebuilt every few pings. */
+  /**
+   * Usually only the latest ping is waiting. It is kept out of the map, which would be rebuilt every few
+   * pings.
+   */
   private latest: AckHandler | undefined = undefined;
   private readonly earlier = new Map<number, AckHandler>();
   private seqNo = 0;

@@ -25,13 +25,16 @@ import { Ticker, type Sleeper } from "./timers.ts";
 
 type Out = Outbox<SwimEvent>;
 
-/** From these protocol versions on, members answer pings over TCP, and send a nack when an indirect ping fails. */
+/**
+ * From these protocol versions on, members answer pings over TCP, and send a nack when an indirect ping
+ * fails.
+ */
 const TCP_PING_SINCE = 3;
 const NACK_SINCE = 4;
 
 /**
- * On a network without latency, nacks arrive exactly when a healthy node's round ends. Half of the rounds, chosen at
- * random, last this much longer, so that the nacks still count: chance decides, as among memberlist's goroutines.
+ * On a network without latency, nacks arrive exactly when a healthy node's round ends. A random half of the
+ * rounds last this much longer, so that the nacks still count, as they do among memberlist's goroutines.
  */
 const A_MOMENT_MS = 0.001;
 
@@ -220,7 +223,7 @@ export class Prober implements Sleeper {
   private giveUp(now: Instant, round: Round, out: Out): void {
     if (round.hasAnsweredTcp) return this.finish(round, "tcpOnly", -1, out);
     const { nacksExpected, nacksHeard, target } = round;
-    // If nacks that we asked for are missing, we may be cut off ourselves.
+    // If nacks that we asked for are missing, the fault may be our own connection.
     const delta = nacksExpected > 0 ? Math.max(0, nacksExpected - nacksHeard) : 1;
     const { name: node, incarnation } = target;
     this.parts.membership.suspect(now, { kind: "suspect", incarnation, node, from: this.self.node }, out);

@@ -1,6 +1,7 @@
 /**
- * Push/pulls: those that we begin, at intervals with one random member and to join, and our half of any of them.
- * Source: memberlist state.go pushPullTrigger, pushPull, pushPullNode; memberlist.go Join; net.go sendLocalState, mergeRemoteState.
+ * Push/pulls: those that we begin, at intervals with one random member and to join, and our half of any of
+ * them. Source: memberlist state.go pushPullTrigger, pushPull, pushPullNode; memberlist.go Join; net.go
+ * sendLocalState, mergeRemoteState.
  */
 import type { Outbox, StreamEnd } from "../../base/machine.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
@@ -44,9 +45,9 @@ export class PushPulls implements Sleeper {
   }
 
   /**
-   * Waits a random part of the interval before the first interval begins, so that the members of a pool do not all
-   * exchange at the same time. The length of that interval depends on the members known when it begins; by then a node
-   * that started alone has joined.
+   * Waits a random part of the interval before the first interval begins, so that the members of a pool do
+   * not all exchange at the same time. The length of that interval depends on the members known when it
+   * begins; by then a node that started alone has joined.
    */
   start(now: Instant): void {
     const { pushPullIntervalMs } = this.config;
@@ -89,7 +90,7 @@ export class PushPulls implements Sleeper {
     next(now, out);
   }
 
-  /** Reads the other side's table without sending ours, and joins only if nothing speaks against it. */
+  /** Reads the other side's table without sending ours, and joins only if the table is acceptable. */
   private look(now: Instant, peer: Address, out: Out, done: Done): void {
     this.ask(now, peer, undefined, out, (at, answer, to) => {
       const refusal = answer.ok ? this.exchange.refusalOf(true, answer.value.nodes) : answer.error;
@@ -214,10 +215,10 @@ interface Range {
 }
 
 /**
- * Checks whether all members of two tables could speak with each other: the version that each speaks must lie in the
- * range that all living members understand. One member with a narrow range keeps the two pools apart.
- * Source: memberlist state.go, verifyProtocol.
- * The reason why the tables must not be merged, undefined if they may.
+ * Checks whether all members of two tables could speak with each other: the version that each speaks must lie
+ * in the range that all living members understand. One member with a narrow range keeps the two pools apart.
+ * Source: memberlist state.go, verifyProtocol. The reason why the tables must not be merged, undefined if
+ * they may.
  */
 function incompatibility(rows: readonly PushPullNode[], table: MemberTable): string | undefined {
   const protocol: Range = { min: 0, max: 255 };

@@ -26,7 +26,8 @@ export class Server implements Conversation {
   handle(now: Instant, stream: OpenStream, message: StreamMessage, out: Out): void {
     switch (message.kind) {
       case "ping":
-        // The ping is for another member, perhaps one that had this address before. Silence tells that it is gone.
+        // The ping is for another member, perhaps one that had this address before. Not answering shows that
+        // it is gone.
         if (message.node !== "" && message.node !== this.name) return;
         return this.write(stream, { kind: "ackResp", seqNo: message.seqNo, payload: EMPTY_BYTES }, out);
       case "pushPull":
@@ -48,8 +49,8 @@ export class Server implements Conversation {
   }
 
   /**
-   * Answers before it checks the other side's table, unless `verifiesBeforeReply` is set. So our answer does not mean
-   * that we merged anything.
+   * Answers before it checks the other side's table, unless `verifiesBeforeReply` is set. So our answer does
+   * not mean that we merged anything.
    */
   private pushPull(now: Instant, stream: OpenStream, state: PushPull, out: Out): void {
     const untold = this.exchange.refusalToTell(state);
@@ -59,7 +60,8 @@ export class Server implements Conversation {
 }
 
 /**
- * Upstream's error texts for a wrapper that cannot be opened; other problems get no reply. Source: net.go, readStream.
+ * Upstream's error texts for a wrapper that cannot be opened; other problems get no reply. Source: net.go,
+ * readStream.
  */
 function wordsFor({ kind, layer, message }: WireError): string | undefined {
   if (layer !== "encryption" && layer !== "compress") return undefined;

@@ -27,9 +27,9 @@ export interface OpenStream {
   readonly dialed: boolean;
 }
 
-/** What is said on a stream. The stream is closed after `handle` and after `failed`. */
+/** The handler of one stream. The stream is closed after `handle` and after `failed`. */
 export interface Conversation {
-  /** The stream that we dialed is open: time to speak. */
+  /** The stream that we dialed is open and can be written to. */
   opened?(now: Instant, stream: OpenStream, out: Out): void;
   handle(now: Instant, stream: OpenStream, message: StreamMessage, out: Out): void;
   /** The stream could not be read, has ended, or timed out. */
@@ -38,14 +38,19 @@ export interface Conversation {
 
 interface Entry extends OpenStream {
   readonly conversation: Conversation;
-  /** Only while a message is incomplete: an entry that has grown old would keep the whole message from the collector. */
+  /**
+   * Set only while a message is incomplete, so that an old entry doesn't keep the whole message in memory.
+   */
   reader?: StreamReader;
   /** Chosen by the caller for streams that we dial; the TCP timeout for the others. */
   readonly timeoutMs: number;
   dueAt: Instant;
 }
 
-/** The most streams from others that are open at once; more are closed unread. Source: net.go, maxPushPullRequests. */
+/**
+ * The most streams from others that are open at once; more are closed unread. Source: net.go,
+ * maxPushPullRequests.
+ */
 const INBOUND_MAX = 128;
 
 export class Streams implements Sleeper {

@@ -1,7 +1,7 @@
 /**
- * The time in which a suspect may refute. It starts long and shrinks with every further accuser: several that agree are
- * probably right, while a single one may itself be unhealthy.
- * Source: Lifeguard, LHA-Suspicion; memberlist suspicion.go.
+ * The time in which a suspect may refute. It starts long and shrinks with every further accuser: several that
+ * agree are probably right, while a single one may itself be unhealthy. Source: Lifeguard, LHA-Suspicion;
+ * memberlist suspicion.go.
  */
 import { NEVER, type Instant } from "../../base/time.ts";
 
@@ -26,7 +26,7 @@ export function suspicionWindowMs(
 
 const NOBODY: readonly string[] = [];
 
-/** Kept small: a hundred deaths among ten thousand members make a million of them. */
+/** Kept small, because a hundred deaths among ten thousand members create a million suspicions. */
 export class Suspicion {
   confirmations = 0;
   /** Later accusers, except the last that is needed. With the usual settings that leaves one. */
@@ -58,7 +58,10 @@ export class Suspicion {
   }
 }
 
-/** The open suspicions of one node, oldest first. In arrays: searching numbers is faster than visiting objects. */
+/**
+ * The open suspicions of one node, oldest first. In arrays: searching numbers is faster than visiting
+ * objects.
+ */
 export class Suspicions {
   /** When the first of them ends. */
   deadline: Instant = NEVER;

@@ -1,4 +1,6 @@
-/** Timers inside a node: the parts that have a deadline of their own, and the steady ticks of their rounds. */
+/**
+ * Timers inside a node: the parts that have a deadline of their own, and the steady ticks of their rounds.
+ */
 import type { Outbox } from "../../base/machine.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { SwimEvent } from "./events.ts";
@@ -12,9 +14,9 @@ export interface Sleeper {
 }
 
 /**
- * Ticks every `intervalMs` from its start on, like Go's Ticker: a late caller gets one tick at once, however many it
- * missed, and the rhythm stays. memberlist waits a random part of the interval before it listens to its tickers, but
- * they already run, so the first tick comes one interval after the start in any case.
+ * Ticks every `intervalMs` from its start on, like Go's Ticker: a late caller gets one tick at once, however
+ * many it missed, and the rhythm stays. memberlist waits a random part of the interval before it listens to
+ * its tickers, but they already run, so the first tick comes one interval after the start in any case.
  * Source: memberlist state.go schedule, triggerFunc.
  */
 export class Ticker {

@@ -1,4 +1,7 @@
-/** The compress wrapper: `09` and a struct { Algo: 0, Buf: LZW bytes }. Source: memberlist util.go compressPayload. */
+/**
+ * The compress wrapper: `09` and a struct { Algo: 0, Buf: LZW bytes }. Source: memberlist util.go
+ * compressPayload.
+ */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { WireError } from "./error.ts";
@@ -38,7 +41,7 @@ function wrapped(packed: Uint8Array): Uint8Array {
   return writer.finish();
 }
 
-/** Only Grafana's memberlist sends it, where `memberlist.compression_algorithm` says so. */
+/** Only Grafana's memberlist sends this, if `memberlist.compression_algorithm` is set to it. */
 const SNAPPY = 1;
 
 /** Unwraps a message that begins with type 9; at most `sizeBytesMax` bytes come out. */
@@ -67,8 +70,8 @@ function broken(message: string, offset: number): Result<never, WireError> {
 }
 
 /**
- * Snappy's block format, which new members of Loki, Tempo and Mimir may send. Source: google/snappy format_description.txt.
- * Unpacks a block; at most `sizeBytesMax` bytes come out.
+ * Unpacks a Snappy block, which newer members of Loki, Tempo and Mimir may send, to at most `sizeBytesMax`
+ * bytes. Source: google/snappy format_description.txt.
  */
 export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Result<Uint8Array, WireError> {
   let at = 0;

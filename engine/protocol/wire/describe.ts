@@ -1,6 +1,6 @@
 /**
- * A captured payload as JSON for people: its wrappers, its messages under the names of the protocol, Serf's bodies
- * inside. What `lanekeeper decode` prints.
+ * A captured payload as JSON for people: its wrappers, its messages under the names of the protocol, Serf's
+ * bodies inside. What `lanekeeper decode` prints.
  */
 import { ipFromBytes } from "../../base/address.ts";
 import { hexFromBytes, textFromBytes } from "../../base/bytes.ts";
@@ -172,8 +172,8 @@ const TYPES: readonly SerfType[] = [
 ];
 
 /**
- * Serf's messages, which travel as memberlist's user messages, as JSON. Source: serf messages.go.
- * `{serf: name, body}`, or the raw bytes if they are not a readable Serf message.
+ * A Serf message as JSON: `{serf: name, body}`, or the raw bytes if it is unreadable. Source: serf
+ * messages.go.
  */
 function describeSerf(bytes: Uint8Array, depth = 0): JsonObject {
   const type = TYPES[bytes[0] ?? -1];
@@ -205,7 +205,8 @@ function embedded(value: MsgpackValue, depth: number): JsonObject {
 }
 
 /**
- * A payload is a conflict or key message only if its type byte fits and its body ends exactly where the payload ends.
+ * A payload is a conflict or key message only if its type byte fits and its body ends exactly where the
+ * payload ends.
  */
 function describePayload(bytes: Uint8Array, depth: number): Json {
   const type = bytes[0] ?? -1;
@@ -231,8 +232,6 @@ function describeFilter(filter: MsgpackValue): Json {
     ? { type: "node", value: describeField("Names", value) }
     : { type: "tag", value: describeField("filter", value) };
 }
-
-// Message values as JSON for people. A field's name decides how its bytes are shown.
 
 const TEXT_FIELDS = new Set([
   ..."Node From Name SourceNode Error Message DestName Zone Tag Expr LeftMembers Tags Names".split(" "),
@@ -262,7 +261,9 @@ function describeField(name: string, value: MsgpackValue): Json {
   return value.map((item) => describeField(name, item));
 }
 
-/** Bytes as text, address, tags or a list of numbers, whichever belongs to the field's name; otherwise as hex. */
+/**
+ * Bytes as text, address, tags or a list of numbers, whichever belongs to the field's name; otherwise as hex.
+ */
 export function describeBytes(name: string, bytes: Uint8Array): Json {
   if (TEXT_FIELDS.has(name)) return textFromBytes(bytes);
   if (SECRET_FIELDS.has(name)) return bytes.length === 0 ? "" : "•••";
@@ -280,7 +281,7 @@ function describeBinary(bytes: Uint8Array): JsonObject {
   const text = textFromBytes(bytes);
   const isReadable = bytes.length > 0 && /^(?:[\t\n\r]|[^\p{Cc}\p{Cs}\p{Co}\p{Cn}])*$/u.test(text);
   const shown = isReadable ? hideSecrets(text) : text;
-  // The same bytes as hex would tell what the text hides.
+  // The hex would reveal what was hidden in the text.
   const hex = shown === text ? hexFromBytes(bytes) : HIDDEN;
   return isReadable ? { hex, text: shown } : { hex };
 }

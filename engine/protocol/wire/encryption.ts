@@ -87,11 +87,6 @@ function broken(kind: WireError["kind"], message: string): WireError {
   return { kind, offset: 0, layer: "encryption", message };
 }
 
-// Gossip keys in order: the first encrypts, all are tried to decrypt. The cipher is a port, so the pure
-// layers hold keys but no cryptography.
-//
-// Source: memberlist keyring.go.
-
 /** AES-GCM with 12-byte nonces and 16-byte tags; draws its nonces itself. */
 export interface Aead {
   /** nonce ‖ ciphertext ‖ tag. */
@@ -146,9 +141,7 @@ export class Keyring {
   }
 }
 
-// A gossip key as operators write it: standard base64 of 16, 24 or 32 bytes. Source: memberlist security.go.
-
-/** Reads one key; the error never repeats the text. */
+/** Parses a gossip key: standard base64 of 16, 24 or 32 bytes. The error never repeats the text. */
 export function parseKey(text: string): Result<Secret, string> {
   const trimmed = text.trim();
   const decoded = bytesFromBase64(trimmed);
@@ -165,8 +158,9 @@ export function parseKey(text: string): Result<Secret, string> {
 }
 
 /**
- * Reads a key file: one key a line, the first is the primary one; blank lines and `#` comments are skipped. Or what was
- * copied with a key in it: the setting of a config, an agent's keyring, the output of `consul keyring -list`.
+ * Reads a key file: one key per line, the primary one first; blank lines and `#` comments are skipped. It
+ * also accepts pasted text that contains keys: a config setting, an agent's keyring, or the output of `consul
+ * keyring -list`.
  */
 export function parseKeyFile(text: string): Result<Secret[], string> {
   const lines = text.split(/\r?\n/).map((line) => line.trim());
@@ -183,7 +177,7 @@ export function parseKeyFile(text: string): Result<Secret[], string> {
   return keys.length > 0 ? ok(keys) : fail("the key file holds no key; write one base64 key a line");
 }
 
-/** All that has the form of a key, each once. */
+/** Every distinct text that has the form of a key. */
 export function keysIn(text: string): string[] {
   return [...new Set(text.match(GOSSIP_KEY))];
 }

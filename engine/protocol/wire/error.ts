@@ -12,7 +12,9 @@ export interface WireError {
     | "checksum";
   /** Byte offset inside the layer named in `layer`. */
   readonly offset: number;
-  /** Which layer was being read: "label", "encryption", "crc", "compress", "compound", "ping", "pushPull", … */
+  /**
+   * Which layer was being read: "label", "encryption", "crc", "compress", "compound", "ping", "pushPull", …
+   */
   readonly layer: string;
   /** One sentence for a person, without the bytes themselves. */
   readonly message: string;

@@ -15,7 +15,10 @@ const WIDTH_START = 9;
 const WIDTH_MAX = 12;
 
 // Scratch buffers that every call reuses: allocating them would cost more than compressing a packet.
-/** The code of each string, by its last symbol and the code of its prefix; 0 for none. Only few pages of it are ever used. */
+/**
+ * The code of each string, by its last symbol and the code of its prefix; 0 for none. Only few pages of it
+ * are ever used.
+ */
 const encoderTable = new Uint16Array(256 << WIDTH_MAX);
 /** Where each code stands in that table, so that it can be cleared. */
 const encoderKeys = new Uint32Array(CODE_MAX + 1);
@@ -38,8 +41,8 @@ export function lzwCompress(input: Uint8Array): Uint8Array {
 }
 
 /**
- * As `lzwCompress`, but gives up as soon as more than `sizeBytesMax` bytes would come out.
- * Writes the code of the longest known string, then adds it plus the next byte to the table. Local state, for speed.
+ * As `lzwCompress`, but gives up as soon as more than `sizeBytesMax` bytes would come out. Writes the code of
+ * the longest known string, then adds it plus the next byte to the table. Local state, for speed.
  */
 export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint8Array | undefined {
   const needed = Math.ceil(input.length * 1.6) + 16;
@@ -89,7 +92,10 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
   return size > sizeBytesMax ? undefined : copyBytes(out, 0, size);
 }
 
-/** Writes `code` at bit `bitAt` and overwrites the bytes after the first; returns the position of the next bit. */
+/**
+ * Writes `code` at bit `bitAt` and overwrites the bytes after the first; returns the position of the next
+ * bit.
+ */
 function put(out: Uint8Array, bitAt: number, code: number, width: number): number {
   const at = bitAt >> 3;
   const bits = code << (bitAt & 7);
@@ -104,9 +110,9 @@ function clearTable(hi: number): void {
 }
 
 /**
- * Decompresses until the end code; output beyond `sizeBytesMax` is an error, not an allocation.
- * The string of each code already stands in the output, so the table keeps only its position and length. The 256
- * literals stand before the output, so they need no special case. Keeps all state in local variables, for speed: this
+ * Decompresses until the end code; output beyond `sizeBytesMax` is an error, not an allocation. The string of
+ * each code already stands in the output, so the table keeps only its position and length. The 256 literals
+ * stand before the output, so they need no special case. Keeps all state in local variables, for speed: this
  * loop does half of the work for a compressed packet.
  */
 export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<Uint8Array, WireError> {
@@ -149,8 +155,8 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
       outMax = Math.min(out.length - SLACK, sizeMax);
     }
     let from = starts[code] ?? 0;
-    // Copies forward, byte by byte, because source and target may overlap by one. Always copies four bytes first: most
-    // strings are no longer, and this costs less than a mispredicted branch.
+    // Copies forward, byte by byte, because source and target may overlap by one. Always copies four bytes
+    // first: most strings are no longer, and this costs less than a mispredicted branch.
     out[size] = out[from] ?? 0;
     out[size + 1] = out[from + 1] ?? 0;
     out[size + 2] = out[from + 2] ?? 0;

@@ -1,7 +1,6 @@
 /**
- * Single messages ⇄ bytes: a type byte, then a msgpack struct with sorted keys (user messages: then opaque bytes). For
- * push/pull see `pushPull.ts`.
- * Source: memberlist util.go encode, decode; net.go handleCommand.
+ * Single messages ⇄ bytes: a type byte, then a msgpack struct with sorted keys (user messages: then opaque
+ * bytes). For push/pull see `pushPull.ts`. Source: memberlist util.go encode, decode; net.go handleCommand.
  */
 import { assert, unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -98,7 +97,9 @@ export function encodeMessage(message: EncodableMessage): Uint8Array {
   return writer.finish();
 }
 
-/** Reads the message at `bytes[start, end)`, wrappers off. Bytes behind the struct are ignored, as peers do. */
+/**
+ * Reads the message at `bytes[start, end)`, wrappers off. Bytes behind the struct are ignored, as peers do.
+ */
 export function decodePacketMessage(
   bytes: Uint8Array,
   start = 0,
@@ -139,7 +140,10 @@ export function unsupportedType(type: number, layer: string): WireError {
   return { kind: "unsupported", offset: 0, layer, message: `message type ${type} is not known here` };
 }
 
-/** Reads the body after the type byte with `read`. Returns the first error, its offset counted from the type byte. */
+/**
+ * Reads the body after the type byte with `read`. Returns the first error, its offset counted from the type
+ * byte.
+ */
 export function decoded<T>(
   bytes: Uint8Array,
   layer: string,

@@ -1,6 +1,6 @@
 /**
- * What members say to each other: memberlist's messages as plain values, with camelCase field names and binary fields
- * as byte arrays. For codecs see `messageCodec.ts`; Serf's own messages travel inside `user`, see `serf/messages.ts`.
+ * memberlist's messages as plain values, with camelCase field names and binary fields as byte arrays. For
+ * codecs see `messageCodec.ts`; Serf's own messages travel inside `user`, see `serf/messages.ts`.
  *
  * Source: memberlist net.go, messageType and the structs below it.
  */
@@ -103,8 +103,8 @@ export interface ErrResp {
 }
 
 /**
- * The six version bytes: [pMin, pMax, pCur, dMin, dMax, dCur] (p = memberlist, d = the delegate, Serf). A tuple of six,
- * because five bytes crash agents. A peer's shorter form decodes to `undefined`.
+ * The six version bytes: [pMin, pMax, pCur, dMin, dMax, dCur] (p = memberlist, d = the delegate, Serf). A
+ * tuple of six, because five bytes crash agents. A peer's shorter form decodes to `undefined`.
  */
 export type Versions = readonly [number, number, number, number, number, number];
 
@@ -130,7 +130,9 @@ export interface PushPull {
   readonly userState: Uint8Array;
 }
 
-/** What a packet may hold once its wrappers are off. An alive whose Vsn is short has `versions: undefined`. */
+/**
+ * What a packet may hold once its wrappers are off. An alive whose Vsn is short has `versions: undefined`.
+ */
 export type PacketMessage = Ping | IndirectPing | AckResp | NackResp | Suspect | HeardAlive | Dead | User;
 
 /** An alive message as received: unlike ours, it may lack versions. */
@@ -141,9 +143,10 @@ export type StreamMessage = Ping | AckResp | PushPull | User | ErrResp;
 
 // Field names of memberlist's structs, in declaration order. Source: memberlist net.go.
 
-// The field names of one wire struct, encoded once for comparing and writing.
-
-/** A field's number is its place in the Go declaration, which is also the order of a struct written as an array. */
+/**
+ * The field names of one wire struct, encoded once for comparing and writing. A field's number is its
+ * position in the Go declaration, which is also the order of a struct written as an array.
+ */
 export class StructSchema {
   readonly name: string;
   readonly fieldNames: readonly string[];

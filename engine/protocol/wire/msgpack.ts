@@ -1,10 +1,10 @@
 /**
- * Reads msgpack as Go's peers write it (old raw strings, any integer width) and as they accept it
- * (bin, str8, structs as map or array, unknown keys, nil anywhere).
+ * Reads msgpack as Go's peers write it (old raw strings, any integer width) and as they accept it (bin, str8,
+ * structs as map or array, unknown keys, nil anywhere).
  *
- * The reader never throws: the first error is kept in `error`, and every read after it returns zero or nothing. Counts
- * and lengths are compared with the bytes at hand before anything is allocated.
- * Source: go-msgpack msgpack.go, decode.go.
+ * The reader never throws: the first error is kept in `error`, and every read after it returns zero or
+ * nothing. Counts and lengths are compared with the bytes at hand before anything is allocated. Source:
+ * go-msgpack msgpack.go, decode.go.
  */
 import { EMPTY_BYTES, textFromBytes } from "../../base/bytes.ts";
 import type { WireError } from "./error.ts";
@@ -53,8 +53,8 @@ export class MsgpackReader {
   }
 
   /**
-   * Starts a struct; nil counts as a struct without fields. Returns a header for `field`: 2 · count of fields, plus 1
-   * if the struct is an array.
+   * Starts a struct; nil counts as a struct without fields. Returns a header for `field`: 2 · count of
+   * fields, plus 1 if the struct is an array.
    */
   struct(): number {
     const code = this.code();
@@ -66,7 +66,9 @@ export class MsgpackReader {
     return 0;
   }
 
-  /** Number of the i-th field of the struct that `header` began, or -1 for one we don't know (then `skip`). */
+  /**
+   * Number of the i-th field of the struct that `header` began, or -1 for one we don't know (then `skip`).
+   */
   field(schema: StructSchema, header: number, i: number): number {
     if ((header & 1) === 1) return i < schema.keys.length ? i : -1;
     const likely = schema.wireOrder[i];
@@ -173,8 +175,8 @@ export class MsgpackReader {
   }
 
   /**
-   * The header of a raw or bin value; the bytes follow at `position` and are all there. nil is 0. Peers also accept an
-   * array of small integers as bytes. We don't, because nobody writes that.
+   * The header of a raw or bin value; the bytes follow at `position` and are all there. nil is 0. Peers also
+   * accept an array of small integers as bytes. We don't, because nobody writes that.
    */
   rawLength(): number {
     return this.bounded(this.announcedRawLength(), 1);
@@ -388,7 +390,7 @@ function isRawCode(code: number): boolean {
   return (code >= 0xa0 && code <= 0xbf) || (code >= 0xd9 && code <= 0xdb) || (code >= 0xc4 && code <= 0xc6);
 }
 
-/** Enough for the names of the largest pools that are not mixed. */
+/** Enough for the names of the largest pools, unless they have merged. */
 const SLOTS = 32_768;
 /** A slot is one line of the processor's cache: the length of a text, then its bytes. Longer text is rare. */
 const SLOT_BYTES = 64;
@@ -398,9 +400,9 @@ const texts: string[] = new Array<string>(SLOTS).fill("");
 const slots = new Uint8Array(SLOTS * SLOT_BYTES);
 
 /**
- * Decodes short ASCII text through a cache, because the same few names come with every packet. The table has a fixed
- * size. A text lies in the slot of its hash or, if that was taken, in the one beside it, whose text it replaces.
- * The text of `bytes[start, start + length)`, lossless as `textFromBytes`.
+ * The text of `bytes[start, start + length)`, lossless like `textFromBytes`. Short ASCII text goes through a
+ * fixed-size cache, because the same names come with every packet. A text is stored in the slot of its hash
+ * or, if that is taken, replaces the one next to it.
  */
 export function internText(bytes: Uint8Array, start: number, length: number): string {
   if (length === 0) return "";

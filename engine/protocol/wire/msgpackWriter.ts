@@ -1,7 +1,7 @@
 /**
- * Writes msgpack as go-msgpack's default handle does: one "raw" family for text and bytes, shortest unsigned integers,
- * structs as maps with sorted keys. Never writes str8 or bin, which old peers don't know.
- * Source: go-msgpack msgpack.go, MsgpackHandle with WriteExt=false.
+ * Writes msgpack as go-msgpack's default handle does: one "raw" family for text and bytes, shortest unsigned
+ * integers, structs as maps with sorted keys. Never writes str8 or bin, which old peers don't know. Source:
+ * go-msgpack msgpack.go, MsgpackHandle with WriteExt=false.
  */
 import { bytesFromText } from "../../base/bytes.ts";
 import { assert } from "../../base/assert.ts";
@@ -9,7 +9,9 @@ import type { StructSchema } from "./messages.ts";
 
 /** Small messages share buffers of this size: allocating one for each would cost more than writing it. */
 const SLAB_BYTES = 8_192;
-/** Longer messages get a buffer of their own: one of them could fill a slab, or keep a whole slab in memory. */
+/**
+ * Longer messages get a buffer of their own: one of them could fill a slab, or keep a whole slab in memory.
+ */
 const SHARED_BYTES_MAX = 1_024;
 
 /** A growing buffer; `finish` hands out what was written and the writer can be used again. */

@@ -1,7 +1,7 @@
 /**
- * One datagram, from bytes to messages and back. Outermost first: label, encryption, CRC, then compression and
- * compound in any nesting, then the messages.
- * Source: memberlist net.go ingestPacket, handleCommand, rawSendMsgPacket.
+ * One datagram, from bytes to messages and back. Outermost first: label, encryption, CRC, then compression
+ * and compound in any nesting, then the messages. Source: memberlist net.go ingestPacket, handleCommand,
+ * rawSendMsgPacket.
  */
 import { assert } from "../../base/assert.ts";
 import { bytesFromText, concatBytes, EMPTY_BYTES, newBytes } from "../../base/bytes.ts";
@@ -36,7 +36,7 @@ export interface OpenedPacket {
   readonly messages: PacketMessage[];
   /** Parts that could not be read; the others are good. */
   readonly problems: WireError[];
-  /** Parts of compounds that the end of the packet cut off. */
+  /** The number of compound parts that are missing because the packet is truncated. */
   readonly missingParts: number;
   /** The wrappers, outermost first. */
   readonly framing: Framing[];
@@ -87,7 +87,7 @@ export function unwrapPacket(
   return ok({ parts, problems, missingParts, framing });
 }
 
-/** Calls `onMessage` for each message of a packet, with its place in the unwrapped bytes. */
+/** Calls `onMessage` for each message of a packet, with its range in the unwrapped bytes. */
 function unwrap(
   bytes: Uint8Array,
   security: PacketSecurity,
@@ -252,9 +252,8 @@ for (let byte = 0; byte < 256; byte += 1) {
 }
 
 /**
- * CRC-32 (IEEE, as in zlib), which guards gossip packets between members of protocol 5. Reads four bytes at once.
- * Source: Go hash/crc32, slicing-by-8.
- * The checksum of `bytes`, an unsigned 32-bit integer.
+ * CRC-32 (IEEE, as in zlib) as an unsigned integer, which guards packets between members of protocol 5. Reads
+ * four bytes at once. Source: Go hash/crc32, slicing-by-8.
  */
 export function crc32(bytes: Uint8Array): number {
   const wholeWords = bytes.length & ~3;
@@ -311,8 +310,9 @@ export function joinCompound(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Splits the compound at `bytes[start, end)`, type byte included. Returns where each part ends; the first begins at
- * `firstAt`. If the network cut the packet, the parts before the cut are good and the rest is only counted (`missing`).
+ * Splits the compound at `bytes[start, end)`, type byte included. Returns where each part ends; the first
+ * begins at `firstAt`. In a truncated packet, complete parts are valid and the rest is only counted
+ * (`missing`).
  */
 export function splitCompound(
   bytes: Uint8Array,

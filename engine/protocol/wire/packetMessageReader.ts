@@ -1,4 +1,7 @@
-/** One reader for each packet message: reads the struct after the type byte. Missing fields are zeros, as in Go. */
+/**
+ * One reader for each packet message: reads the struct after the type byte. Missing fields are zeros, as in
+ * Go.
+ */
 import type { MsgpackReader } from "./msgpack.ts";
 import { readIp } from "./addressBytes.ts";
 import {
@@ -95,7 +98,8 @@ export function readNackResp(reader: MsgpackReader): NackResp {
   return { kind: "nackResp", seqNo };
 }
 
-// Copied field by field: a spread would give the object a hidden class of its own, which costs more than the message.
+// Copied field by field: a spread would give the object a hidden class of its own, which costs more than the
+// message.
 export function readSuspect(reader: MsgpackReader): Suspect {
   const { incarnation, node, from } = readAccusation(reader, SUSPECT);
   return { kind: "suspect", incarnation, node, from };

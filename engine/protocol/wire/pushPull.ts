@@ -41,8 +41,8 @@ export interface PushPullHeader {
 }
 
 /**
- * The message with its type byte. Leaves out nodes whose versions we never received: however we wrote them, some agent
- * would crash.
+ * The message with its type byte. Leaves out nodes whose versions we never received: however we wrote them,
+ * some agent would crash.
  */
 export function encodePushPull({ join, nodes, userState }: PushPull): Uint8Array {
   const complete = nodes.filter((node) => node.versions !== undefined);

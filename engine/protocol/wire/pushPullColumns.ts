@@ -1,6 +1,6 @@
 /**
- * Reads a push/pull into columns instead of objects, for pools of thousands of members. Addresses, meta and versions
- * stay in the message; a row's are decoded only when somebody looks at it.
+ * Reads a push/pull into columns instead of objects, for pools of thousands of members. Addresses, meta and
+ * versions stay in the message; a row's are decoded only when somebody looks at it.
  */
 import { ipFromBytes } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";

@@ -45,7 +45,10 @@ const UNPACKED_BYTES_MAX = 32_000_000;
 const ENTRIES_MAX = 50_000;
 const TEXT_BYTES_MAX = 256;
 
-/** Undefined for any other state, and for a store that can't be read to its end: a part would hide instances. */
+/**
+ * Undefined for any other state, and for a store that can't be read completely: a partial one would hide
+ * instances.
+ */
 export function decodeRingStore(state: Uint8Array): RingStore | undefined {
   if (state[0] === 0x0a) return alertmanagerState(state);
   const view = new DataView(state.buffer, state.byteOffset, state.length);

@@ -52,8 +52,8 @@ export function sealStream(message: StreamMessage, sealing: StreamSealing): Uint
 }
 
 /**
- * Takes the bytes of one direction of a connection as they come. `push` returns undefined until the message is complete
- * or known to be broken; from then on it repeats its answer.
+ * Takes the bytes of one direction of a connection as they come. `push` returns undefined until the message
+ * is complete or known to be broken; from then on it repeats its answer.
  */
 export class StreamReader {
   private readonly opener: StreamOpener;

@@ -95,8 +95,8 @@ function decodeUser(bytes: Uint8Array): Result<User, WireError> {
   return ok({ kind: "user", payload: bytes.subarray(start, start + size) });
 }
 
-// Finds where a stream's plain message ends. There is no length in front, so the message is measured while it arrives;
-// values that are complete are not read again.
+// Finds where a stream's plain message ends. There is no length in front, so the message is measured while it
+// arrives; values that are complete are not read again.
 
 /** Longest single value that we wait for: a node, a ping. Agents write less than one KiB. */
 const STREAM_VALUE_BYTES_MAX = 65_536;
@@ -163,8 +163,9 @@ export class StreamExtent {
 }
 
 /**
- * Reads a compress struct up to its buffer and returns the buffer's length, so that its bytes need not be there yet.
- * This works for the field order that every agent writes (Algo, Buf); another order must arrive complete.
+ * Reads a compress struct up to its buffer and returns the buffer's length, so that its bytes need not be
+ * there yet. This works for the field order that every agent writes (Algo, Buf); another order must arrive
+ * complete.
  */
 function announcedBuffer(reader: MsgpackReader, bytes: Uint8Array): number {
   const start = reader.position;

@@ -1,4 +1,7 @@
-/** Wraps a machine and reports all that it receives and sends. Without a listener this costs one extra call per step. */
+/**
+ * Wraps a machine and reports all that it receives and sends. Without a listener this costs one extra call
+ * per step.
+ */
 import type { Address } from "../../base/address.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
@@ -12,7 +15,10 @@ export interface WireNote {
   /** For a stream: whether this machine opened it. */
   readonly isDialed: boolean;
   readonly sizeBytes: number;
-  /** One datagram, one message written to a stream, or all that came over a stream; undefined if that was too long. */
+  /**
+   * One datagram, one message written to a stream, or all that came over a stream; undefined if that was too
+   * long.
+   */
   readonly bytes: Uint8Array | undefined;
 }
 
