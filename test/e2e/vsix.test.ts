@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { expectCompleteManual } from "../packaging/manual.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -18,8 +19,7 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  const words = ["vsce", "package", "--no-dependencies", "--allow-missing-repository", "-o", vsix];
-  const packed = spawnSync("npx", words, { encoding: "utf8" });
+  const packed = spawnSync("npx", ["vsce", "package", "-o", vsix], { encoding: "utf8" });
   expect(packed.status, packed.stderr).toBe(0);
   mkdirSync(workspace);
   const rows = ["a1  10.1.0.1:7946  alive  dc=dc1", "b1  10.2.0.1:7946  alive  dc=dc2"];
@@ -48,6 +48,11 @@ afterAll(async () => {
 });
 
 describe.skipIf(isSkipped)("the VSIX in a clean VS Code", () => {
+  it("has the whole manual, and every file that a page links to", () => {
+    expect(spawnSync("unzip", ["-q", vsix, "-d", folder]).status).toBe(0);
+    expectCompleteManual(path.join(folder, "extension"));
+  });
+
   it("is installed, activates, and its linter's thread runs", async () => {
     await workbench.showViews();
     await workbench.page.locator(".pane-header", { hasText: "Agent Configs" }).waitFor();

@@ -1,55 +1,49 @@
 /**
- * The npm package of the command line: the bundle, the rules' pages, and nothing else. The files for
- * VS Code are only in the VSIX. Needs a fresh `dist/`.
+ * Packs the npm package of the command line: `files` of package.json without those that only VS Code needs,
+ * and a manifest without the extension. Needs a fresh `dist/`.
  *
- *   node test/packaging/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default dist/
+ *   node test/packaging/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default to dist/
  */
-import { spawnSync } from "node:child_process";
-import { copyFileSync, cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import picomatch from "picomatch";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const STAGE = path.join(ROOT, "out/npm");
-const PROGRAM = /^(?:lanekeeper\.|cli\.|chunk-|experimentWorker\.)/;
-const RULES = "engine/lint/rules";
+const EDITOR_ONLY = [
+  "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
+  "extension/{types.d.ts,media/icon.png,media/*.svg}",
+  "syntaxes/*",
+  "package.nls*.json",
+];
 
 /** Packs into the folder and returns the tarball's path. */
 export function packCli(folder) {
-  const whole = JSON.parse(readFileSync(path.join(ROOT, "package.json"), "utf8"));
-  const { name, version, description, license, repository, type, bin, man } = whole;
-  rmSync(STAGE, { recursive: true, force: true });
-  mkdirSync(path.join(STAGE, "dist"), { recursive: true });
-  mkdirSync(path.join(STAGE, RULES), { recursive: true });
-  for (const file of readdirSync(path.join(ROOT, "dist")).filter((name) => PROGRAM.test(name)))
-    copyFileSync(path.join(ROOT, "dist", file), path.join(STAGE, "dist", file));
-  cpSync(path.join(ROOT, "dist/webview"), path.join(STAGE, "dist/webview"), { recursive: true });
-  for (const page of readdirSync(path.join(ROOT, RULES)).filter((file) => file.endsWith(".md")))
-    copyFileSync(path.join(ROOT, RULES, page), path.join(STAGE, RULES, page));
-  for (const file of whole.files.filter((name) => /^(engine|extension.docs|[A-Z])[^*]*$/.test(name)))
-    cpSync(path.join(ROOT, file), path.join(STAGE, file));
-  const manifest = {
-    name,
-    version,
-    description: whole.displayName ? texts().description : description,
-    license,
-  };
-  writeFileSync(
-    path.join(STAGE, "package.json"),
-    `${JSON.stringify({ ...manifest, repository, type, bin, man, engines: { node: whole.engines.node } }, null, 2)}\n`,
-  );
-  mkdirSync(folder, { recursive: true });
-  const packed = spawnSync("npm", ["pack", "--silent", "--pack-destination", path.resolve(folder)], {
-    cwd: STAGE,
-    encoding: "utf8",
-  });
-  if (packed.status !== 0) throw new Error(`npm pack failed: ${packed.stderr}`);
-  return path.resolve(folder, packed.stdout.trim().split("\n").at(-1));
+  const { name, version, keywords, license, type, bin, man, engines, files } = readJson("package.json");
+  const { description } = readJson("package.nls.json");
+  const manifest = { name, version, description, keywords, license, type, bin, man, engines: { node: engines.node } };
+  const stage = mkdtempSync(path.join(tmpdir(), "lk-pack-"));
+  try {
+    for (const pattern of ["README.md", ...files]) copyMatches(pattern, stage);
+    writeFileSync(path.join(stage, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+    mkdirSync(folder, { recursive: true });
+    const words = ["pack", "--silent", "--pack-destination", path.resolve(folder)];
+    return path.resolve(folder, execFileSync("npm", words, { cwd: stage, encoding: "utf8" }).trim());
+  } finally {
+    rmSync(stage, { recursive: true });
+  }
 }
 
-/** The texts for the placeholders in package.json. */
-function texts() {
-  return JSON.parse(readFileSync(path.join(ROOT, "package.nls.json"), "utf8"));
+function copyMatches(pattern, stage) {
+  const { base } = picomatch.scan(pattern);
+  const isWanted = picomatch(pattern, { ignore: EDITOR_ONLY, windows: process.platform === "win32" });
+  const filter = (file) => statSync(file).isDirectory() || isWanted(file);
+  cpSync(base, path.join(stage, base), { recursive: true, filter });
+}
+
+function readJson(file) {
+  return JSON.parse(readFileSync(file, "utf8"));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(packCli(process.argv[2] ?? "dist"));

@@ -15,6 +15,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
+import { expectCompleteManual } from "./manual.ts";
 import { packCli } from "./packCli.mjs";
 
 const isBuilt = existsSync("dist/lanekeeper.mjs");
@@ -68,6 +69,8 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     const bytes = files.reduce((sum, file) => sum + statSync(path.join(home, file)).size, 0);
     expect(bytes).toBeLessThan(4_500_000);
   });
+
+  it("has the whole manual, and every file that a page links to", () => expectCompleteManual(home));
 
   it("helps, explains, lints and rehearses outside of this repository", () => {
     mkdirSync(path.join(folder, "dc1"));

@@ -27,6 +27,7 @@ const RULES = "engine/lint/rules";
 const PAGES = [
   "README.md",
   "CHANGELOG.md",
+  "extension/overview.md",
   "extension/docs/glossary.md",
   "SECURITY.md",
   "extension/docs/compatibility.md",

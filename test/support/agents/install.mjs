@@ -52,6 +52,7 @@ function installFromDebian() {
     shellcheck: "shellcheck",
     jq: "jq",
     curl: "curl",
+    unzip: "unzip",
     "dbus-daemon": "dbus",
     // ufw stays off until it is enabled, which the tests do only in network namespaces.
     ...(full ? { ufw: "ufw" } : {}),
