@@ -6,7 +6,9 @@ import { expect } from "vitest";
 /** The whole manual is in `home`, and so is each linked file and each picture: none comes from the network. */
 export function expectCompleteManual(home: string): void {
   expect(readdirSync(path.join(home, "extension/docs"))).toEqual(readdirSync("extension/docs"));
-  const pages = readdirSync(home, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".md"));
+  const pages = readdirSync(home, { recursive: true, encoding: "utf8" }).filter((file) =>
+    file.endsWith(".md"),
+  );
   const links = pages.flatMap((page) =>
     findLocalLinks(readFileSync(path.join(home, page), "utf8")).map((target) => ({ page, target })),
   );

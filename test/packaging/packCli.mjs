@@ -22,7 +22,17 @@ const EDITOR_ONLY = [
 export function packCli(folder) {
   const { name, version, keywords, license, type, bin, man, engines, files } = readJson("package.json");
   const { description } = readJson("package.nls.json");
-  const manifest = { name, version, description, keywords, license, type, bin, man, engines: { node: engines.node } };
+  const manifest = {
+    name,
+    version,
+    description,
+    keywords,
+    license,
+    type,
+    bin,
+    man,
+    engines: { node: engines.node },
+  };
   const stage = mkdtempSync(path.join(tmpdir(), "lk-pack-"));
   try {
     for (const pattern of ["README.md", ...files]) copyMatches(pattern, stage);

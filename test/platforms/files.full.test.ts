@@ -35,6 +35,14 @@ it.skipIf(isMissing("actionlint"))("actionlint finds nothing in the workflow tha
   expect(ask("actionlint", ["-"], text)).toEqual({ code: 0, stdout: "", stderr: "" });
 });
 
+it.skipIf(isMissing("actionlint"))("actionlint finds nothing in our own workflow", () => {
+  expect(ask("actionlint", ["-"], readFileSync(".github/workflows/ci.yml", "utf8"))).toEqual({
+    code: 0,
+    stdout: "",
+    stderr: "",
+  });
+});
+
 it.skipIf(isMissing("promtool"))(
   "Prometheus fires the alert of a pool that is mixed, failing or unwatched",
   () => {
@@ -79,6 +87,14 @@ it.skipIf(isMissing("promtool"))(
     expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: "" });
   },
 );
+
+it.skipIf(isMissing("actionlint"))("actionlint finds nothing in our own workflow", () => {
+  expect(ask("actionlint", ["-"], readFileSync(".github/workflows/ci.yml", "utf8"))).toEqual({
+    code: 0,
+    stdout: "",
+    stderr: "",
+  });
+});
 
 it.skipIf(isMissing("promtool"))("Prometheus reads every query of the dashboard", () => {
   const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {

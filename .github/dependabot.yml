@@ -1,0 +1,19 @@
+version: 2
+updates:
+  # If a bundled package changes, the build fails until `npm run notices` has renewed ThirdPartyNotices.txt.
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      minor-and-patch:
+        update-types: [minor, patch]
+    ignore:
+      # These two follow the oldest versions in `engines`.
+      - dependency-name: "@types/vscode"
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
