@@ -1,4 +1,5 @@
 /** One project for each kind of test. `test/run.mjs` runs them side by side, `npx vitest run` one after the other. */
+import path from "node:path";
 import { defineConfig } from "vitest/config";
 
 const isFull = process.env["LK_FULL"] === "1";
@@ -25,6 +26,8 @@ export default defineConfig({
       test: {
         ...project,
         exclude: isFull ? exclude : [...exclude, "**/*.full.test.ts"],
+        // What a test confirms stays out of the developer's home.
+        env: { XDG_STATE_HOME: path.resolve("out/state") },
         sequence: { groupOrder: index + 1 },
         // Loading the engine again for each file would take longer than most files run.
         isolate: false,

@@ -41,7 +41,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper force-leave --filter 'state:failed dc:dc2' --from 10.1.0.4:8301 --format http",
   ],
   "unmix plan": ["lanekeeper unmix plan --a dc1 --b dc2 --from 10.1.0.4:8301 --output unmix"],
-  "unmix next": ["lanekeeper unmix next unmix --from 10.1.0.4:8301 --cidr 10.0.0.0/8"],
+  "unmix next": [
+    "lanekeeper unmix next ./unmix",
+    "lanekeeper unmix next ./unmix --done 4 --wait",
+    "lanekeeper unmix next ./unmix --from 10.1.0.4:8301 --from 10.2.0.4:8301 --cidr 10.0.0.0/8",
+  ],
   "unmix verify": ["lanekeeper unmix verify --a dc1 --b dc2 --from 10.1.0.4:8301 --cidr 10.0.0.0/8 --send"],
   "unmix rehearse": ["lanekeeper unmix rehearse unmix --configs agents"],
   "cluster start": [
@@ -64,7 +68,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
   diagnose: "0 no merged pools seen, 1 merged or another problem, 2 the text does not show it",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
   "force-leave": "0 commands written, 1 no member to force-leave, 2 wrong use",
-  "unmix next": "0 step shown, 1 a problem to solve first, 2 wrong use",
+  "unmix next": "0 step shown, 1 a problem to solve first or --wait gave up, 2 wrong use",
   "unmix verify": "0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use",
 };
 

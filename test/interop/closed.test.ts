@@ -105,9 +105,9 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
     const rules = await run(`lanekeeper firewall ${SIDES} --http --raft-is-apart`, token);
     expect([rules.code, rules.out], rules.err).toEqual([0, expect.stringContaining(THERE)]);
     const plan = await run(`lanekeeper unmix plan ${SIDES} --http -o by-api`, token);
-    const printed = /To read again: +(.+)/.exec(plan.out)?.[1] ?? "";
-    expect(printed, plan.err).toBe("lanekeeper unmix next by-api --http");
-    expect((await run(printed, token)).code).toBe(0);
+    expect(plan.code, plan.err).toBe(0);
+    const next = await run("lanekeeper unmix next by-api", token);
+    expect([next.code, next.out], next.err).toEqual([0, expect.stringContaining("one member list")]);
     const foreign = "-subj /CN=foreign -keyout foreign.key -out foreign.pem";
     await run(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 ${foreign}`);
     const refused = await run("lanekeeper observe --http --once", {
@@ -124,9 +124,11 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
   it("is continued by the command that a runbook prints", async () => {
     const plan = `lanekeeper unmix plan ${SIDES} --from ${HERE}:8301 --key-file key.txt -o taken-apart`;
     const { out, err } = await run(plan);
-    const printed = /To read again: +(.+)/.exec(out)?.[1] ?? "";
-    expect(printed, err).toContain("--key-file key.txt");
-    expect(await run(printed)).toMatchObject({ code: 0, err: expect.not.stringContaining("encrypted") });
+    const printed = /^ +(lanekeeper unmix next .+)/m.exec(out)?.[1] ?? "";
+    expect(printed, err).toContain("--done 1");
+    const next = await run(printed);
+    expect(next).toMatchObject({ code: 0, err: expect.not.stringContaining("encrypted") });
+    expect(next.out).toContain("member lists, ");
   });
 
   it("lets go of somebody who failed only with a token that may see and force out everybody", async () => {

@@ -1,6 +1,6 @@
 /** A runbook must also work while the rules are in place, when the two sides of a pool have forgotten each other. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readSources } from "../../engine/cli/commands/unmix/runbookSource.ts";
+import { askAgents, openSources } from "../../engine/cli/commands/unmix/sources.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
 import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
@@ -30,12 +30,14 @@ describe.skipIf(isSkipped)("two sides that no longer know each other", () => {
 
   it("are read through one member of each side, by one command", async () => {
     const journal = await openedJournal(agents);
-    const seen = await readSources(journal, {
+    const sources = await openSources(journal, {
       from: [`${NET}.1:7946`, `${NET}.3:7946`],
       cidr: [`${NET}.0/24`],
       readFor: "60",
     });
-    expect(seen.ok ? seen.value.lists.map(({ agent }) => agent).sort() : seen.error).toEqual([0, 1, 2, 3]);
+    if (!sources.ok) throw new Error(sources.error);
+    const { readings } = await askAgents(journal, sources.value);
+    expect(readings.flatMap(({ seen }) => seen.lists.map(({ agent }) => agent)).sort()).toEqual([0, 1, 2, 3]);
   });
 });
 

@@ -2,7 +2,6 @@
 import { splitLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sides.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
-import type { ReadBy } from "../../remediate/runbook/journal.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ApiFlags } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
@@ -24,15 +23,6 @@ const API = {
   clientKeyFile: "--client-key-file",
   tlsServerName: "--tls-server-name",
 } as const;
-
-/** What to remember of how a pool was read. `isLive`: a gossip address was asked. */
-export function readBy(access: Access, isLive: boolean): ReadBy {
-  const isApi = access.http !== undefined || access.rpc !== undefined;
-  return {
-    ...(isLive ? { gossip: wordsOf(GOSSIP, access) } : {}),
-    ...(isApi ? { api: wordsOf(API, access) } : {}),
-  };
-}
 
 /** The options with which other commands reach a pool that is watched. */
 export class PoolWords {

@@ -7,6 +7,8 @@ import type { OutputFile } from "./writeFiles.ts";
 const HEADERS: readonly RegExp[] = [
   /^(?:#!.*\s+)?# (?:Removes the )?Lanekeeper (?:rule set|force-leave commands) /,
   /^# (?:Rule set `|Unmix runbook )\w/,
+  // A runbook's peers.json, which can't have a comment.
+  /^\[\n {2}\{\n {4}"id": "[\w-]+",\n {4}"address": "[^"]+",\n {4}"non_voter": false\n/,
   // `cluster export`
   /^# .* as real \w+ agents, for tests: nothing is kept\./,
   // One side's file of the format `consul-allowed-cidrs`, which has no other line.

@@ -1,48 +1,106 @@
 /** The folder of a runbook: its journal, its document, and the files that people take to their hosts. */
-import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as v from "valibot";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
+import { t } from "../../base/message.ts";
+import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
+import { generatedFile } from "./generatedFiles.ts";
+import { writeFiles, type OutputFile } from "./writeFiles.ts";
 import {
   fromStoredJournal,
   toStoredJournal,
   inTime,
   JOURNAL_VERSION,
   STEP_IDS,
+  type Access,
   type Journal,
 } from "../../remediate/runbook/journal.ts";
 import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 
-export const JOURNAL_FILE = "journal.json";
-export const DOCUMENT_FILE = "runbook.md";
+const JOURNAL_FILE = "journal.json";
+const DOCUMENT_FILE = "runbook.md";
+const LOCK = ".lock";
 
-export async function readJournal(folder: string): Promise<Result<Journal, string>> {
-  const file = path.join(folder, JOURNAL_FILE);
-  const text = await readFile(file, "utf8").catch((error: unknown) => error);
-  if (typeof text !== "string")
-    return fail(`cannot read ${file}: ${reasonOf(text)}; \`lanekeeper unmix plan\` makes such a folder`);
-  const journal = parseJournal(text);
-  return journal.ok ? ok(inTime(journal.value, Date.now())) : fail(`${file}: ${journal.error}`);
+export interface RunbookContent {
+  readonly journal: Journal;
+  /** The text of runbook.md. */
+  readonly document: string;
+  /** Files of the commands that were just shown. */
+  readonly files: readonly RuleFile[];
 }
 
-/** Writes the journal first and atomically, because it must never forget a command that was shown. */
-export async function writeFolder(
+export function hasRunbook(folder: string): boolean {
+  return existsSync(path.join(folder, JOURNAL_FILE));
+}
+
+export function readJournal(folder: string): Result<Journal, string> {
+  const stored = readStored(folder);
+  return stored.ok ? ok(stored.value.journal) : stored;
+}
+
+/** Fails if the folder has a runbook already. */
+export function createRunbook(folder: string, content: RunbookContent): Result<undefined, string> {
+  return writeRunbook(folder, content, undefined);
+}
+
+/**
+ * Reads the journal, and writes what `change` makes of it. The folder is locked meanwhile, so that two commands never
+ * lose each other's records. Whatever takes time, such as reading a pool, belongs before this call.
+ */
+export async function updateRunbook<Content extends RunbookContent>(
   folder: string,
-  journal: Journal,
-  document: string,
-  files: readonly RuleFile[],
-): Promise<void> {
-  await mkdir(folder, { recursive: true });
+  change: (journal: Journal) => Result<Content, string>,
+): Promise<Result<Content, string>> {
+  const locked = await withLock(path.join(folder, LOCK), (): Result<Content, string> => {
+    const stored = readStored(folder);
+    if (!stored.ok) return stored;
+    const changed = change(stored.value.journal);
+    if (!changed.ok) return changed;
+    const written = writeRunbook(folder, changed.value, stored.value.bytes);
+    return written.ok ? changed : written;
+  });
+  return locked.ok ? locked.value : fail(t`cannot write to ${folder}: ${locked.error}`);
+}
+
+function readStored(folder: string): Result<{ readonly journal: Journal; readonly bytes: Buffer }, string> {
   const file = path.join(folder, JOURNAL_FILE);
-  await writeFile(`${file}.new`, `${JSON.stringify(toStoredJournal(journal), null, 2)}\n`, { mode: 0o600 });
-  await rename(`${file}.new`, file);
-  for (const { name, text } of files)
-    await writeFile(path.join(folder, name), text, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
-  await writeFile(path.join(folder, DOCUMENT_FILE), document);
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
+    const hint = isMissing ? "; `lanekeeper unmix plan` makes such a folder" : "";
+    return fail(`cannot read ${file}: ${reasonOf(error)}${hint}`);
+  }
+  const journal = parseJournal(bytes.toString());
+  return journal.ok
+    ? ok({ journal: inTime(journal.value, Date.now()), bytes })
+    : fail(`${file}: ${journal.error}`);
+}
+
+/** `replaced` is the journal as it was read. It is written first, so that it never lacks commands that were shown. */
+function writeRunbook(
+  folder: string,
+  { journal, document, files }: RunbookContent,
+  replaced: Buffer | undefined,
+): Result<undefined, string> {
+  const journalFile: OutputFile = {
+    path: path.join(folder, JOURNAL_FILE),
+    content: `${JSON.stringify(toStoredJournal(journal), null, 2)}\n`,
+    mode: 0o600,
+    whyKeep: (existing) =>
+      replaced?.equals(existing) === true ? undefined : t`another program changed it at the same time`,
+  };
+  const others = [...files, { name: DOCUMENT_FILE, text: document }].map(({ name, text }) =>
+    generatedFile(path.join(folder, name), text),
+  );
+  const written = writeFiles([journalFile, ...others], { createFolders: true });
+  return written.ok ? written : fail(written.error.message);
 }
 
 const whole = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -62,6 +120,7 @@ const member = v.object({
   build: v.string(),
   system: v.exactOptional(v.string()),
   partition: v.exactOptional(v.string()),
+  nodeId: v.exactOptional(v.string()),
   side: v.picklist(["a", "b", "apart"]),
   alsoAt: v.exactOptional(v.array(v.object({ ip: v.string(), port: whole }))),
 });
@@ -91,6 +150,34 @@ const row = v.object({
   reason: v.string(),
 });
 
+const text = v.exactOptional(v.string());
+const texts = v.exactOptional(v.array(v.string()));
+
+const access = v.object({
+  gossip: texts,
+  cidr: texts,
+  keyFile: text,
+  label: text,
+  http: texts,
+  rpc: texts,
+  tokenFile: text,
+  authFile: text,
+  caFile: text,
+  clientCertFile: text,
+  clientKeyFile: text,
+  tlsServerName: text,
+} satisfies Record<keyof Access, unknown>);
+
+const reading = { agent: whole, atMs: whole, source: v.string() };
+const peer = v.object({ id: v.optional(whole), raftId: v.string(), voter: v.boolean(), leader: v.boolean() });
+
+const readings = v.object({
+  lists: v.array(
+    v.object({ ...reading, states: v.string(), isPartial: v.boolean(), unknownMembers: v.array(v.string()) }),
+  ),
+  raft: v.array(v.object({ ...reading, peers: v.array(peer) })),
+});
+
 const journal = v.object({
   version: v.literal(JOURNAL_VERSION),
   case: runbookCase,
@@ -118,7 +205,9 @@ const journal = v.object({
   alarm: v.string(),
   resumedAtMs: whole,
   oldFiles: v.optional(v.record(v.string(), whole)),
-  readBy: v.optional(v.object({ gossip: v.exactOptional(v.string()), api: v.exactOptional(v.string()) })),
+  access: v.optional(access),
+  readBy: v.optional(v.object({ gossip: text, api: text })),
+  readings: v.optional(readings),
   log: v.array(v.object({ atMs: whole, text: v.string(), reopenedFor: v.exactOptional(v.string()) })),
 });
 

@@ -49,13 +49,17 @@ function percentDecoded(text: string): string | undefined {
   }
 }
 
-const CONSUL: UsualPorts = { http: 8500, https: 8501 };
+export const CONSUL_API_PORTS: UsualPorts = { http: 8500, https: 8501 };
 
 /**
  * With `isTlsAsked` the scheme is `https` even if `http://` is written, so that a token is never sent in
  * plain text.
  */
-export function parseApiUrl(text: string, isTlsAsked = false, usual = CONSUL): Result<ApiUrl, string> {
+export function parseApiUrl(
+  text: string,
+  isTlsAsked = false,
+  usual = CONSUL_API_PORTS,
+): Result<ApiUrl, string> {
   const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
   if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);
   const [, scheme = "http", authority = "", path = ""] = match;

@@ -2,7 +2,7 @@
 import { t, textOf, type Message } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
-import type { IsolationRow } from "./observation.ts";
+import type { IsolationRow, RaftMember } from "./observation.ts";
 import { waitText } from "./windows.ts";
 import {
   fromPublicKind,
@@ -78,12 +78,43 @@ export interface KeptIsolation {
   readonly isConfirmed: boolean;
 }
 
-/** Options of the commands that read the pool, as typed, without secrets: printed commands repeat them. */
-export interface ReadBy {
-  /** Such as `--key-file key.txt`; absent if no gossip port was asked. */
-  readonly gossip?: string;
-  /** Such as `--http https://10.1.0.4:8501 --ca-file ca.pem`. */
-  readonly api?: string;
+/** How to reach the pool: the options of `unmix next`. It says where a secret is, and never holds one. */
+export interface Access {
+  /** Gossip addresses, HOST:PORT. */
+  readonly gossip?: readonly string[];
+  /** IP ranges of members that may be contacted too. */
+  readonly cidr?: readonly string[];
+  readonly keyFile?: string;
+  readonly label?: string;
+  /** URLs of Consul's or Nomad's API, without a login. */
+  readonly http?: readonly string[];
+  /** Addresses of Serf's RPC. */
+  readonly rpc?: readonly string[];
+  readonly tokenFile?: string;
+  readonly authFile?: string;
+  readonly caFile?: string;
+  readonly clientCertFile?: string;
+  readonly clientKeyFile?: string;
+  readonly tlsServerName?: string;
+}
+
+interface StoredReading {
+  /** Id of the member that answered. */
+  readonly agent: number;
+  readonly atMs: number;
+  /** The address that was asked; "" for pasted output. */
+  readonly source: string;
+}
+
+export interface StoredList extends StoredReading {
+  /** One character for each member of the case: the code of its state, or "-" if the list doesn't name it. */
+  readonly states: string;
+  readonly isPartial: boolean;
+  readonly unknownMembers: readonly string[];
+}
+
+export interface StoredRaft extends StoredReading {
+  readonly peers: readonly (Omit<RaftMember, "id"> & { readonly id?: number | undefined })[];
 }
 
 export interface Journal {
@@ -116,7 +147,13 @@ export interface Journal {
   readonly resumedAtMs: number;
   /** Since the clock was set back: when each file had changed last that may be from before.  */
   readonly oldFiles?: Readonly<Record<string, number>> | undefined;
-  readonly readBy?: ReadBy | undefined;
+  /** Contact its addresses only if this user has confirmed them: a journal may come from anywhere. */
+  readonly access?: Access | undefined;
+  /** What release 0.1.0 stored in place of `access`: options as they were typed. */
+  readonly readBy?: { readonly gossip?: string; readonly api?: string } | undefined;
+  readonly readings?:
+    | { readonly lists: readonly StoredList[]; readonly raft: readonly StoredRaft[] }
+    | undefined;
   /** The record, oldest first. */
   readonly log: readonly LogEntry[];
 }
@@ -171,6 +208,18 @@ export function downMembers({ said }: Journal): ReadonlySet<number> {
   );
 }
 
+const READ_ONLY_STEPS: ReadonlySet<string> = new Set(["backup", "freeze", "evidence"]);
+const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "readSnapshots"]);
+
+/** When somebody last got or confirmed commands that change member lists or Raft; 0 for never. */
+export function lastChangeMs({ offered, said }: Journal): number {
+  const changes = [
+    ...offered.filter(({ action }) => !READ_ONLY_ACTIONS.has(action)),
+    ...said.filter(({ step, what }) => what !== "down" && !READ_ONLY_STEPS.has(step)),
+  ];
+  return Math.max(0, ...changes.map(({ atMs }) => atMs));
+}
+
 // Keeps a runbook going after the computer's clock was set back. Otherwise, no reading would be newer than the open step
 // until the time has caught up.
 
@@ -182,11 +231,12 @@ const SET_BACK_MS_MIN = 2_000;
  * only what is read from now on proves anything. The record keeps the times as the clock showed them.
  */
 export function inTime(journal: Journal, nowMs: number): Journal {
-  const { case: runbookCase, verified, said, offered, isolation } = journal;
+  const { case: runbookCase, verified, said, offered, isolation, readings } = journal;
   const times = [
     ...[journal.stepSinceMs, journal.resumedAtMs, runbookCase.openedAtMs],
     ...[journal.failedSinceMs, journal.leftAtMs, journal.presentSinceMs, journal.liftedAtMs, isolation?.atMs],
     ...[...Object.values(verified), ...said.map(({ atMs }) => atMs), ...offered.map(({ atMs }) => atMs)],
+    ...[...(readings?.lists ?? []), ...(readings?.raft ?? [])].map(({ atMs }) => atMs),
   ];
   const aheadMs = Math.max(...times.map((atMs = 0) => atMs)) - nowMs;
   if (aheadMs < SET_BACK_MS_MIN) return journal;
@@ -207,6 +257,7 @@ export function inTime(journal: Journal, nowMs: number): Journal {
     isolation: isolation === undefined ? undefined : { ...isolation, atMs: back(isolation.atMs) },
     resumedAtMs: back(journal.resumedAtMs),
     oldFiles: {},
+    readings: undefined,
   };
   const text = t`The computer's clock was set back, by ${waitText(aheadMs)} or more. Only what is read from now on counts.`;
   return logged(moved, nowMs, text);

@@ -8,8 +8,9 @@
  */
 import { assert } from "../../base/assert.ts";
 import { msg, t, textOf } from "../../base/message.ts";
-import { missingAgents, memberNames, returnedMembers } from "./checks.ts";
-import { logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
+import type { CaseMember } from "./case.ts";
+import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
+import { lastChangeMs, logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
@@ -54,9 +55,34 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     const check = step?.check(context);
     if (step === undefined || check?.isDone !== true) break;
     const done = { ...next, ...step.record?.(context), verified: { ...next.verified, [step.id]: nowMs } };
-    next = logged({ ...done, stepSinceMs: nowMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
+    const stepSinceMs = nextStepSinceMs(context);
+    next = logged({ ...done, stepSinceMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
   }
   return next;
+}
+
+/** A step starts from readings of at most this age, ms: time enough to collect them by hand. */
+const OPENING_READING_MS_MAX = 300_000;
+
+/**
+ * A step counts the readings that are newer than its start. It starts just before those that closed the step before it,
+ * so that they needn't be repeated, but never before the last time that somebody may have changed the pool.
+ */
+function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
+  const earliestMs = Math.max(journal.stepSinceMs, lastChangeMs(journal), nowMs - OPENING_READING_MS_MAX);
+  return [...seen.lists, ...seen.raft]
+    .filter(({ atMs }) => atMs > earliestMs)
+    .reduce((sinceMs, { atMs }) => Math.min(sinceMs, Math.ceil(atMs) - 1), nowMs);
+}
+
+/**
+ * For use after a statement or a verification, when nothing new was read: closes or reopens steps if that alone decides
+ * them. Unlike `observe`, it never ends an alarm.
+ */
+export function reconsider(journal: Journal, remembered: Observation, nowMs: number): Journal {
+  const { alarm, check } = runbookStatus(journal, remembered, nowMs);
+  const isDecided = alarm === "" ? check.isDone : alarm !== journal.alarm;
+  return isDecided ? observe(journal, remembered, nowMs) : journal;
 }
 
 /** Records a person's statement. `done` and `kept` count only for the step that is open now. */
@@ -217,4 +243,44 @@ export function needsPerson(
   nowMs: number,
 ): boolean {
   return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
+}
+
+/** The agents whose member list, and the servers whose Raft, the open step looks at and doesn't find in `seen`. */
+export function neededReadings(
+  journal: Journal,
+  seen: Observation,
+  nowMs: number,
+): { readonly lists: readonly CaseMember[]; readonly raft: readonly CaseMember[] } {
+  // Running the step shows which readings it uses, so no step has to declare them.
+  const uses = { lists: false, raft: false };
+  const watched: Observation = {
+    ...seen,
+    get lists() {
+      uses.lists = true;
+      return seen.lists;
+    },
+    get raft() {
+      uses.raft = true;
+      return seen.raft;
+    },
+  };
+  const step = currentStep(journal);
+  step?.check({ journal, seen: watched, nowMs });
+  step?.actions?.({ journal, seen: watched, nowMs });
+
+  const isNew = ({ atMs }: { readonly atMs: number }): boolean => atMs > journal.stepSinceMs;
+  const lists = new Set(seen.lists.filter(isNew).map(({ agent }) => agent));
+  const raft = new Set(seen.raft.filter(isNew).map(({ server }) => server));
+  const agents = agentsToRead(journal);
+  return {
+    lists: uses.lists ? agents.filter(({ id }) => !lists.has(id)) : [],
+    raft: uses.raft ? agents.filter(({ id, isServer }) => isServer && !raft.has(id)) : [],
+  };
+}
+
+/** The number of the open step, from 1; one more than the last if all are done. */
+export function stepNumber({ case: runbookCase, verified }: Journal): number {
+  const { steps } = runbookOf(runbookCase);
+  const index = steps.findIndex(({ id }) => verified[id] === undefined);
+  return 1 + (index < 0 ? steps.length : index);
 }

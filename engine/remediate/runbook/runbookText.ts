@@ -1,15 +1,13 @@
 /** Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and said. */
 import { utcText } from "../../base/time.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
-import { joinMessages, msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";
-import { headline, PIPE, wrapped } from "../../base/terminal.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
+import { joinMessages, msg, t, textOf, type Sentence } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
-import { currentInstruction, type ActionCommands, type Step } from "./step.ts";
+import type { ActionCommands, Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
 /** What each kind of mix is called. */
@@ -47,61 +45,6 @@ export function runbookMarkdown(
     "",
     ...journal.log.map(({ atMs, text }) => `- ${utcText(atMs)} ${markdownSentence(lineText(text, 2_000))}`),
   ].join("\n")}\n`;
-}
-
-/** What a new runbook is about, above its first step. */
-export function openingText({ case: { kind, names, pool, members } }: Journal, terminal = PIPE): string {
-  const side = (key: "a" | "b"): string =>
-    t`${names[key]} (${members.filter((member) => member.side === key).length}{one member|# members})`;
-  const opening =
-    kind === "lan-wan"
-      ? t`Runbook to separate the LAN and WAN pools of ${pool}. Nothing was run.`
-      : t`Runbook to separate ${side("a")} and ${side("b")}. Nothing was run.`;
-  return `${headline(opening, terminal)}\n\n`;
-}
-
-/** The current step and what it needs, as text for a terminal. */
-export function stepText(
-  journal: Journal,
-  board: RunbookStatus,
-  commands: readonly ActionCommands[],
-  nowMs: number,
-  terminal = PIPE,
-): string {
-  const { current, check, alarm, steps } = board;
-  if (current === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
-  const at = steps.findIndex(({ step }) => step === current) + 1;
-  const outage = current.outage?.(journal);
-  const row = (name: string, text: Message): string =>
-    wrapped(`  ${name.padEnd(11)}`, escapeControlChars(textOf(text)), terminal);
-  return `${[
-    headline(t`Step ${at} of ${steps.length}: ${current.title}`, terminal),
-    ...(alarm === "" ? [] : [headline(t`ALARM: ${lineText(alarm, 1_000)}`, terminal)]),
-    ...(outage === undefined ? [] : [row(t`OUTAGE`, outage)]),
-    row(t`do`, currentInstruction(current, board.actions)),
-    row(t`done when`, current.doneWhen),
-    row(t`now`, progressText(board, nowMs)),
-    ...check.missing.map((each) => row(t`missing`, lineText(each, 1_000))),
-    ...takesLines(journal, board).map((text) => row(t`takes`, text)),
-    row(t`why`, current.why),
-    row(t`if not`, current.otherwise),
-    row(t`to undo`, current.goBack),
-    ...commands.flatMap(plainCommands).flatMap((text) => text.split("\n").map(escapeControlChars)),
-  ].join("\n")}\n`;
-}
-
-function plainCommands({ title, where, files, lines, afterwards, notes }: ActionCommands): string[] {
-  return [
-    "",
-    t`To run: ${title}`,
-    `  ${where}`,
-    ...files.map(({ name }) => `  ${t`file ${name}`}`),
-    ...lines.map((line) => `    ${line}`),
-    ...(afterwards === undefined
-      ? []
-      : [`  ${afterwards.check}`, ...afterwards.lines.map((line) => `    ${line}`)]),
-    ...notes.map((note) => `  ${t`note: ${note}`}`),
-  ];
 }
 
 function header({ case: runbookCase }: Journal): string[] {
@@ -240,7 +183,7 @@ export function windowText(journal: Journal, { window }: Step): string {
   return fromMs === toMs ? waitText(toMs) : t`${waitText(fromMs)} to ${waitText(toMs)}`;
 }
 
-function progressText({ check: { progress, untilMs } }: RunbookStatus, nowMs: number): string {
+export function progressText({ check: { progress, untilMs } }: RunbookStatus, nowMs: number): string {
   return untilMs === undefined || untilMs <= nowMs
     ? textOf(progress)
     : t`${progress}; not before ${utcText(untilMs)} (${waitText(untilMs - nowMs)} more)`;

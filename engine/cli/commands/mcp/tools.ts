@@ -13,12 +13,12 @@ import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
 import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../diagnose/verdict/diagnosisText.ts";
 import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
-import { stepText } from "../../../remediate/runbook/runbookText.ts";
+import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { runLint } from "../lint/lint.ts";
 import { findingLines, poolText } from "../../poolOutput.ts";
-import { nothingRead } from "../unmix/runbookSource.ts";
+import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import { readJoinSide, withoutLogins } from "../../input/joinSide.ts";
 import { problemText } from "../../terminal.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
@@ -175,11 +175,13 @@ async function checkJoinOf(
   return answer(textOf(joinMessages([sentence, advice], "\n")));
 }
 
-async function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
-  const journal = await readJournal(String(folder));
-  if (!journal.ok) return refusal(journal.error);
-  const nowMs = Date.now();
-  return answer(stepText(journal.value, runbookStatus(journal.value, nothingRead(nowMs), nowMs), [], nowMs));
+function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
+  const stored = readJournal(String(folder));
+  if (!stored.ok) return Promise.resolve(refusal(stored.error));
+  const [journal, nowMs] = [stored.value, Date.now()];
+  const seen = recallReadings(journal, nowMs);
+  const status = runbookStatus(journal, seen, nowMs);
+  return Promise.resolve(answer(stepText({ journal, seen, nowMs }, status, { why: true })));
 }
 
 function notNamed(place: string, places: readonly string[]): ToolAnswer {

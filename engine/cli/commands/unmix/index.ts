@@ -13,8 +13,8 @@ import { Argument, InvalidArgumentError, Option, type Command } from "commander"
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
 import type { Said } from "../../../remediate/runbook/journal.ts";
-import type { ReadOptions } from "./runbookSource.ts";
-import type { PlanOptions, SayOptions } from "./runbook.ts";
+import type { PlanOptions } from "./plan.ts";
+import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
 import type { VerifyOptions } from "./verify.ts";
 import { MERGE_KINDS } from "../../../view/view.ts";
@@ -41,12 +41,18 @@ function addRunbook(unmix: Command): void {
     .addOption(firewallFormatOption())
     .addOption(kindOption())
     .action(async (options: PlanOptions) => {
-      const { unmixPlan } = await import("./runbook.ts");
+      const { unmixPlan } = await import("./plan.ts");
       process.exitCode = await unmixPlan(options);
     });
   readOptions(unmix.command("next"))
     .description("read the pool again and show the current step with its commands")
-    .action(async (folder: string, options: ReadOptions) => {
+    .option("--done <step>", "first confirm that you did the step with this number", parseWholeNumber)
+    .addOption(
+      new Option("--wait [seconds]", "keep reading until there is something for you to do, at most this long")
+        .preset("1800")
+        .argParser(parseWholeNumber),
+    )
+    .action(async (folder: string, options: NextOptions) => {
       const { unmixNext } = await import("./runbook.ts");
       process.exitCode = await unmixNext(folder, options);
     });
@@ -135,18 +141,34 @@ function addRehearse(unmix: Command): void {
     });
 }
 
+function parseWholeNumber(text: string): number {
+  if (!/^\d{1,5}$/.test(text)) throw new InvalidArgumentError("Give a whole number.");
+  return Number(text);
+}
+
 function readOptions(command: Command): Command {
-  return apiOptions(command)
+  // Each server has a Raft configuration of its own, so a runbook asks several APIs.
+  for (const option of apiOptions(command).options.filter(
+    ({ long }) => long === "--http" || long === "--rpc",
+  )) {
+    option.description += "; may be repeated";
+    option.argParser((address: string, before: unknown) => [
+      ...(Array.isArray(before) ? before : []),
+      address,
+    ]);
+  }
+  return command
     .argument("<folder>", "folder of the runbook")
     .option(
       "--from <source...>",
-      "member lists to read: files, AGENT=FILE if you know which agent printed it, - for standard input, or HOST:PORT of a live member",
+      "what to read: HOST:PORT of a live member (remembered), a folder with one AGENT.txt per agent, AGENT=FILE, or AGENT=- for standard input",
       [],
     )
     .addOption(keyFileOption())
     .addOption(labelOption())
     .addOption(cidrOption("with a live pool: IP ranges of members that may be contacted too"))
-    .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60");
+    .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60")
+    .option("--why", "also show the reasons for the step, and how to undo it");
 }
 
 function addVerify(unmix: Command): void {
@@ -155,9 +177,10 @@ function addVerify(unmix: Command): void {
     .description(
       "check whether members of the two sides still reach each other; sends nothing without --send",
     )
-    .requiredOption(
+    .option(
       "--from <host:port...>",
-      "gossip address of one member; with --record, one of each side is better",
+      "gossip address of one member; not needed if the runbook remembers one",
+      [],
     )
     .option("--a <side>", "side A: a datacenter, IP ranges, or names; not needed with --record")
     .option("--b <side>", "side B, in the same way")

@@ -73,7 +73,7 @@ async function caseOf(
   { from, a, b, ...rest }: RehearseUnmixOptions,
 ): Promise<Result<RunbookCase, CommandProblem>> {
   if (folder !== undefined) {
-    const journal = await readJournal(folder);
+    const journal = readJournal(folder);
     return journal.ok ? ok(journal.value.case) : fail({ code: 2, text: journal.error });
   }
   if (from === undefined || a === undefined || b === undefined)

@@ -29,7 +29,7 @@ import {
   tellsFromMs,
 } from "../../../remediate/runbook/isolationReport.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
-import { runbookStatus, currentStep, isolated, observe } from "../../../remediate/runbook/runbook.ts";
+import { runbookStatus, currentStep, isolated, reconsider } from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import { casePlan } from "../../../remediate/runbook/runbookView.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
@@ -37,9 +37,10 @@ import type { PoolType } from "../../../view/view.ts";
 import { attachGuest, untilSeen } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
-import { readJournal, writeFolder } from "../../../io/files/runbookFolder.ts";
+import { readJournal, updateRunbook, type RunbookContent } from "../../../io/files/runbookFolder.ts";
 import { readSides, type SideOptions } from "../../input/rosterSource.ts";
-import { nothingRead } from "./runbookSource.ts";
+import { recallReadings } from "../../../remediate/runbook/readings.ts";
+import { confirmedAccess } from "./access.ts";
 
 /** Explains why a side is empty: half a minute after a cut, a pool has forgotten the other side. */
 const FORGOTTEN =
@@ -65,8 +66,8 @@ export interface VerifyOptions {
 }
 
 export async function unmixVerify(options: VerifyOptions): Promise<number> {
-  const { a, b, assign, from } = options;
-  const journal = options.record === undefined ? undefined : await readJournal(options.record);
+  const { a, b, assign } = options;
+  const journal = options.record === undefined ? undefined : readJournal(options.record);
   if (journal?.ok === false) return exitWith(2, journal.error);
   if (journal?.value.case.poolKind === "ring")
     return exitWith(
@@ -75,13 +76,25 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
     );
   if (journal === undefined && (a === undefined || b === undefined))
     return exitWith(2, "name both sides with --a and --b, or a runbook with --record");
+  const {
+    gossip = [],
+    cidr = [],
+    ...remembered
+  } = journal === undefined ? {} : confirmedAccess(journal.value);
+  const from = options.from.length > 0 ? options.from : gossip;
   if (journal === undefined && from.length > 1)
     return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
   const poolType = journal?.value.case.poolType ?? options.poolType;
   const pools: GuestPool[] = [];
   try {
     for (const place of from) {
-      const request = await attachRequest(place, { ...options, poolType });
+      const request = await attachRequest(place, {
+        ...(remembered.keyFile === undefined ? {} : { keyFile: remembered.keyFile }),
+        ...(remembered.label === undefined ? {} : { label: remembered.label }),
+        ...options,
+        cidr: options.cidr.length > 0 ? options.cidr : cidr,
+        poolType,
+      });
       if (!request.ok) return exitWith(2, request.error);
       const attached = await attachGuest({ ...request.value, intervalMs: 1_000 });
       if (!attached.ok) return exitWith(1, problemText(attached.error));
@@ -158,12 +171,12 @@ async function record(
   results: readonly RoundResult[],
   { confirmed }: VerifyOptions,
 ): Promise<boolean> {
-  const recorded = await recordIsolation(folder, results, confirmed, Date.now());
+  const recorded = await recordResults(folder, results, confirmed);
   if (!recorded.ok) {
     exitWith(1, `not recorded: ${recorded.error}`);
     return false;
   }
-  const isVoid = recorded.value.isolation?.isConfirmed !== true;
+  const isVoid = recorded.value.journal.isolation?.isConfirmed !== true;
   warn(
     `recorded in ${folder}${isVoid ? " as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed" : ""}`,
   );
@@ -217,30 +230,20 @@ function questionOfPool(pool: PoolSource, sides: SideOptions): Result<IsolationQ
   });
 }
 
-/**
- * Notes the result of a verification in a runbook's journal, if it covers everybody.
- * Unless `isConfirmed`, a rollback timer may still run, and then blocked pairs prove nothing.
- */
-async function recordIsolation(
+/** Adds the results to the runbook's journal, if they cover every member. */
+function recordResults(
   folder: string,
   results: readonly RoundResult[],
   isConfirmed: boolean,
-  nowMs: number,
-): Promise<Result<Journal, string>> {
-  const known = await readJournal(folder);
-  if (!known.ok) return known;
-  const rows = rowsOf(known.value, results);
-  if (!rows.ok) return rows;
-  const seen = nothingRead(nowMs);
-  // Observe only if the rows alone decide the step: `seen` is empty, and would discard what the agents showed before.
-  const noted = isolated(known.value, rows.value, isConfirmed || !hasRollbackTimer(known.value.case), nowMs);
-  const board = runbookStatus(noted, seen, nowMs);
-  const journal = board.check.isDone || board.alarm !== "" ? observe(noted, seen, nowMs) : noted;
-  await writeFolder(
-    folder,
-    journal,
-    runbookMarkdown(journal, runbookStatus(journal, seen, nowMs), [], nowMs),
-    [],
-  );
-  return ok(journal);
+): Promise<Result<RunbookContent, string>> {
+  return updateRunbook(folder, (stored) => {
+    const rows = rowsOf(stored, results);
+    if (!rows.ok) return rows;
+    const nowMs = Date.now();
+    const seen = recallReadings(stored, nowMs);
+    const recorded = isolated(stored, rows.value, isConfirmed || !hasRollbackTimer(stored.case), nowMs);
+    const journal = reconsider(recorded, seen, nowMs);
+    const document = runbookMarkdown(journal, runbookStatus(journal, seen, nowMs), [], nowMs);
+    return ok({ journal, document, files: [] });
+  });
 }

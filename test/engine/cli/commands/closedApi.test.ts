@@ -60,10 +60,9 @@ it("is where rules and a runbook come from, and what is printed names files, but
   expect(rules.out).toContain("10.2.0.1");
   const plan = await user.run(`lanekeeper unmix plan ${SIDES} ${http} -o apart`);
   expect(plan.code, plan.err).toBe(0);
-  const again = /To read again: +(.+)/.exec(plan.out)?.[1] ?? "";
-  expect(again).toBe(`lanekeeper unmix next apart --http https://${place} --token-file ops.token ${TLS}`);
-  const next = await user.run(again, { CONSUL_HTTP_AUTH: `ops:${PASSWORD}` });
+  const next = await user.run("cd apart && lanekeeper unmix next .", { CONSUL_HTTP_AUTH: `ops:${PASSWORD}` });
   expect([next.code, next.err]).toEqual([0, ""]);
+  expect(readFileSync(file("apart/journal.json"), "utf8")).toContain(file("ops.token"));
   const written = ["runbook.md", "journal.json"].map((name) => readFileSync(file(`apart/${name}`), "utf8"));
   for (const text of [rules, plan, next].flatMap(({ out, err }) => [out, err]).concat(written))
     for (const secret of secrets) expect(text).not.toContain(secret);

@@ -6,7 +6,8 @@ import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { Observation } from "../../../../engine/remediate/runbook/observation.ts";
 import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
-import { runbookMarkdown, stepText } from "../../../../engine/remediate/runbook/runbookText.ts";
+import { runbookMarkdown } from "../../../../engine/remediate/runbook/runbookText.ts";
+import { stepText } from "../../../../engine/remediate/runbook/stepText.ts";
 import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 
 const NOW = Date.UTC(2026, 10, 25, 7);
@@ -44,7 +45,7 @@ describe("the record", () => {
     expect(text).toContain("- [ ] **5. Wait until failed**\n");
     expect(text).toContain("  - Takes: 35 s to 1 min 28 s");
     expect(text).toContain("~~~sh\nsh rules.sh check\n");
-    expect(stepText(journal, board, commands, NOW + 2_000)).toContain("Step 4 of 10: Isolate");
+    expect(stepText({ journal, seen, nowMs: NOW + 2_000 }, board)).toContain("Step 4 of 10: Isolate");
   });
 
   it("shows foreign names as they are, not as markup", () => {

@@ -3,16 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readBy } from "../../../../../engine/cli/input/accessArguments.ts";
-import type { ReadOptions } from "../../../../../engine/cli/commands/unmix/runbookSource.ts";
+import { unmixPlan, type PlanOptions } from "../../../../../engine/cli/commands/unmix/plan.ts";
 import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
-import {
-  unmixNext,
-  unmixPlan,
-  unmixSay,
-  unmixStatus,
-  type PlanOptions,
-} from "../../../../../engine/cli/commands/unmix/runbook.ts";
+import { unmixNext, unmixSay, unmixStatus } from "../../../../../engine/cli/commands/unmix/runbook.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { toStoredJournal } from "../../../../../engine/remediate/runbook/journal.ts";
 
@@ -252,29 +245,25 @@ describe("unmix next", () => {
     expect(stderr).toContain("--http and --rpc are two ways to ask");
   });
 
-  it("names a member of each side to ask, once the rules may be in place", async () => {
+  it("asks for files if it was planned from a file, and names a member of each side to ask instead", async () => {
     await plan();
-    expect(stdout).toContain("--from 10.1.0.10:8301 --cidr 10.1.0.0/24,10.2.0.0/24");
-    rmSync(folder, { recursive: true });
-    await untilForceLeave();
+    await sayDone();
+    expect(stdout).toContain("# on srv-1, web-1, srv-9 and edge-1\n    consul members\n");
+    expect(stdout).toContain(`lanekeeper unmix next ${folder} --from ${folder}/lists\n`);
     expect(stdout).toContain("--from 10.1.0.10:8301 --from 10.2.0.12:8301 --cidr 10.1.0.0/24,10.2.0.0/24");
   });
 
-  it("repeats in its commands the files that the pool was read with", async () => {
+  it("suggests the files that an earlier release read the pool with", async () => {
     await plan();
-    const [key, ca] = ["my key.txt", "ca.pem"].map((name) => path.join(root, name));
-    const again = async (options: Partial<ReadOptions>): Promise<string> => {
-      stdout = "";
-      await unmixNext(folder, { ...READ, from: [], ...options });
-      return /To read again: .*/.exec(stdout)?.[0] ?? "";
+    const file = path.join(folder, "journal.json");
+    const readBy = {
+      gossip: "--key-file 'my key.txt'; rm x",
+      api: "--http https://10.1.0.4:8501 --ca-file ca.pem",
     };
-    const journal = JSON.parse(readFileSync(path.join(folder, "journal.json"), "utf8")) as Journal;
-    const gossip = readBy({ keyFile: key ?? "", label: "x" }, true);
-    save(path.join(folder, "journal.json"), JSON.stringify({ ...journal, readBy: gossip }));
-    expect(await again({})).toMatch(/--cidr \S+ --key-file '.*my key.txt' --label x$/);
-    const api = readBy({ http: "https://10.1.0.4:8501", caFile: ca ?? "" }, false);
-    save(path.join(folder, "journal.json"), JSON.stringify({ ...journal, readBy: api }));
-    expect(await again({})).toMatch(/unmix next \S+ --http https:\/\/10.1.0.4:8501 --ca-file \S+ca.pem$/);
+    save(file, JSON.stringify({ ...(JSON.parse(readFileSync(file, "utf8")) as Journal), readBy }));
+    expect(await next([])).toMatch(
+      /--cidr \S+ --key-file 'my key.txt' --http https:\/\/10.1.0.4:8501 --ca-file ca.pem --wait\n/,
+    );
   });
 
   it("goes back to the cut when a foreign member is heard again", async () => {
@@ -299,10 +288,10 @@ describe("unmix next", () => {
 });
 
 describe("unmix say", () => {
-  it("is offered where only a person can tell that a step is done", async () => {
+  it("has a form for the printed command, which names the step that it confirms", async () => {
     await plan();
     await unmixNext(folder, { ...READ, from: lists("alive") });
-    expect(stdout).toContain(`lanekeeper unmix say ${folder} done`);
+    expect(stdout).toContain(`lanekeeper unmix next ${folder} --done 1\n`);
   });
 
   it("needs the name of the member that is down, and checks it", async () => {

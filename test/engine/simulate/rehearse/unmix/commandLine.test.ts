@@ -7,7 +7,7 @@ import {
   unmixRehearse,
   type RehearseUnmixOptions,
 } from "../../../../../engine/cli/commands/unmix/rehearse.ts";
-import { writeFolder } from "../../../../../engine/io/files/runbookFolder.ts";
+import { createRunbook } from "../../../../../engine/io/files/runbookFolder.ts";
 import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
 import { raftCase, serfCase } from "./cases.ts";
 
@@ -73,7 +73,7 @@ it("finds in agent configs whose retry loop leads to the other side, and ends wi
 it("takes the case of a runbook's folder", async () => {
   const runbook = path.join(folder, "runbook");
   const journal = openJournal(raftCase(), 1_790_000_000_000);
-  await writeFolder(runbook, journal, "", []);
+  createRunbook(runbook, { journal, document: "", files: [] });
   const { code, out } = await run({ order: "cut" }, runbook);
   expect(out).toContain("Raft is simulated");
   expect(code).toBe(0);
@@ -98,12 +98,11 @@ it("says what of the words is wrong", async () => {
   });
   expect(await run({ ...PASTED, seed: "x" })).toMatchObject({ code: 2 });
   const half = serfCase();
-  await writeFolder(
-    path.join(folder, "half"),
-    openJournal({ ...half, kind: "one-sided" }, half.openedAtMs),
-    "",
-    [],
-  );
+  createRunbook(path.join(folder, "half"), {
+    journal: openJournal({ ...half, kind: "one-sided" }, half.openedAtMs),
+    document: "",
+    files: [],
+  });
   expect(await run({}, path.join(folder, "half"))).toMatchObject({
     code: 1,
     err: expect.stringContaining("which side refuses the other") as string,

@@ -1,0 +1,181 @@
+/** The command that continues a runbook, ready to be copied, and what to do before it. */
+import path from "node:path";
+import { t, textOf, type Message } from "../../../base/message.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
+import { wrapped, type Terminal } from "../../../base/terminal.ts";
+import { listPeers } from "../../../diagnose/verdict/steps.ts";
+import { splitLogin } from "../../../protocol/products/apiUrl.ts";
+import {
+  accessArguments,
+  hasAddress,
+  rememberedAccess,
+  suggestAccess,
+} from "../../../remediate/runbook/access.ts";
+import { onEach } from "../../../remediate/runbook/agentText.ts";
+import type { RunbookCase } from "../../../remediate/runbook/case.ts";
+import { NOTHING_SEEN, type Observation } from "../../../remediate/runbook/observation.ts";
+import { recallReadings } from "../../../remediate/runbook/readings.ts";
+import {
+  isCutStep,
+  neededReadings,
+  runbookStatus,
+  stated,
+  stepNumber,
+  wordsThatCount,
+  type RunbookStatus,
+} from "../../../remediate/runbook/runbook.ts";
+import type { ActionCommands, Context } from "../../../remediate/runbook/step.ts";
+import { confirmedAccess } from "./access.ts";
+
+interface ShownStep extends Context {
+  readonly status: RunbookStatus;
+  readonly commands: readonly ActionCommands[];
+}
+
+interface NextCommandOptions {
+  /** What live agents answered just now; undefined if none was asked. */
+  readonly live: Observation | undefined;
+  readonly why: boolean;
+  readonly terminal: Terminal;
+}
+
+/** Sentences, and the lines to copy below them. */
+type Paragraph = readonly [text: Message, ...lines: string[]];
+
+/** Returns "" when all steps are done. The first command in the text is the one to run. */
+export function nextCommandText(folder: string, shown: ShownStep, options: NextCommandOptions): string {
+  if (shown.status.current === undefined) return "";
+  // `unmix next unmix` would read like a slip.
+  const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
+  const paragraphs = continuation(dir, quoteIfNeeded(path.join(folder, "lists")), shown, options.live);
+  return [
+    "",
+    ...paragraphs.flatMap(([text, ...lines]) => [
+      wrapped("", textOf(text), options.terminal),
+      ...lines.map((line) => `    ${line}`),
+    ]),
+    "",
+    ...alternatives(dir, shown, options).map((line) => `${line}\n`),
+  ].join("\n");
+}
+
+function continuation(
+  dir: string,
+  lists: string,
+  shown: ShownStep,
+  live: Observation | undefined,
+): Paragraph[] {
+  const { journal, status, commands } = shown;
+  // `unmix status` shows no commands, so there is nothing to confirm yet.
+  const isWithheld = commands.length === 0 && status.actions.length > 0;
+  const confirmation = isWithheld || status.alarm !== "" ? undefined : status.check.confirm;
+  const next = joinWords(
+    `lanekeeper unmix next ${dir}`,
+    confirmation === undefined ? "" : `--done ${stepNumber(journal)}`,
+  );
+  const lead = confirmation ?? (commands.length > 0 ? t`When you have run that, continue.` : t`Continue.`);
+
+  const remembered = rememberedAccess(journal);
+  const isConfirmed = hasAddress(confirmedAccess(journal));
+  const suggested = suggestAccess(journal, remembered, usualApi(journal.case));
+  const added = accessArguments(isConfirmed ? suggested : { ...remembered, ...suggested });
+  const readLive = joinWords(next, added, isWithheld ? "" : "--wait");
+  const consent = [
+    ...(isConfirmed || !hasAddress(remembered)
+      ? []
+      : [
+          t`You haven't used this runbook's addresses on this machine, so none was contacted. Check them first.`,
+        ]),
+    ...(added === "" ? [] : [t`The command contacts these addresses, read-only, and remembers them.`]),
+    ...(suggested.http === undefined
+      ? []
+      : [t`Raft is read from the servers' API at its usual port, with your ACL token if you have set one.`]),
+  ];
+
+  if (hasAddress(remembered) && (added !== "" || live === undefined))
+    return [[[textOf(lead), ...consent].join(" "), readLive]];
+  const collect = outputToCollect(shown, live ?? NOTHING_SEEN, lists, confirmation !== undefined);
+  if (collect === undefined) return [[lead, isConfirmed ? readLive : next]];
+  return [
+    collect,
+    [lead, `${next} --from ${lists}`],
+    [
+      [
+        isConfirmed ? t`Or, once they answer:` : t`Or, if this machine can reach the agents:`,
+        ...consent,
+      ].join(" "),
+      readLive,
+    ],
+  ];
+}
+
+/** What to save by hand, from the agents that the open step needs and that didn't answer; undefined for nothing. */
+function outputToCollect(
+  { journal: before, status, nowMs }: ShownStep,
+  live: Observation,
+  lists: string,
+  isConfirming: boolean,
+): Paragraph | undefined {
+  const step = status.current?.id;
+  const journal = isConfirming && step !== undefined ? stated(before, { step, what: "done" }, nowMs) : before;
+  const remembered = recallReadings(journal, nowMs);
+  if (status.alarm === "" && runbookStatus(journal, remembered, nowMs).check.isDone) return undefined;
+  if (journal.case.poolKind === "ring")
+    return (live.rings ?? []).length > 0
+      ? undefined
+      : [t`Save the member page of each side as a .txt file in the folder ${lists}.`];
+
+  const silent = neededReadings(journal, live, nowMs);
+  if (silent.lists.length + silent.raft.length === 0) return undefined;
+  const unread = neededReadings(journal, remembered, nowMs);
+  // If every agent was read and the step still isn't done, it waits for newer output.
+  const isOutdated = unread.lists.length + unread.raft.length === 0;
+  const block = (kind: "lists" | "raft", command: string): string[] => {
+    const agents = silent[kind].filter((agent) => isOutdated || unread[kind].includes(agent));
+    return agents.length === 0 ? [] : [...onEach(agents), command];
+  };
+  const lines = [
+    ...block("lists", membersCommand(journal.case)),
+    ...block("raft", listPeers(journal.case.poolKind)),
+  ];
+  return lines.length === 0
+    ? undefined
+    : [t`Save what this prints in the folder ${lists}, one file for each agent, named AGENT.txt:`, ...lines];
+}
+
+function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandOptions): string[] {
+  const { journal, seen, nowMs, status } = shown;
+  const silent = neededReadings(journal, live ?? seen, nowMs);
+  const mayBeDown = status.alarm !== "" || (seen.lists.length > 0 && silent.lists.length > 0);
+  const mayVerify = isCutStep(status) && confirmedAccess(journal).gossip !== undefined;
+  return [
+    ...(mayVerify
+      ? [
+          t`To test the rules with pings first: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
+        ]
+      : []),
+    ...(wordsThatCount(journal, seen, nowMs).includes("kept")
+      ? [t`If the rules stay: ${`lanekeeper unmix say ${dir} kept`}`]
+      : []),
+    ...(mayBeDown
+      ? [t`If an agent stays stopped: ${`lanekeeper unmix say ${dir} down --member AGENT`}`]
+      : []),
+    ...(why ? [] : [t`Why, and how to undo it: ${`lanekeeper unmix status ${dir} --why`}`]),
+  ];
+}
+
+/** The API address that the product's own command line uses here, without its login. */
+function usualApi({ poolKind }: RunbookCase): string | undefined {
+  const address = splitLogin(process.env[poolKind === "nomad" ? "NOMAD_ADDR" : "CONSUL_HTTP_ADDR"] ?? "");
+  return address.ok ? address.value.text : undefined;
+}
+
+function membersCommand({ poolKind, poolType }: RunbookCase): string {
+  if (poolKind === "nomad") return "nomad server members";
+  if (poolKind !== "consul") return "serf members";
+  return poolType === "wan" ? "consul members -wan" : "consul members";
+}
+
+function joinWords(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== "").join(" ");
+}

@@ -1,0 +1,65 @@
+/**
+ * `lanekeeper unmix plan`: starts a runbook in a folder, with its journal, document and firewall rules. Runs nothing.
+ * Exit codes: 0 written, 1 refused, 2 wrong use.
+ */
+import { t } from "../../../base/message.ts";
+import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
+import { logged, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
+import { NOTHING_SEEN } from "../../../remediate/runbook/observation.ts";
+import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
+import { KIND_TITLES } from "../../../remediate/runbook/runbookText.ts";
+import { actionKey } from "../../../remediate/runbook/step.ts";
+import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
+import { openingText } from "../../../remediate/runbook/stepText.ts";
+import { readCase, sourcesOf, type CaseSourceOptions } from "../../input/rosterSource.ts";
+import { exitWith, terminalOf, warn } from "../../terminal.ts";
+import { rememberAccess, typedAccess } from "./access.ts";
+import { isPasted } from "./pastedOutput.ts";
+import { offerCommands, printScreen } from "./screen.ts";
+
+export interface PlanOptions extends CaseSourceOptions {
+  readonly output: string;
+}
+
+export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promise<number> {
+  const { output } = options;
+  if (hasRunbook(output))
+    return exitWith(
+      2,
+      `${output} already has a runbook. Lanekeeper never overwrites one; name another folder`,
+    );
+  const opened = await readCase(options, nowMs);
+  if (!opened.ok) return exitWith(opened.error.code, opened.error.text);
+  const runbookCase = opened.value;
+  const hasRules = runbookOf(runbookCase).steps.some(
+    ({ id, actions }) => id === "isolate" && actions !== undefined,
+  );
+  const rules = hasRules ? ruleSetOf(runbookCase, "gossip") : undefined;
+  if (rules?.ok === false) return exitWith(1, rules.error);
+
+  const gossip = sourcesOf(options).filter((from) => !isPasted(from));
+  let journal = rememberAccess(openJournal(runbookCase, nowMs), await typedAccess(gossip, options));
+  if (rules !== undefined) journal = recordRules(journal, rules.value, nowMs);
+  const screen = offerCommands({ journal, seen: NOTHING_SEEN, nowMs });
+  const created = createRunbook(output, {
+    ...screen,
+    files: [...(rules?.value.files ?? []), ...screen.files],
+  });
+  if (!created.ok) return exitWith(2, created.error);
+
+  if (runbookCase.certainty !== "certain" && options.kind === undefined)
+    warn(
+      t`note: this kind of merge (${KIND_TITLES[runbookCase.kind]}) is ${runbookCase.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
+    );
+  for (const warning of rules?.value.policy.warnings ?? []) warn(`note: ${warning}`);
+  warn(`wrote ${output}; runbook.md in it records every step`);
+  process.stdout.write(openingText(journal, terminalOf(process.stdout)));
+  printScreen(output, screen);
+  return 0;
+}
+
+/** The rules are written at once, so that they can be reviewed. The journal records that they may be applied from now on. */
+function recordRules(journal: Journal, { policy }: CaseRuleSet, nowMs: number): Journal {
+  const text = `Wrote firewall rules ${policy.id}, revision ${policy.revision}. Don't apply them before the step Isolate.`;
+  return logged(withOffer(journal, actionKey({ kind: "cut", ports: "gossip" }), nowMs), nowMs, text);
+}

@@ -1,0 +1,36 @@
+/**
+ * Which addresses this user has allowed a runbook to contact. A runbook's folder may come from anywhere, so the record
+ * is kept outside it: one empty file for each confirmation, named by a hash of all that was confirmed.
+ */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import path from "node:path";
+import type { Result } from "../../base/result.ts";
+import { accessArguments } from "../../remediate/runbook/access.ts";
+import type { Access } from "../../remediate/runbook/journal.ts";
+import { writeFiles, type WriteFailure } from "./writeFiles.ts";
+
+export function isAccessConfirmed(runbookId: string, access: Access): boolean {
+  return existsSync(markerFile(runbookId, access));
+}
+
+/** Only for a record whose every field this user has typed, now or earlier. */
+export function confirmAccess(runbookId: string, access: Access): Result<undefined, WriteFailure> {
+  const marker = { path: markerFile(runbookId, access), content: "", mode: 0o600 };
+  return writeFiles([marker], { createFolders: true });
+}
+
+function markerFile(runbookId: string, access: Access): string {
+  const hash = createHash("sha256").update(`${runbookId}\n${accessArguments(access)}`);
+  return path.join(stateFolder(), "lanekeeper", "confirmed", hash.digest("hex"));
+}
+
+/** A relative path in the environment is ignored, because it could lead into a cloned folder. */
+function stateFolder(): string {
+  const named = [process.env["XDG_STATE_HOME"], process.env["LOCALAPPDATA"]];
+  return (
+    named.find((folder) => folder !== undefined && path.isAbsolute(folder)) ??
+    path.join(homedir(), ".local", "state")
+  );
+}

@@ -1,0 +1,89 @@
+/** Reads the member lists and Raft configurations that a runbook needs from live agents. Joins nothing. */
+import { formatAddress } from "../../base/address.ts";
+import type { Result } from "../../base/result.ts";
+import type { PoolSource } from "../../observe/client/source.ts";
+import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
+import { agentsToRead } from "../../remediate/runbook/checks.ts";
+import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
+import { observeView } from "../../remediate/runbook/observation.ts";
+import type { SourceReading } from "../../remediate/runbook/readings.ts";
+import { sideFinder } from "../../remediate/runbook/ringLists.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { attachPool, untilSeen } from "./attach.ts";
+
+/** A `source` is the `poolId` of its request. */
+export interface AgentReadings {
+  readonly readings: readonly SourceReading[];
+  readonly problems: readonly { readonly source: string; readonly problem: PoolProblem }[];
+}
+
+/**
+ * Sends all requests at once. If a gossip request may contact further members, this goes on until every agent was read,
+ * or for `longestMs`. An address that doesn't answer is only a problem in the result: some steps stop servers.
+ */
+export async function readAgents(
+  journal: Journal,
+  requests: readonly AttachRequest[],
+  longestMs: number,
+): Promise<AgentReadings> {
+  const results = await Promise.all(
+    requests.map(async (request) => ({ request, attached: await attach(journal, request) })),
+  );
+  const answered = results.flatMap(({ request, attached }) =>
+    attached.ok ? [{ request, pool: attached.value }] : [],
+  );
+  const pools = answered.map(({ pool }) => pool);
+  const read = (): SourceReading[] =>
+    answered.map(({ request, pool }) => ({
+      source: request.poolId,
+      seen: observeView(pool.snapshot(), journal.case),
+    }));
+  try {
+    if (answered.some(({ request }) => request.api === undefined && request.confirmedCidrs.length > 0))
+      await untilSeen(pools, () => isEveryAgentRead(journal, read()), longestMs);
+    const problems = [
+      ...results.flatMap(({ request, attached }) =>
+        attached.ok ? [] : [{ source: request.poolId, problem: attached.error }],
+      ),
+      // An API may show the members and refuse Raft.
+      ...answered.flatMap(({ request, pool }) => {
+        const { raft = [], problems: found } = pool.snapshot();
+        const isRaftMissing = request.api?.kind === "consulHttp" && raft.length === 0;
+        return isRaftMissing ? found.map((problem) => ({ source: request.poolId, problem })) : [];
+      }),
+    ];
+    return { readings: read(), problems };
+  } finally {
+    await Promise.all(pools.map((pool) => pool.detach()));
+  }
+}
+
+function isEveryAgentRead(journal: Journal, readings: readonly SourceReading[]): boolean {
+  if (journal.case.poolKind === "ring") {
+    const lists = readings.flatMap(({ seen }) => seen.rings ?? []);
+    const asked = new Set(lists.map(({ from }) => from));
+    return lists.every(({ members }) => members.every((member) => asked.has(formatAddress(member))));
+  }
+  const read = new Set(readings.flatMap(({ seen }) => seen.lists.map(({ agent }) => agent)));
+  return agentsToRead(journal).every(({ id }) => read.has(id));
+}
+
+async function attach(journal: Journal, request: AttachRequest): Promise<Result<PoolSource, PoolProblem>> {
+  const [first = "", ...others] = labelsToTry(journal, request);
+  let attached = await attachPool({ ...request, label: first, intervalMs: 1_000 });
+  for (const label of others) {
+    if (attached.ok || attached.error.kind !== "labelMismatch") break;
+    attached = await attachPool({ ...request, label, intervalMs: 1_000 });
+  }
+  return attached;
+}
+
+/** A ring's runbook changes the labels. The likeliest comes first, because a wrong one leaves an error in a log. */
+function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
+  if (journal.case.poolKind !== "ring") return [label];
+  const { a, b } = labelsOf(journal.case.names);
+  const side = sideFinder(journal.case)({ name: "", ip: seed.host, port: seed.port });
+  const own = side === "b" ? [b, a] : [a, b];
+  return offeredAt(journal, "restart verifyLabels") === undefined ? [label, ...own] : [...own, label];
+}

@@ -1,0 +1,110 @@
+/** How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself. */
+import { formatAddress } from "../../base/address.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { coveringRanges, missingRanges } from "../../observe/client/admission.ts";
+import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { CONSUL_API_PORTS, parseApiUrl } from "../../protocol/products/apiUrl.ts";
+import { hasSharedRaft, type CaseMember } from "./case.ts";
+import { agentsToRead } from "./checks.ts";
+import type { Access, Journal } from "./journal.ts";
+
+/** The command line option of each field. */
+export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
+  gossip: "--from",
+  cidr: "--cidr",
+  keyFile: "--key-file",
+  label: "--label",
+  http: "--http",
+  rpc: "--rpc",
+  tokenFile: "--token-file",
+  authFile: "--auth-file",
+  caFile: "--ca-file",
+  clientCertFile: "--client-cert-file",
+  clientKeyFile: "--client-key-file",
+  tlsServerName: "--tls-server-name",
+};
+
+const FIELDS = Object.keys(ACCESS_OPTIONS) as (keyof Access)[];
+
+/** The record as options of a command, quoted for a shell and always in the same order. */
+export function accessArguments(access: Access): string {
+  return FIELDS.flatMap((field) => {
+    const values = field === "cidr" ? access.cidr?.join(",") : access[field];
+    return [values ?? []].flat().map((value) => `${ACCESS_OPTIONS[field]} ${quoteIfNeeded(value)}`);
+  }).join(" ");
+}
+
+export function hasAddress({ gossip = [], http = [], rpc = [] }: Access): boolean {
+  return gossip.length + http.length + rpc.length > 0;
+}
+
+/** What the journal remembers. Release 0.1.0 stored options as text, without the gossip address. */
+export function rememberedAccess({ access, readBy }: Journal): Access {
+  if (access !== undefined) return access;
+  const options = `${readBy?.gossip ?? ""} ${readBy?.api ?? ""}`;
+  const pairs = [...options.matchAll(/(--[a-z-]+) (?!--)(?:'([^']*)'|(\S+))/g)];
+  return Object.fromEntries(
+    pairs.flatMap(([, option, quoted, plain = ""]) => {
+      const field = FIELDS.find((each) => ACCESS_OPTIONS[each] === option);
+      if (field === undefined || field === "gossip" || field === "cidr") return [];
+      const value = quoted ?? plain;
+      return [[field, field === "http" || field === "rpc" ? [value] : value]];
+    }),
+  );
+}
+
+/**
+ * The fields to change so that every agent can be read, also while the rules are in place; empty if none. `usualApi` is
+ * an API address that the user works with elsewhere. Nothing here is contacted before the user has given it as an option.
+ */
+export function suggestAccess(journal: Journal, access: Access, usualApi?: string): Access {
+  const { gossip = [], cidr = [], http = [], rpc = [] } = access;
+  const agents = agentsToRead(journal).filter(({ ip }) => ip !== "");
+  const ips = agents.map(({ ip }) => ip);
+  const isReadByApi = http.length + rpc.length >= agents.length;
+  // Behind the rules, a member lists only its own side.
+  const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
+  const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
+  const apis = needsRaft(journal) ? serverApis(journal, http[0] ?? usualApi) : [];
+  return {
+    ...(isReadByApi || seeds.length === gossip.length ? {} : { gossip: seeds }),
+    ...(isReadByApi || ranges.length === cidr.length ? {} : { cidr: ranges }),
+    ...(http.length >= apis.length ? {} : { http: union(http, apis) }),
+  };
+}
+
+/**
+ * The likely URL of each server's HTTP API, since gossip doesn't advertise it. It has the scheme of `knownUrl`, and also
+ * its port if that URL is a member's own.
+ */
+export function serverApis(journal: Journal, knownUrl = ""): string[] {
+  const { members, poolKind } = journal.case;
+  const parsed = parseApiUrl(knownUrl);
+  const known = parsed.ok ? parsed.value : undefined;
+  const scheme = known?.url.startsWith("https:") === true ? "https" : "http";
+  const usualPort = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
+  const port = known !== undefined && members.some(({ ip }) => ip === known.host) ? known.port : usualPort;
+  return agentsToRead(journal)
+    .filter(({ isServer, ip }) => isServer && ip !== "")
+    .map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
+}
+
+function needsRaft({ case: runbookCase }: Journal): boolean {
+  return runbookCase.kind === "raft" || runbookCase.kind === "lan-wan" || hasSharedRaft(runbookCase);
+}
+
+/** A gossip address on each side: one of `known` if possible, else that of a member that was alive. */
+function oneMemberPerSide(agents: readonly CaseMember[], known: readonly string[]): string[] {
+  return (["a", "b"] as const).flatMap((key) => {
+    const side = agents.filter((agent) => agent.side === key);
+    const agent =
+      side.find((each) => known.includes(formatAddress(each))) ??
+      side.find(({ state }) => state === "alive") ??
+      side[0];
+    return agent === undefined ? [] : [formatAddress(agent)];
+  });
+}
+
+function union(first: readonly string[], second: readonly string[]): string[] {
+  return [...new Set([...first, ...second])];
+}

@@ -1,0 +1,93 @@
+/**
+ * What a runbook remembers of earlier readings: the newest member list of each agent, and the newest Raft configuration
+ * of each server. Each keeps its time, so a remembered reading proves no more than the same file given again.
+ */
+import { MEMBER_STATES, stateCode } from "../../view/view.ts";
+import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "./journal.ts";
+import type { ListReading, Observation } from "./observation.ts";
+
+export interface SourceReading {
+  /** The address that answered; "" for pasted output. */
+  readonly source: string;
+  readonly seen: Observation;
+}
+
+/** Member states that a journal holds, over all lists: enough for every agent of a pool of 2,000. */
+const STATES_MAX = 4_000_000;
+const UNKNOWN_MEMBERS_MAX = 20;
+/** In place of a state's code, for a member that a list doesn't name. */
+const ABSENT = "-";
+
+/** Adds the readings to the journal. Earlier readings of the same agents are replaced, unless they are newer. */
+export function rememberReadings(journal: Journal, readings: readonly SourceReading[]): Journal {
+  const { members } = journal.case;
+  const lists = readings.flatMap(({ source, seen }) =>
+    seen.lists.map(({ agent, atMs, stateOf, isPartial = false }): StoredList => {
+      const states = members.map(({ id }) => stateOf(id));
+      return {
+        agent,
+        atMs: Math.floor(atMs),
+        source,
+        states: states.map((state) => (state === undefined ? ABSENT : stateCode(state))).join(""),
+        isPartial,
+        unknownMembers: seen.newcomers.slice(0, UNKNOWN_MEMBERS_MAX),
+      };
+    }),
+  );
+  const raft = readings.flatMap(({ source, seen }) =>
+    seen.raft.flatMap(({ server, atMs, peers }): StoredRaft[] =>
+      server === undefined ? [] : [{ agent: server, atMs: Math.floor(atMs), source, peers }],
+    ),
+  );
+  if (lists.length + raft.length === 0) return journal;
+  const known = journal.readings ?? { lists: [], raft: [] };
+  return {
+    ...journal,
+    readings: {
+      lists: newestPerAgent([...known.lists, ...lists]).slice(0, STATES_MAX / members.length),
+      raft: newestPerAgent([...known.raft, ...raft]),
+    },
+  };
+}
+
+/** Drops what these addresses gave earlier, so that an old answer never stands in for an agent that is silent now. */
+export function forgetSources(journal: Journal, sources: readonly string[]): Journal {
+  if (journal.readings === undefined) return journal;
+  const isKept = ({ source }: { readonly source: string }): boolean => !sources.includes(source);
+  const { lists, raft } = journal.readings;
+  return { ...journal, readings: { lists: lists.filter(isKept), raft: raft.filter(isKept) } };
+}
+
+/** The remembered readings, without those from before somebody may have changed the pool. */
+export function recallReadings(journal: Journal, nowMs: number): Observation {
+  const sinceMs = lastChangeMs(journal);
+  const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  const raft = journal.readings?.raft.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  return {
+    atMs: nowMs,
+    lists: lists.map(toListReading),
+    raft: raft.map(({ agent, atMs, peers }) => ({
+      server: agent,
+      atMs,
+      peers: peers.map((peer) => ({ ...peer, id: peer.id })),
+    })),
+    newcomers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
+    returns: [],
+  };
+}
+
+function toListReading({ agent, atMs, states, isPartial }: StoredList): ListReading {
+  return {
+    agent,
+    atMs,
+    isPartial,
+    stateOf: (id) => (states[id] === ABSENT ? undefined : (MEMBER_STATES[Number(states[id])] ?? "unknown")),
+  };
+}
+
+/** Newest first. Of two readings of the same time, the later one in `readings` wins. */
+function newestPerAgent<Reading extends StoredList | StoredRaft>(readings: readonly Reading[]): Reading[] {
+  const oldestFirst = [...readings].sort((one, other) => one.atMs - other.atMs);
+  const newest = new Map(oldestFirst.map((reading) => [reading.agent, reading]));
+  return [...newest.values()].sort((one, other) => other.atMs - one.atMs);
+}
