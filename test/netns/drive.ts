@@ -159,13 +159,17 @@ export class Drive {
   }
 }
 
-interface PrintedBlock {
+export interface PrintedBlock {
   readonly hosts: readonly string[];
   readonly lines: readonly string[];
 }
 
 /** A line such as `# first the clients: on a2 and b2` names the hosts for the next lines; without one, `where` does. */
-function blocksOf(lines: readonly string[], where: string, { hosts: all, member }: Driven): PrintedBlock[] {
+export function blocksOf(
+  lines: readonly string[],
+  where: string,
+  { hosts: all, member }: Driven,
+): PrintedBlock[] {
   const hostOf = (name: string): string[] => all.filter((host) => member(host) === name);
   const one = /^On ONE agent of [^,]+, (\S+)\. /.exec(where)?.[1];
   if (one === undefined && where.startsWith("On ONE agent")) throw new Error(where);

@@ -8,6 +8,7 @@ import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
 import { observeView } from "../../remediate/runbook/observation.ts";
 import type { SourceReading } from "../../remediate/runbook/readings.ts";
 import { sideFinder } from "../../remediate/runbook/ringLists.ts";
+import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { attachPool, untilSeen } from "./attach.ts";
@@ -85,5 +86,6 @@ function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[]
   const { a, b } = labelsOf(journal.case.names);
   const side = sideFinder(journal.case)({ name: "", ip: seed.host, port: seed.port });
   const own = side === "b" ? [b, a] : [a, b];
-  return offeredAt(journal, "restart verifyLabels") === undefined ? [label, ...own] : [...own, label];
+  const lastRound = actionKey({ kind: "restart", round: "verifyLabels" });
+  return offeredAt(journal, lastRound) === undefined ? [label, ...own] : [...own, label];
 }
