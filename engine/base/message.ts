@@ -2,7 +2,6 @@
  * Messages for users, as data: an English pattern and its arguments. A message becomes text only where it is
  * shown, in the reader's language. Redaction replaces the arguments and never reads the pattern.
  *
- *
  *     msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in this pool.`
  *
  * A number before `{…|…}` selects the first form if it is 1 and the second otherwise, and replaces `#`.

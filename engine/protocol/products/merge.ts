@@ -85,9 +85,9 @@ export interface PoolLane {
 }
 
 /**
- * Refuses what Consul's guards let through. If a list of two or more has no member that we know, it is another pool, even
- * if its datacenter has our name: it answers at an address that was ours, or comes from an old snapshot. A single unknown
- * candidate may simply be new, so only its own tags and address are checked.
+ * Refuses what Consul's guards let through. If a list of two or more has no member that we know, it is
+ * another pool, even if its datacenter has our name: it answers at an address that was ours, or comes from an
+ * old snapshot. A single unknown candidate may simply be new, so only its own tags and address are checked.
  *
  *     hole in Consul's guards                                     refused because
  *     two sites with one datacenter name                          nobody there is known, or lives elsewhere

@@ -93,8 +93,8 @@ function readFloat(reader: MsgpackReader): number {
   return typeof value === "number" ? value : NaN;
 }
 
-// Computes a member's network coordinate from its pings: distance is round-trip time. Each sample moves the coordinate,
-// as a spring would:
+// Computes a member's network coordinate from its pings: distance is round-trip time. Each sample moves the
+// coordinate, as a spring would:
 //
 //     raw(a, b)  = |a.vec − b.vec| + a.height + b.height
 //     rtt(a, b)  = raw + a.adjustment + b.adjustment where that is positive, else raw

@@ -1,5 +1,6 @@
 /**
- * The members with their status in Serf: memberlist tells who is alive or dead, and intents tell what a death means.
+ * The members with their status in Serf: memberlist tells who is alive or dead, and intents tell what a death
+ * means.
  *
  *              join intent                  leave intent          memberlist: gone
  *     unknown  buffered                     buffered              –
@@ -8,9 +9,9 @@
  *     failed   failed                       left (forced)         –
  *     left     left                         left                  –
  *
- * A member that memberlist sees join is alive again, whatever its status was. An intent counts only if it is newer than
- * the last one about the member.
- * Source: serf serf.go, handleNodeJoin, handleNodeLeave, handleNodeUpdate, handleNodeLeaveIntent, handleNodeJoinIntent.
+ * A member that memberlist sees join is alive again, whatever its status was. An intent counts only if it is
+ * newer than the last one about the member. Source: serf serf.go, handleNodeJoin, handleNodeLeave,
+ * handleNodeUpdate, handleNodeLeaveIntent, handleNodeJoinIntent.
  */
 import type { Random } from "../../base/random.ts";
 import { NEVER, type Instant } from "../../base/time.ts";

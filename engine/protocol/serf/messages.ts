@@ -3,9 +3,9 @@
  *
  *     08 | serf type | msgpack struct
  *
- * This file has the types that travel by themselves, and their codec from the serf type on. For the user state of a
- * push/pull see `pushPullMessage.ts`, for the payloads of Serf's own queries `internalMessages.ts`.
- * Source: serf messages.go.
+ * This file has the types that travel by themselves, and their codec from the serf type on. For the user
+ * state of a push/pull see `pushPullMessage.ts`, for the payloads of Serf's own queries
+ * `internalMessages.ts`. Source: serf messages.go.
  */
 import { assert, unreachable } from "../../base/assert.ts";
 import { concatBytes } from "../../base/bytes.ts";

@@ -1,6 +1,6 @@
 /**
- * Serf's part of a push/pull in full, read and written: clocks, the time of the last intent about each remembered
- * member, the names of members that left, and the ring of recent user events.
+ * Serf's part of a push/pull in full, read and written: clocks, the time of the last intent about each
+ * remembered member, the names of members that left, and the ring of recent user events.
  *
  *     02 | {EventLTime, Events, LTime, LeftMembers, QueryLTime, StatusLTimes}
  *

@@ -216,8 +216,8 @@ export class Queries {
 }
 
 /**
- * Selects the members that a query is for, by name or by a regular expression for a tag. A member must match all
- * filters; a filter that cannot be read matches nobody.
+ * Selects the members that a query is for, by name or by a regular expression for a tag. A member must match
+ * all filters; a filter that cannot be read matches nobody.
  *
  *     00 | array of names            01 | {Expr, Tag}
  *

@@ -1,6 +1,6 @@
 /**
- * Serf's snapshot: a text file that grows line by line. It tells a restarted member whom to join again and which events
- * it has already seen. The format is upstream's, byte for byte; the file itself is a port.
+ * Serf's snapshot: a text file that grows line by line. It tells a restarted member whom to join again and
+ * which events it has already seen. The format is upstream's, byte for byte; the file itself is a port.
  *
  *     alive: NAME IP:PORT      a member to join again; its address follows the last space, since names may have spaces
  *     not-alive: NAME

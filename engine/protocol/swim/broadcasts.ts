@@ -1,6 +1,6 @@
 /**
- * The gossip queue: sends each message a limited number of times. The least-sent messages go first; among these the
- * longest, then the newest. A new message about a member replaces the older one.
+ * The gossip queue: sends each message a limited number of times. The least-sent messages go first; among
+ * these the longest, then the newest. A new message about a member replaces the older one.
  *
  * The order is a sorted array of numbers, one for each message, so that filling a packet follows no pointer:
  *

@@ -7,8 +7,8 @@
  *     incarnation  name      the last believed
  *     goneSince    name      when it died or left; only of those who did
  *
- * A new member enters at a random position, so that the time to its first probe is short on average.
- * Source: SWIM §4.3; memberlist state.go nodeState, aliveNode, resetNodes; util.go kRandomNodes, moveDeadNodes.
+ * A new member enters at a random position, so that the time to its first probe is short on average. Source:
+ * SWIM §4.3; memberlist state.go nodeState, aliveNode, resetNodes; util.go kRandomNodes, moveDeadNodes.
  */
 import type { Random } from "../../base/random.ts";
 import type { Instant } from "../../base/time.ts";

@@ -1,6 +1,6 @@
 /**
- * What this node believes about each member. Alive, suspect and dead messages come from gossip, push/pull or our own
- * probes. They change the table and are passed on; if they are about us and wrong, we refute them.
+ * What this node believes about each member. Alive, suspect and dead messages come from gossip, push/pull or
+ * our own probes. They change the table and are passed on; if they are about us and wrong, we refute them.
  *
  *     alive ──suspect──▶ suspect ──time is up──▶ dead ──some time──▶ forgotten
  *       ▲                   │                      │

@@ -1,5 +1,6 @@
 /**
- * The user state in a push/pull of Loki, Tempo and Mimir, which is their key-value store, and that of Alertmanager.
+ * The user state in a push/pull of Loki, Tempo and Mimir, which is their key-value store, and that of
+ * Alertmanager.
  *
  *     store          repeated: length (u32, big-endian), protobuf { 1 key, 2 value, 3 codec, 4 deleted }
  *     ringDesc       a snappy block around protobuf { 1 repeated { 1 id, 2 instance } }
@@ -7,7 +8,8 @@
  *     partitions     as ringDesc: { 1 repeated { 2 { 2 state, 4 number } }, 2 repeated { 1 id, 2 { 1 partition, 2 state } } }
  *     Alertmanager   protobuf { 1 repeated { 1 key, 2 data } }
  *
- * Source: dskit kv/memberlist/kv.proto, ring/ring.proto, ring/partition_ring_desc.proto; captured answers of Alertmanager 0.25 and 0.28.
+ * Source: dskit kv/memberlist/kv.proto, ring/ring.proto, ring/partition_ring_desc.proto; captured answers of
+ * Alertmanager 0.25 and 0.28.
  */
 import { EMPTY_BYTES, textFromBytes } from "../../base/bytes.ts";
 import { snappyDecompress } from "./compression.ts";
