@@ -31,7 +31,7 @@ export type { RecordedUpdate } from "./observe/recording/updateSink.ts";
 export type {
   RecordingCommand,
   RecordingReply,
-  RecordingWish,
+  RecordingRequest,
 } from "./observe/recording/recordingProtocol.ts";
 export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observe/client/admission.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
@@ -45,20 +45,20 @@ export type { RunbookStatus } from "./remediate/runbook/runbook.ts";
 export type { PoolsRead } from "./remediate/runbook/runbookPools.ts";
 export type { ShownCommands } from "./remediate/runbook/commands.ts";
 export type { Action } from "./remediate/runbook/step.ts";
-export type { PoolNews } from "./view/poolMirror.ts";
+export type { PoolUpdate } from "./view/poolMirror.ts";
 export type { Playback } from "./view/playback.ts";
 export { parseFilter } from "./view/filter.ts";
 export {
   edgeOfFinding,
   forceLeaveObstacle,
-  isCutNext,
+  isIsolationNext,
   mergeStart,
   NO_REMEDIATION,
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
 export type { PoolEvent } from "./view/event.ts";
-export { foreignDatacenters, isForeign, isFound, roleOf, TROUBLE_NONE, troubleOf } from "./view/role.ts";
-export { compared, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
+export { foreignDatacenters, isForeign, isInFinding, roleOf, TROUBLE_NONE, troubleOf } from "./view/role.ts";
+export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
 export type { JoinLine, JoinLines, MergedPool, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
@@ -72,7 +72,7 @@ export type { StoredJournal } from "./remediate/runbook/journal.ts";
 export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/publicNames.ts";
 export { clockText, durationText, momentText, sizeText } from "./view/words.ts";
 export { keysIn } from "./protocol/wire/encryption.ts";
-export type { WireAnswer, WireWish } from "./view/wireMessages.ts";
+export type { WireAnswer, WireRequest } from "./view/wireMessages.ts";
 export type {
   AttachRequest,
   JoinPlan,

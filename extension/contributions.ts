@@ -168,7 +168,7 @@ export const SETTINGS = {
   lintCodeLens: "lint.codeLens",
   lintHovers: "lint.hovers",
   statusBarShow: "statusBar.show",
-  mixNotices: "notifications.mixing",
+  mergeNotices: "notifications.mixing",
   trace: "trace",
   firewallDefaultFormat: "firewall.defaultDialect",
   firewallConfirmWithin: "firewall.confirmWithin",

@@ -27,11 +27,11 @@ export interface BarAlarm {
 
 /** `merged: dc1+dc2`, or else `no answer: dc1 LAN`; undefined if neither is so. `statuses`: the worst first. */
 export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolean): BarAlarm | undefined {
-  const merged = statuses.filter(({ mix }) => areMergesShown && mix !== undefined && !mix.isOver);
-  const certainty = merged[0]?.mix?.certainty;
+  const merged = statuses.filter(({ merge }) => areMergesShown && merge !== undefined && !merge.isOver);
+  const certainty = merged[0]?.merge?.certainty;
   if (certainty !== undefined) {
-    const pools = merged.filter(({ mix }) => mix?.certainty === certainty);
-    const sides = named(pools.map(({ name, mix }) => [...(mix?.sides ?? [])].sort().join("+") || name));
+    const pools = merged.filter(({ merge }) => merge?.certainty === certainty);
+    const sides = named(pools.map(({ name, merge }) => [...(merge?.sides ?? [])].sort().join("+") || name));
     const text =
       certainty === "certain"
         ? t`merged: ${sides}`

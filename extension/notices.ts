@@ -1,6 +1,6 @@
 /** Notifies of a mix, once, however many pools show it, and also if it is older than the observation. */
 import * as vscode from "vscode";
-import { edgeOfFinding, isCutNext, isTest, type FindingRow, type PoolView } from "../engine/index.ts";
+import { edgeOfFinding, isIsolationNext, isTest, type FindingRow, type PoolView } from "../engine/index.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
@@ -19,7 +19,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
   const told = new Set<string>();
   return sessions.onNews(({ session }) => {
     const { view } = session;
-    if (view === undefined || isTest(view) || readSettings().mixNotices !== "notify") return;
+    if (view === undefined || isTest(view) || readSettings().mergeNotices !== "notify") return;
     if (memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id)) return;
     for (const mix of urgentMerges(view)) {
       const key = `${view.info.id}\n${mix.id}`;
@@ -52,7 +52,7 @@ async function tell(
   const [line] = causes.of(view.info.id)?.lines ?? [];
   const cause = line === undefined ? "" : ` ${t`${line.path}:${line.line} joins the two.`}`;
   // Where a cut would do harm, only the runbook knows the next step.
-  const buttons = [show, isCutNext(view, mix) ? rules : runbook, never];
+  const buttons = [show, isIsolationNext(view, mix) ? rules : runbook, never];
   const chosen = await vscode.window.showWarningMessage(message + cause, ...buttons);
   if (chosen === show)
     await dashboards.open(view.info.id, { page: line === undefined ? "topology" : "overview" });

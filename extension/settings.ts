@@ -20,7 +20,7 @@ export function readSettings() {
       density: section.get<DashboardSettings["density"]>(SETTINGS.dashboardDensity, "comfortable"),
       defaultPage: section.get<DashboardSettings["defaultPage"]>(SETTINGS.dashboardDefaultPage, "overview"),
     },
-    mixNotices: section.get<"notify" | "badge" | "off">(SETTINGS.mixNotices, "notify"),
+    mergeNotices: section.get<"notify" | "badge" | "off">(SETTINGS.mergeNotices, "notify"),
     statusBarShow: section.get<"whenActive" | "always" | "never">(SETTINGS.statusBarShow, "whenActive"),
     defaultFirewallFormat: section.get(SETTINGS.firewallDefaultFormat, "nftables"),
     confirmWithinSeconds: wholeNumber(section.get(SETTINGS.firewallConfirmWithin, 60), 0, 86_400),

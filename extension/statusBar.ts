@@ -33,10 +33,10 @@ function showPools(
   pools: readonly PoolStatus[],
   recordings: RunningRecordings,
 ): void {
-  const { statusBarShow, mixNotices } = readSettings();
+  const { statusBarShow, mergeNotices } = readSettings();
   if (statusBarShow === "never" || (statusBarShow === "whenActive" && pools.length === 0)) return item.hide();
   const real = pools.filter(({ isTest }) => !isTest);
-  const alarm = barAlarm(real, mixNotices !== "off");
+  const alarm = barAlarm(real, mergeNotices !== "off");
   const isAllTest = pools.length > 0 && real.length === 0;
   // What doesn't answer may be dead: the numbers are those of the other pools.
   const counted = (isAllTest ? pools : real).filter(({ isSilent }) => !isSilent);
@@ -111,8 +111,8 @@ function tooltip(
       .appendMarkdown(" | ")
       .appendText(poolText(pool))
       .appendMarkdown(" |\n");
-  for (const { session, wish } of running)
-    table.appendMarkdown("\n\n").appendText(t`Recording ${session.pool.name} to ${wish.path}`);
+  for (const { session, request } of running)
+    table.appendMarkdown("\n\n").appendText(t`Recording ${session.pool.name} to ${request.path}`);
   return table.appendMarkdown(`\n\n[${t`All actions`}](command:${STATUS_MENU})`);
 }
 

@@ -8,7 +8,7 @@ import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog } from "../engine/view/event.ts";
 import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
-import type { PoolNews } from "../engine/view/poolMirror.ts";
+import type { PoolUpdate } from "../engine/view/poolMirror.ts";
 import type { PoolStatus } from "../engine/view/poolStatus.ts";
 import type { Remediation } from "../engine/view/remediation.ts";
 import type { PoolView } from "../engine/view/view.ts";
@@ -33,7 +33,7 @@ export const ALL_POOLS = "*";
 /** What the extension sends to the page without a request. */
 export type Push =
   | ({ readonly kind: "snapshot"; readonly view: PoolView } & WithSnapshot)
-  | Exclude<PoolNews, { kind: "view" }>
+  | Exclude<PoolUpdate, { kind: "view" }>
   /** For a recording: the moment that is shown. */
   | { readonly kind: "playback"; readonly playback: Playback }
   /** The pool is no longer watched. `isKeyWanted`: a gossip key would help. */

@@ -51,10 +51,10 @@ export function countText(count: number, noun: Noun): string {
 }
 
 /** `merged with dc2 · no answer for 6 min`; "" if there is nothing to say but the numbers. */
-export function statusText({ mix, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
+export function statusText({ merge, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
   const silence = answeredAtMs === 0 ? t`no answer` : t`no answer for ${durationText(nowMs - answeredAtMs)}`;
   const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : [];
-  return [...(mix === undefined ? [] : [mergeText(mix)]), ...answers].join(" · ");
+  return [...(merge === undefined ? [] : [mergeText(merge)]), ...answers].join(" · ");
 }
 
 /** `merged with dc2`, as seen from the pool. */

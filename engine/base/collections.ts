@@ -114,8 +114,8 @@ export function stronglyConnectedComponents<T>(items: readonly T[], next: (item:
   for (const [item, others] of outOf) for (const other of others) into.get(other)?.push(item);
   const seen = new Set<T>();
   const done = flattened(items, (item) => reached(item, outOf, seen));
-  const placed = new Set<T>();
-  const groups = done.reverse().map((item) => reached(item, into, placed));
+  const assigned = new Set<T>();
+  const groups = done.reverse().map((item) => reached(item, into, assigned));
   const order = new Map(items.map((item, at) => [item, at]));
   const first = ([item]: readonly T[]): number => (item === undefined ? 0 : (order.get(item) ?? 0));
   return groups

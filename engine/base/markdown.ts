@@ -3,13 +3,13 @@ import { textOf, type Message } from "./message.ts";
 import { escapeControlChars } from "./controlChars.ts";
 
 /** Escapes text so that Markdown shows it literally, also inside a table. */
-export function markdownText(words: Message): string {
-  return escapeControlChars(textOf(words)).replace(/[\\`*_{}[\]<>#|~$&!]/g, "\\$&");
+export function markdownText(message: Message): string {
+  return escapeControlChars(textOf(message)).replace(/[\\`*_{}[\]<>#|~$&!]/g, "\\$&");
 }
 
 /** For our own sentences: keeps code spans, where escapes would be visible, and escapes everything else. */
-export function markdownSentence(words: Message): string {
-  const parts = textOf(words).split(/((?<!`)`[^`]+`(?!`))/);
+export function markdownSentence(message: Message): string {
+  const parts = textOf(message).split(/((?<!`)`[^`]+`(?!`))/);
   return parts.map((part, i) => (i % 2 === 1 ? escapeControlChars(part) : markdownText(part))).join("");
 }
 

@@ -58,14 +58,14 @@ export function term<Word extends string>(word: string extends Word ? never : Wo
   return { pattern: word, args: [] };
 }
 
-const PLACE = /\{(\d+)\}(?:\{([^{}|]*)\|([^{}|]*)\})?/g;
+const PLACEHOLDER = /\{(\d+)\}(?:\{([^{}|]*)\|([^{}|]*)\})?/g;
 
 /** The text of a message. Arguments come from the network, so their control characters are replaced. */
-export function textOf(words: Message, bundle = language): string {
-  if (typeof words === "string") return words;
-  const { pattern, args } = words;
+export function textOf(message: Message, bundle = language): string {
+  if (typeof message === "string") return message;
+  const { pattern, args } = message;
   const translated = Object.hasOwn(bundle, pattern) ? bundle[pattern] : undefined;
-  return (translated ?? pattern).replace(PLACE, (_, at: string, one?: string, other?: string) => {
+  return (translated ?? pattern).replace(PLACEHOLDER, (_, at: string, one?: string, other?: string) => {
     const arg = args[Number(at)] ?? "";
     if (typeof arg === "object") return textOf(arg, bundle);
     if (typeof arg === "string") return arg.replace(/[^\n]+/g, (line) => escapeControlChars(line));
@@ -74,10 +74,10 @@ export function textOf(words: Message, bundle = language): string {
 }
 
 /** A copy of the message with `change` applied to each string argument, at any depth. */
-export function mapArguments(words: Message, change: (text: string) => string): Message {
-  if (typeof words === "string") return change(words);
-  const args = words.args.map((arg) => (typeof arg === "number" ? arg : mapArguments(arg, change)));
-  return { pattern: words.pattern, args };
+export function mapArguments(message: Message, change: (text: string) => string): Message {
+  if (typeof message === "string") return change(message);
+  const args = message.args.map((arg) => (typeof arg === "number" ? arg : mapArguments(arg, change)));
+  return { pattern: message.pattern, args };
 }
 
 export function isSentence(value: unknown): value is Sentence {

@@ -5,7 +5,7 @@
 import { unreachable } from "../base/assert.ts";
 import { msg, series, type Message } from "../base/message.ts";
 import type { MemberProbe, WorkerReply } from "./poolProtocol.ts";
-import type { WireWish } from "./wireMessages.ts";
+import type { WireRequest } from "./wireMessages.ts";
 
 export interface DatacenterSpec {
   readonly name: string;
@@ -178,7 +178,12 @@ export type ClusterWorkerCommand =
   /** Like `probe` of `WorkerCommand`: a member of the cluster pings another one. */
   | { readonly kind: "probe"; readonly pool: string; readonly probeId: number; readonly probe: MemberProbe }
   /** Like `wireMessages` of `WorkerCommand`, for one pool. */
-  | { readonly kind: "wireMessages"; readonly pool: string; readonly id: number; readonly wish: WireWish };
+  | {
+      readonly kind: "wireMessages";
+      readonly pool: string;
+      readonly id: number;
+      readonly request: WireRequest;
+    };
 
 export type ClusterWorkerReply =
   /** The cluster did not start, and why. */

@@ -61,13 +61,13 @@ export type StateBefore = readonly [member: string, state: MemberState];
  * New events, and the state at `EventLog.fromMs` of each member that they mention for the first time. A
  * member that wasn't known then has no entry.
  */
-export interface EventNews {
+export interface EventUpdate {
   readonly events: readonly PoolEvent[];
   readonly before: readonly StateBefore[];
 }
 
 /** All events that are kept, for a reader that starts later. */
-export interface EventLog extends EventNews {
+export interface EventLog extends EventUpdate {
   /** The log is complete from this moment on, ms since 1970; 0 before the first answer. */
   readonly fromMs: number;
   /** How many events were dropped. */
@@ -109,21 +109,21 @@ export class EventRing {
   }
 
   /** Adds events, oldest first; returns those that are new. */
-  add({ events, before }: EventNews): EventNews {
+  add({ events, before }: EventUpdate): EventUpdate {
     for (const [member, state] of before) this.before.set(member, state);
-    const news: PoolEvent[] = [];
+    const added: PoolEvent[] = [];
     const first: StateBefore[] = [];
     for (const event of events) {
       if (this.fromMs === 0 || event.atMs <= this.fromMs) this.fold(event);
       else {
         const state = this.mention(event.member);
         if (state !== undefined) first.push([event.member, state]);
-        news.push(event);
+        added.push(event);
       }
     }
-    this.kept.push(...news);
+    this.kept.push(...added);
     if (this.kept.length > 1.25 * this.eventsMax) this.drop(this.kept.length - this.eventsMax);
-    return { events: news, before: first };
+    return { events: added, before: first };
   }
 
   log(): EventLog {

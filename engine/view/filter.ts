@@ -7,7 +7,7 @@
  */
 import { cidrContains, parseCidr } from "../base/address.ts";
 import { t } from "../base/message.ts";
-import { isDisputed, isForeign, isFound, raftRoleOf, roleOf } from "./role.ts";
+import { isDisputed, isForeign, isInFinding, raftRoleOf, roleOf } from "./role.ts";
 import { MEMBER_STATES, stateOf, tagRecord, type MemberId, type PoolView } from "./view.ts";
 
 /** A parsed filter. Invalid terms are listed in `problems` and exclude nobody. */
@@ -24,7 +24,7 @@ type Test = (view: PoolView, id: MemberId) => boolean;
 /** The possible values of `is:`. */
 export const ODDITIES: Readonly<Record<string, Test>> = {
   foreign: isForeign,
-  found: isFound,
+  found: isInFinding,
   disputed: isDisputed,
   accused: (view, id) => view.accusations.some(({ accused }) => accused === id),
   leader: (view, id) => raftRoleOf(view, id) === "leader",

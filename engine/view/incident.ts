@@ -61,7 +61,7 @@ export function firstContact(
 }
 
 /** How many of the finding's members still gossip in the pool. */
-export function aliveOf({ columns }: PoolView, { members }: FindingRow): number {
+export function countAlive({ columns }: PoolView, { members }: FindingRow): number {
   return members.filter((id) => ["alive", "suspect"].includes(stateOf(columns.state[id]))).length;
 }
 

@@ -14,7 +14,7 @@ export interface KeyringReport {
 }
 
 export type KeyringAnswer =
-  | { readonly kind: "told"; readonly keyrings: readonly KeyringReport[] }
+  | { readonly kind: "known"; readonly keyrings: readonly KeyringReport[] }
   | { readonly kind: "unknown"; readonly reason: Message };
 
 export const NO_KEYRING: KeyringAnswer = {

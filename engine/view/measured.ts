@@ -8,13 +8,13 @@ import { stateOf, type PoolView } from "./view.ts";
  * The tested versions of each product, which is recognized by its `role` tags. `build` tags begin with the
  * version.
  */
-const MEASURED: readonly { readonly roles: readonly string[]; readonly builds: readonly string[] }[] = [
+const TESTED: readonly { readonly roles: readonly string[]; readonly builds: readonly string[] }[] = [
   { roles: ["consul", "node"], builds: ["1.8.7", "1.16.4"] },
   { roles: ["nomad"], builds: ["1.3.14", "1.7.7", "1.9.7", "1.11.3"] },
 ];
 
 /** Marks a build that needs no remark. */
-const MEASURED_BUILD = "";
+const TESTED_BUILD = "";
 /** Cached by list of tag sets; a tag set never changes its meaning. */
 const known = new WeakMap<PoolView["tagSets"], (string | undefined)[]>();
 
@@ -22,17 +22,17 @@ const known = new WeakMap<PoolView["tagSets"], (string | undefined)[]>();
 const NAMED_MAX = 5;
 
 /** Builds in the pool that were not tested, sorted. Ignores members that report no build. */
-export function unmeasuredBuilds(view: PoolView): readonly string[] {
+export function untestedBuilds(view: PoolView): readonly string[] {
   let builds = known.get(view.tagSets);
   if (builds === undefined) known.set(view.tagSets, (builds = []));
-  const unmeasured = new Set<string>();
+  const untested = new Set<string>();
   for (let id = 0; id < view.count; id += 1) {
     if (stateOf(view.columns.state[id]) === "reaped") continue;
     const set = view.columns.tags[id] ?? 0;
-    const build = (builds[set] ??= buildOf(view, set) ?? MEASURED_BUILD);
-    if (build !== MEASURED_BUILD) unmeasured.add(build);
+    const build = (builds[set] ??= buildOf(view, set) ?? TESTED_BUILD);
+    if (build !== TESTED_BUILD) untested.add(build);
   }
-  return [...unmeasured].sort().slice(0, NAMED_MAX);
+  return [...untested].sort().slice(0, NAMED_MAX);
 }
 
 /** Consul's tag is `1.8.7:hash`, Nomad's `1.6.2+ent`. Undefined if the build was tested or is not known. */
@@ -45,7 +45,7 @@ function buildOf({ tagSets, strings }: PoolView, set: number): string | undefine
     if (key === "role") role = strings[tags[i + 1] ?? 0] ?? "";
     else if (key === "build") build = strings[tags[i + 1] ?? 0]?.split(":")[0] ?? "";
   }
-  const product = MEASURED.find(({ roles }) => roles.includes(role));
+  const product = TESTED.find(({ roles }) => roles.includes(role));
   if (product === undefined || build === "" || product.builds.includes(build)) return undefined;
   return `${role === "nomad" ? "Nomad" : "Consul"} ${build}`;
 }

@@ -13,13 +13,13 @@ export function sortText(text: string): string {
 }
 
 /** Compares two keys of `sortText`. */
-export function compared(a: string, b: string): number {
+export function compareSortKeys(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** For a few names. To sort many, compute `sortText` once for each. */
 export function compareNames(a: string, b: string): number {
-  return compared(sortText(a), sortText(b)) || compared(a, b);
+  return compareSortKeys(sortText(a), sortText(b)) || compareSortKeys(a, b);
 }
 
 /** Cached by the column of names, which is replaced only if there are new members. */
@@ -32,7 +32,7 @@ export function ranksOfNames(view: PoolView): Uint32Array {
   if (known !== undefined) return known;
   const keys = Array.from({ length: count }, (_, id) => sortText(strings[columns.name[id] ?? 0] ?? ""));
   const ids = Array.from({ length: count }, (_, id) => id);
-  ids.sort((a, b) => compared(keys[a] ?? "", keys[b] ?? "") || a - b);
+  ids.sort((a, b) => compareSortKeys(keys[a] ?? "", keys[b] ?? "") || a - b);
   const ranks = new Uint32Array(count);
   ids.forEach((id, rank) => (ranks[id] = rank));
   namesRanked.set(columns.name, ranks);

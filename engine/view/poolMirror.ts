@@ -7,7 +7,7 @@ import { EventRing, type EventLog, type PoolEvent, type StateBefore } from "./ev
 import type { PoolView } from "./view.ts";
 import { addVitals, type VitalsSample } from "./vitals.ts";
 
-export type PoolNews =
+export type PoolUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }
   /** `before`: see `EventUpdate`. A mirror adds it for the mirrors downstream. */
@@ -33,23 +33,23 @@ export class PoolMirror {
    * Applies an update and returns what to pass on: undefined for a delta that doesn't follow the view, and
    * for events from before the first view.
    */
-  hear(news: PoolNews): PoolNews | undefined {
-    if (news.kind === "events") {
-      const { events, before } = this.events.add({ events: news.events, before: news.before ?? [] });
+  handle(update: PoolUpdate): PoolUpdate | undefined {
+    if (update.kind === "events") {
+      const { events, before } = this.events.add({ events: update.events, before: update.before ?? [] });
       return events.length === 0 ? undefined : { kind: "events", events, before };
     }
-    if (news.kind === "view") {
-      this.view = news.view;
+    if (update.kind === "view") {
+      this.view = update.view;
       this.isViewAsked = false;
-      this.events.begin(news.view.atMs, news.view);
-      this.vitals = addVitals(this.vitals, news.view.atMs, news.view.vitals);
-      return news;
+      this.events.begin(update.view.atMs, update.view);
+      this.vitals = addVitals(this.vitals, update.view.atMs, update.view.vitals);
+      return update;
     }
-    const { delta } = news;
+    const { delta } = update;
     if (this.view !== undefined && follows(this.view, delta)) {
       this.view = applyDelta(this.view, delta);
       this.vitals = addVitals(this.vitals, delta.atMs, delta.vitals);
-      return news;
+      return update;
     }
     if (!this.isViewAsked && delta.revision > (this.view?.revision ?? -Infinity)) {
       this.isViewAsked = true;

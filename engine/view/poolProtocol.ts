@@ -8,7 +8,7 @@ import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
 import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
 import type { AgentMetricsAnswer } from "./vitals.ts";
-import type { WireAnswer, WireWish } from "./wireMessages.ts";
+import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
 /**
  * TLS settings for an HTTPS address; certificates and keys are PEM text. The client's private key is a secret
@@ -131,7 +131,7 @@ export type WorkerCommand =
   /** Answered by `keyring` with the same id. */
   | { readonly kind: "keyring"; readonly id: number }
   /** Asks for the messages since the last such command; answered by `wireMessages` with the same id. */
-  | { readonly kind: "wireMessages"; readonly id: number; readonly wish: WireWish }
+  | { readonly kind: "wireMessages"; readonly id: number; readonly request: WireRequest }
   /** Asks for a snapshot again, after a gap. */
   | { readonly kind: "snapshot" }
   /** Answered by `detached`; the thread ends by itself. */

@@ -25,7 +25,7 @@ export interface PoolStatus {
   readonly environment: PoolInfo["environment"];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
-  readonly mix: PoolMerge | undefined;
+  readonly merge: PoolMerge | undefined;
   /** No reporter answers anymore, or none ever did, so the view is outdated. */
   readonly isSilent: boolean;
   /** Members that answer report each other as failed: the network between them is partitioned. */
@@ -91,7 +91,7 @@ export function poolStatus(
       isPartial: false,
       isSplit: false,
       isSilent: isFailing,
-      mix: undefined,
+      merge: undefined,
     };
   }
   const answeredAtMs = lastAnswerMs(view);
@@ -100,7 +100,7 @@ export function poolStatus(
     ...title,
     isTest: isTest(view),
     isEncrypted: view.info.encrypted,
-    mix: mergeOf(view),
+    merge: mergeOf(view),
     isSilent: isFailing || isSilent(view, answeredAtMs, nowMs),
     isSplit: isSplit(view, nowMs),
     answeredAtMs,
@@ -155,10 +155,10 @@ export function byUrgency(a: PoolStatus, b: PoolStatus): number {
 
 const CERTAINTIES: readonly FindingRow["certainty"][] = ["certain", "likely", "possible"];
 
-function urgencyOf({ mix, isSilent, failed, suspect, findings }: PoolStatus): number {
-  if (mix !== undefined && !mix.isOver) return CERTAINTIES.indexOf(mix.certainty);
+function urgencyOf({ merge, isSilent, failed, suspect, findings }: PoolStatus): number {
+  if (merge !== undefined && !merge.isOver) return CERTAINTIES.indexOf(merge.certainty);
   if (isSilent) return 3;
-  if (mix !== undefined) return 4;
+  if (merge !== undefined) return 4;
   return findings > 0 ? 5 : failed + suspect > 0 ? 6 : 7;
 }
 
@@ -166,9 +166,9 @@ function mergeOf(view: PoolView): PoolMerge | undefined {
   const alarms = view.findings.filter(isAlarm);
   const finding = alarms.find((each) => !isOver(view, each)) ?? alarms[0];
   if (finding === undefined) return undefined;
-  const met = view.edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
+  const ends = view.edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
   const { certainty, id, sentence, sinceMs } = finding;
-  const sides = [...new Set(met.filter((name) => name !== ""))];
+  const sides = [...new Set(ends.filter((name) => name !== ""))];
   return {
     certainty,
     isOver: isOver(view, finding),
@@ -205,7 +205,7 @@ function isSplit({ reporters, columns }: PoolView, nowMs: number): boolean {
   const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
     member !== undefined && stateOf(states[member]) === "failed";
   // An answer from before the member was marked as failed shows no partition: it may have died since.
-  const isHeardSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
+  const hasAnsweredSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
     answeredAtMs > (columns.stateSinceMs[member] ?? 0);
   return answering.some((one) =>
     answering.some(
@@ -213,8 +213,8 @@ function isSplit({ reporters, columns }: PoolView, nowMs: number): boolean {
         one !== other &&
         holdsFailed(one, other) &&
         holdsFailed(other, one) &&
-        isHeardSince(one) &&
-        isHeardSince(other),
+        hasAnsweredSince(one) &&
+        hasAnsweredSince(other),
     ),
   );
 }

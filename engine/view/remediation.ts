@@ -223,11 +223,11 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
     name: first.from || t`this pool`,
     members: rows.filter((row) => !others.has(row.id) && isOwn(row)),
   };
-  const came = edges.map(({ from, to, members }) => ({
+  const foreignSides = edges.map(({ from, to, members }) => ({
     name: from === to || to === "" ? t`the other pool` : to,
     members: members.flatMap((id) => rows[id] ?? []),
   }));
-  return { kind: view.info.kind, sides: [own, ...came] };
+  return { kind: view.info.kind, sides: [own, ...foreignSides] };
 }
 
 /** The kinds of merge that firewall rules or a force-leave make worse. */
@@ -238,7 +238,7 @@ const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
  * servers are in the pool, Raft must have been read first, because isolating a merged Raft costs its quorum.
  * A filtered list isn't enough, since it may hide members that keep the pools together.
  */
-export function isCutNext(view: PoolView, finding: FindingRow): boolean {
+export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
   if (finding.kind !== "pools" || finding.certainty === "possible") return false;
   if (isPartialView(view) || isRingView(view)) return false;
   if (view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
@@ -255,7 +255,7 @@ export function isPartialView({ reporters }: PoolView): boolean {
  * The state that a reporter gives a member; undefined if it doesn't list it. A member that is missing from a
  * list filtered by ACLs is `unknown`, unless the view already has it as failed or left.
  */
-export function saidOf(
+export function reportedState(
   { columns }: Pick<PoolView, "columns">,
   { states, partial }: Pick<Reporter, "states" | "partial">,
   id: number,
@@ -295,7 +295,7 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
   const statesOf = (id: MemberId): MemberState[] =>
     lists.length === 0
       ? [stateOf(view.columns.state[id])]
-      : lists.flatMap((list) => saidOf(view, list, id) ?? []);
+      : lists.flatMap((list) => reportedState(view, list, id) ?? []);
   const running = members.filter((id) => statesOf(id).some((state) => !GONE.includes(state)));
   const [first] = running;
   if (first !== undefined)

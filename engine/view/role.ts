@@ -56,7 +56,7 @@ export function isForeign({ edges }: PoolView, id: MemberId): boolean {
 const named = new WeakMap<PoolView["findings"], ReadonlySet<MemberId>>();
 
 /** Whether a finding names the member, such as a bridge between two pools. */
-export function isFound({ findings }: PoolView, id: MemberId): boolean {
+export function isInFinding({ findings }: PoolView, id: MemberId): boolean {
   let members = named.get(findings);
   if (members === undefined)
     named.set(findings, (members = new Set(findings.flatMap((each) => each.members))));
@@ -66,7 +66,7 @@ export function isFound({ findings }: PoolView, id: MemberId): boolean {
 /** A sort rank: 0 for members that need attention first, `TROUBLE_NONE` for those that need none. */
 export function troubleOf(view: PoolView, id: MemberId): number {
   const state = stateOf(view.columns.state[id]);
-  if (state !== "reaped" && (isForeign(view, id) || isFound(view, id))) return 0;
+  if (state !== "reaped" && (isForeign(view, id) || isInFinding(view, id))) return 0;
   return state === "suspect" ? 1 : state === "failed" ? 2 : TROUBLE_NONE;
 }
 export const TROUBLE_NONE = 3;

@@ -172,6 +172,6 @@ export interface AgentMetrics {
 }
 
 export type AgentMetricsAnswer =
-  | { readonly kind: "told"; readonly metrics: AgentMetrics }
+  | { readonly kind: "known"; readonly metrics: AgentMetrics }
   /** Why there are no metrics, as a sentence. */
   | { readonly kind: "unknown"; readonly reason: string };

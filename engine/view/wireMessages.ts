@@ -30,7 +30,7 @@ export interface WireMessage {
 
 export type WirePart = JsonObject & { readonly type: string };
 
-export interface WireWish {
+export interface WireRequest {
   /** The number of the last message that the reader has; if absent, it wants only messages from now on. */
   readonly after?: number;
   /** `ip:port` of a member: only messages that it sends or receives. */
@@ -39,7 +39,7 @@ export interface WireWish {
 
 export type WireAnswer =
   | {
-      readonly kind: "told";
+      readonly kind: "known";
       /** The number to pass as `after` in the next request. */
       readonly latest: number;
       /** How many more messages there were, which were not decoded. */

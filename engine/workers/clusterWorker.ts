@@ -53,8 +53,8 @@ async function obey(command: ClusterWorkerCommand): Promise<void> {
       return;
     }
     case "wireMessages": {
-      const { id, pool, wish } = command;
-      const answer = run?.cluster.pools.get(pool)?.wireMessages(wish);
+      const { id, pool, request } = command;
+      const answer = run?.cluster.pools.get(pool)?.wireMessages(request);
       if (answer !== undefined) reply({ kind: "pool", pool, reply: { kind: "wireMessages", id, answer } });
       return;
     }

@@ -72,7 +72,7 @@ async function obey(command: WorkerCommand): Promise<void> {
       return reply({ kind: "keyring", id: command.id, answer: (await pool?.keyring?.()) ?? NO_KEYRING });
     case "wireMessages": {
       const reason = t`No packets of this pool pass through here.`;
-      const answer = pool?.wireMessages?.(command.wish) ?? ({ kind: "unknown", reason } as const);
+      const answer = pool?.wireMessages?.(command.request) ?? ({ kind: "unknown", reason } as const);
       return reply({ kind: "wireMessages", id: command.id, answer });
     }
     case "snapshot":
@@ -103,8 +103,8 @@ async function planJoin(request: AttachRequest, name: string): Promise<void> {
   const made = await planMember(request, { name, ...(bindIp === undefined ? {} : { ip: bindIp }) });
   if (!made.ok) return reply({ kind: "problem", problem: made.error });
   planned = { request, plan: made.value };
-  const { wish, consequences } = made.value;
-  reply({ kind: "joinPlan", plan: { name, address: formatAddress(wish.address), consequences } });
+  const { identity, consequences } = made.value;
+  reply({ kind: "joinPlan", plan: { name, address: formatAddress(identity.address), consequences } });
 }
 
 async function join(): Promise<void> {

@@ -26,9 +26,9 @@ port.on("message", (command: RecordingCommand) => {
 function obey(command: RecordingCommand): void {
   switch (command.kind) {
     case "record":
-      return record(command.wish);
-    case "hear":
-      return running?.tape.hear(command.entry);
+      return record(command.request);
+    case "update":
+      return running?.tape.handle(command.entry);
     case "stop":
       running?.stop(command.reason);
       return end(undefined);
@@ -52,8 +52,8 @@ function obey(command: RecordingCommand): void {
   }
 }
 
-function record(wish: Extract<RecordingCommand, { kind: "record" }>["wish"]): void {
-  const begun = startRecording(wish, end);
+function record(request: Extract<RecordingCommand, { kind: "record" }>["request"]): void {
+  const begun = startRecording(request, end);
   if (!begun.ok) return reply({ kind: "failed", message: `${begun.error}.` });
   running = begun.value;
   const tell = (): void => reply({ kind: "recording", length: running?.length() ?? 0 });

@@ -170,10 +170,10 @@ export class DashboardPanel {
 
   private showTitle(status: PoolStatus | undefined): void {
     if (status === undefined) return;
-    const { name, environment, mix, isSilent } = status;
+    const { name, environment, merge, isSilent } = status;
     const badge = environment === "production" ? " [production]" : "";
     const how = statusText(status, Date.now());
-    const isAlarm = isSilent || (mix !== undefined && !mix.isOver);
+    const isAlarm = isSilent || (merge !== undefined && !merge.isOver);
     const title = isAlarm ? `⚠ ${name}${badge}: ${how}` : `${name}${badge} — Lanekeeper`;
     // VS Code draws the tab again each time.
     if (this.panel.title !== title) this.panel.title = title;

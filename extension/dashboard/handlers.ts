@@ -67,7 +67,7 @@ export function dashboardHandlers(
     noteSelected: ({ member }) => Promise.resolve(panel.noteSelected(member)),
     agentMetrics: () => panel.agentMetrics(),
     keyring: async () => panel.session?.keyring() ?? NOT_OBSERVED,
-    wireMessages: async (wish) => panel.session?.wireMessages(wish) ?? NOT_OBSERVED,
+    wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
     poolCommand: ({ command }) => run(POOL_COMMAND_IDS[command], { poolId }),
     memberCommand: ({ command, member }) => run(MEMBER_COMMAND_IDS[command], { poolId, member }),
   };

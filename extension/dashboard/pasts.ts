@@ -10,11 +10,12 @@ export class Pasts {
   constructor(private readonly bytesMax: () => number) {}
 
   hear(session: PoolSession, news: SessionNews): void {
-    if (news.kind === "delta" || news.kind === "events") this.histories.get(session.observation)?.hear(news);
+    if (news.kind === "delta" || news.kind === "events")
+      this.histories.get(session.observation)?.handle(news);
     if (news.kind !== "view") return;
     const history = this.histories.get(session.observation) ?? new History(this.bytesMax());
     this.histories.set(session.observation, history);
-    history.hear(news);
+    history.handle(news);
   }
 
   entries(session: PoolSession): readonly RecordedUpdate[] {

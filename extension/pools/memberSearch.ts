@@ -1,8 +1,8 @@
 /** Finds members of several pools with the dashboard's filter language. No VS Code here. */
 import {
-  compared,
+  compareSortKeys,
   isForeign,
-  isFound,
+  isInFinding,
   memberRow,
   parseFilter,
   sortText,
@@ -43,7 +43,7 @@ export function findMembers(
       matches.push({ view, id, trouble: troubleOf(view, id), key });
     }
   }
-  matches.sort((a, b) => a.trouble - b.trouble || compared(a.key, b.key));
+  matches.sort((a, b) => a.trouble - b.trouble || compareSortKeys(a.key, b.key));
   const found: FoundMember[] = [];
   for (const { view, id } of matches) {
     if (found.length === FOUND_MAX) break;
@@ -63,6 +63,6 @@ export function findMembers(
 }
 
 function marksOf(view: PoolView, id: MemberId): string[] {
-  const odd = isForeign(view, id) ? foreignText(view) : isFound(view, id) ? t`⚠ finding` : "";
+  const odd = isForeign(view, id) ? foreignText(view) : isInFinding(view, id) ? t`⚠ finding` : "";
   return [odd, raftText(view, id)].filter((mark) => mark !== "");
 }

@@ -11,12 +11,12 @@ import {
   type MeantPool,
   type MemberId,
   type MemberProbe,
-  type PoolNews,
+  type PoolUpdate,
   type PoolProblem,
   type PoolView,
   type ProbeAnswer,
   type WireAnswer,
-  type WireWish,
+  type WireRequest,
   type WorkerCommand,
   type WorkerReply,
 } from "../../engine/index.ts";
@@ -26,7 +26,7 @@ import type { KnownPool } from "./pool.ts";
 
 /** What a session tells its listeners. */
 export type SessionNews =
-  | PoolNews
+  | PoolUpdate
   | { readonly kind: "problem"; readonly problem: PoolProblem }
   | { readonly kind: "ended"; readonly reason: string | undefined };
 
@@ -163,8 +163,8 @@ export class PoolSession {
   }
 
   /** The messages since the last call. The worker records messages only while these calls keep coming. */
-  wireMessages(wish: WireWish): Promise<WireAnswer> {
-    return this.wishes.ask((id) => this.worker.send({ kind: "wireMessages", id, wish }));
+  wireMessages(request: WireRequest): Promise<WireAnswer> {
+    return this.wishes.ask((id) => this.worker.send({ kind: "wireMessages", id, request }));
   }
 
   ended(reason: string | undefined): void {
@@ -178,8 +178,8 @@ export class PoolSession {
     this.tell({ kind: "ended", reason });
   }
 
-  private pass(heard: PoolNews): void {
-    const news = this.mirror.hear(heard);
+  private pass(heard: PoolUpdate): void {
+    const news = this.mirror.handle(heard);
     if (news === undefined) return;
     const { view } = this.mirror;
     if (news.kind === "events" || view === undefined) return this.tell(news);

@@ -5,7 +5,7 @@ import {
   type PoolProblem,
   type RecordingCommand,
   type RecordingReply,
-  type RecordingWish,
+  type RecordingRequest,
   type RecordedUpdate,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -51,12 +51,12 @@ export class SessionRecording {
   /** `session` must have a view. Starts at once; if the file cannot be created, `ended` resolves with the problem. */
   constructor(
     readonly session: PoolSession,
-    readonly wish: RecordingWish,
+    readonly request: RecordingRequest,
     startThread: StartThread,
     private readonly onChange: () => void,
   ) {
     this.thread = startThread((reply) => this.hear(reply));
-    this.thread.send({ kind: "record", wish });
+    this.thread.send({ kind: "record", request });
     if (session.view !== undefined) this.write({ kind: "view", view: session.view });
     this.forget = session.onNews((news) => this.follow(news));
   }
@@ -73,7 +73,7 @@ export class SessionRecording {
   }
 
   private write(entry: RecordedUpdate): void {
-    this.thread.send({ kind: "hear", entry });
+    this.thread.send({ kind: "update", entry });
   }
 
   private hear(reply: RecordingReply): void {

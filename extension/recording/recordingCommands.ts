@@ -65,8 +65,8 @@ async function start(
   if (uri === undefined) return;
   if (uri.scheme !== "file")
     throw new Error(t`Recordings can be saved only on a disk of this machine, not to ${`${uri.scheme}:`}.`);
-  const wish = { path: uri.fsPath, isRedacted, startedAtMs: Date.now(), lengthMax, durationMsMax };
-  running.start(session, wish);
+  const request = { path: uri.fsPath, isRedacted, startedAtMs: Date.now(), lengthMax, durationMsMax };
+  running.start(session, request);
   log.info(`Recording ${pool.name} to ${uri.fsPath} (${isRedacted ? "redacted" : "not redacted"})`);
 }
 
@@ -81,23 +81,23 @@ async function stop(running: RunningRecordings, row: TreeRow | undefined): Promi
 }
 
 /** Tells the user where the recording is, or why it stopped and what to do. */
-async function tellEnd(log: Log, { wish, session }: SessionRecording, end: RecordingEnd): Promise<void> {
+async function tellEnd(log: Log, { request, session }: SessionRecording, end: RecordingEnd): Promise<void> {
   const look = t`Open Recording`;
   const buttons = end.length > 0 ? [look] : [];
   const { name } = session.pool;
   if (end.problem === undefined) {
-    const redacted = wish.isRedacted ? t`redacted` : t`not redacted`;
-    const text = t`${name} was recorded to ${wish.path} (${sizeText(end.length)}, ${redacted}).`;
+    const redacted = request.isRedacted ? t`redacted` : t`not redacted`;
+    const text = t`${name} was recorded to ${request.path} (${sizeText(end.length)}, ${redacted}).`;
     log.info(text);
     if ((await vscode.window.showInformationMessage(text, ...buttons)) === look)
-      await show(vscode.Uri.file(wish.path));
+      await show(vscode.Uri.file(request.path));
     return;
   }
   log.error(`Recording ${name}: ${end.problem}`);
   const advice = t`To continue, start a new recording in another folder or with another name.`;
   const text = t`The recording of ${name} has stopped. ${end.problem} ${advice}`;
   if ((await vscode.window.showErrorMessage(text, ...buttons)) === look)
-    await show(vscode.Uri.file(wish.path));
+    await show(vscode.Uri.file(request.path));
 }
 
 async function saveRedacted(startThread: StartThread, from: vscode.Uri): Promise<void> {
@@ -224,8 +224,8 @@ async function replay(entries: readonly RecordedUpdate[], fromMs: number, isReda
   const writer = new RecordingWriter((line) => lines.push(line), options);
   const report = new IncidentReport(fromMs);
   for (const entry of entries) {
-    writer.hear(entry);
-    report.hear(forReport?.entry(entry) ?? entry);
+    writer.handle(entry);
+    report.handle(forReport?.entry(entry) ?? entry);
     // Hours of a large pool take seconds, and other extensions share this thread.
     await new Promise((resolve) => setImmediate(resolve));
   }

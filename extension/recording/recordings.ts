@@ -1,6 +1,6 @@
 /** The recordings of this window: those being written, and those that are open. */
 import * as vscode from "vscode";
-import type { RecordingWish } from "../../engine/index.ts";
+import type { RecordingRequest } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { CONTEXTS, RECORDING_EDITOR } from "../contributions.ts";
 import { setContext } from "../log.ts";
@@ -33,9 +33,9 @@ export class RunningRecordings implements vscode.Disposable {
     return this.running.get(poolId);
   }
 
-  start(session: PoolSession, wish: RecordingWish): SessionRecording {
+  start(session: PoolSession, request: RecordingRequest): SessionRecording {
     const { id } = session.pool;
-    const recording = new SessionRecording(session, wish, this.startThread, () => this.changes.fire());
+    const recording = new SessionRecording(session, request, this.startThread, () => this.changes.fire());
     this.running.set(id, recording);
     this.changed();
     void recording.ended.then((end) => {

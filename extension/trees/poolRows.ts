@@ -5,7 +5,7 @@ import {
   durationText,
   foreignDatacenters,
   isForeign,
-  isFound,
+  isInFinding,
   isRingView,
   memberDatacenter,
   memberName,
@@ -80,7 +80,7 @@ export function poolRow(facts: PoolFacts): TreeRow {
 
     tooltip: [
       pool.name,
-      ...(status?.mix === undefined ? [] : [status.mix.sentence]),
+      ...(status?.merge === undefined ? [] : [status.merge.sentence]),
       ...way,
       seedText(pool),
     ].join("\n"),
@@ -89,7 +89,7 @@ export function poolRow(facts: PoolFacts): TreeRow {
 
 /** A collapsed pool has only this row to show that something is wrong with it. */
 function iconOf(status: PoolStatus | undefined): RowIcon {
-  if (status?.mix !== undefined && !status.mix.isOver) return "mix";
+  if (status?.merge !== undefined && !status.merge.isOver) return "mix";
   return status?.isSilent === true ? "problem" : "pool";
 }
 
@@ -165,9 +165,9 @@ function attentionRows(facts: PoolFacts, view: PoolView): TreeRow[] {
 }
 
 /** The number in the badge: members that need attention, and findings that name none of them. */
-export function attentionCount(view: PoolView, mixNotices: "notify" | "badge" | "off"): number {
+export function attentionCount(view: PoolView, mergeNotices: "notify" | "badge" | "off"): number {
   const ids = attentionIds(view);
-  if (mixNotices === "off") return ids.filter((id) => !isForeign(view, id) || isInTrouble(view, id)).length;
+  if (mergeNotices === "off") return ids.filter((id) => !isForeign(view, id) || isInTrouble(view, id)).length;
   const shown = new Set(ids);
   const others = view.findings.filter(({ members }) => !members.some((id) => shown.has(id)));
   return ids.length + others.length;
@@ -272,7 +272,7 @@ function group({ pool }: PoolFacts, key: string, icon: RowIcon, label: string, d
 function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: string): TreeRow {
   const member = memberRow(view, id);
   const isOther = isForeign(view, id);
-  const isOdd = isOther || isFound(view, id);
+  const isOdd = isOther || isInFinding(view, id);
   const since = member.stateSinceMs === 0 ? "" : ` ${durationText(view.atMs - member.stateSinceMs)}`;
   const state = member.state === "alive" ? "" : `${STATE_WORDS[member.state]}${since}`;
   const where =

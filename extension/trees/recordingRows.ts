@@ -10,7 +10,7 @@ export const RECORDINGS_ROW = "recordings";
 export interface RunningFacts {
   /** Characters so far. */
   readonly length: number;
-  readonly wish: { readonly path: string; readonly isRedacted: boolean };
+  readonly request: { readonly path: string; readonly isRedacted: boolean };
 }
 
 export interface OpenFacts {
@@ -22,9 +22,9 @@ export interface OpenFacts {
   readonly session: { readonly problem: { readonly message: Message } | undefined };
 }
 
-export function runningRow({ id }: KnownPool, { length, wish }: RunningFacts): TreeRow {
-  const names = wish.isRedacted ? "" : ` · ${t`with names`}`;
-  const description = `${basename(wish.path)} · ${sizeText(length)}${names}`;
+export function runningRow({ id }: KnownPool, { length, request }: RunningFacts): TreeRow {
+  const names = request.isRedacted ? "" : ` · ${t`with names`}`;
+  const description = `${basename(request.path)} · ${sizeText(length)}${names}`;
   return {
     id: `${id}/recording`,
     label: t`Recording`,
@@ -32,7 +32,7 @@ export function runningRow({ id }: KnownPool, { length, wish }: RunningFacts): T
     icon: "record",
     contextValue: "recording.running",
     poolId: id,
-    tooltip: wish.path,
+    tooltip: request.path,
     spoken: t`Recording to ${description}`,
   };
 }

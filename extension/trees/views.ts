@@ -56,7 +56,7 @@ export function poolsView(services: Services): PoolsView {
     const real = sessions.list().flatMap(({ view }) => (view === undefined || isTest(view) ? [] : [view]));
     setContext(CONTEXTS.isAttached, sessions.list().length > 0);
     setContext(CONTEXTS.hasSeenPool, real.length > 0);
-    const count = real.reduce((sum, each) => sum + attentionCount(each, readSettings().mixNotices), 0);
+    const count = real.reduce((sum, each) => sum + attentionCount(each, readSettings().mergeNotices), 0);
     view.badge = badgeOf(
       count,
       t`One member or finding needs attention`,

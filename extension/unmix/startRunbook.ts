@@ -5,7 +5,7 @@
 import type * as vscode from "vscode";
 import {
   assign,
-  isCutNext,
+  isIsolationNext,
   missingRanges,
   rosterOfView,
   type FirewallFormat,
@@ -137,7 +137,9 @@ function isKindInDoubt(draft: Draft): boolean {
   if (told?.ok !== true || told.value.certainty === "certain") return false;
   const { view } = draft;
   const isPlain = told.value.kind === "pools" && told.value.certainty === "likely";
-  return !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isCutNext(view, finding));
+  return (
+    !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding))
+  );
 }
 
 /** Undefined while the sides are not known. */

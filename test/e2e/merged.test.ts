@@ -71,7 +71,7 @@ afterAll(async () => {
 });
 
 /** Only the notifications about the mix: the progress of the first question may still be fading. */
-function mixNotices(): Locator {
+function mergeNotices(): Locator {
   return workbench.notice("of dc2");
 }
 
@@ -79,18 +79,18 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
   it("is quiet before", async () => {
     await observeSerf(workbench, `${LOOPBACK}.21.1:7946`, 3);
 
-    expect(await mixNotices().count()).toBe(0);
+    expect(await mergeNotices().count()).toBe(0);
   });
 
   it("interrupts once, and shows the edge and the foreign members in the tree", async () => {
     await agents[0]?.command("join", `${LOOPBACK}.22.1:7946`);
-    await mixNotices().waitFor();
+    await mergeNotices().waitFor();
     await workbench.screenshot("mixed-notice");
     await workbench.row("Links between datacenters").waitFor();
     await workbench.row("dc1 ↔ dc2").waitFor();
     await workbench.row("dc=dc2, but in this pool").first().waitFor();
     await workbench.page.locator('.statusbar-item[id*="status"]', { hasText: "merged: dc1+dc2" }).waitFor();
-    expect(await mixNotices().count()).toBe(1);
+    expect(await mergeNotices().count()).toBe(1);
   });
 
   it("shows who bridges on the Topology page, as a picture and as a table", async () => {

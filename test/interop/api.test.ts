@@ -77,11 +77,11 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
     const pool = await attached(`http://${LOOPBACK}.2.1:8500`);
     const metrics = await eventually("the agent to have counted a round of gossip", async () => {
       const answer = await pool.agentMetrics?.();
-      const told = answer?.kind === "told" ? answer.metrics : undefined;
+      const told = answer?.kind === "known" ? answer.metrics : undefined;
       return told?.rows.some(({ name }) => name === "memberlist.gossip") === true ? told : undefined;
     });
     expect(metrics.agent).toBe(`http://${LOOPBACK}.2.1:8500`);
-    expect(await pool.agentMetrics?.()).toEqual({ kind: "told", metrics });
+    expect(await pool.agentMetrics?.()).toEqual({ kind: "known", metrics });
   });
 
   it("sees a killed client fail", async () => {

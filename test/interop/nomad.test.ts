@@ -5,7 +5,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
-import { unmeasuredBuilds } from "../../engine/view/measured.ts";
+import { untestedBuilds } from "../../engine/view/measured.ts";
 import { eventually, findAgent, skip, startNomad, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attach, attachRequest, byName, complaints, everySees, listen, shownAsListed } from "./watching.ts";
@@ -47,7 +47,7 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
     expect(shownAsListed(pool)).toEqual(byName((await agents[0]?.members()) ?? []));
     expect(pool.snapshot().edges).toMatchObject([{ from: "eu", to: "us", expected: true }]);
     expect(pool.snapshot().findings).toEqual([]);
-    expect(unmeasuredBuilds(pool.snapshot())).toEqual([]);
+    expect(untestedBuilds(pool.snapshot())).toEqual([]);
   });
 
   it("are shown alike through the HTTP API, with Raft's peers of the asked region", async () => {

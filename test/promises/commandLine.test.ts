@@ -6,7 +6,7 @@ import { copyFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { apiPlace, type ApiFlags } from "../../engine/io/network/apiAccess.ts";
+import { resolveApiTarget, type ApiFlags } from "../../engine/io/network/apiAccess.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { offered, OFFERED } from "./offered.ts";
 import { listening, printed, User } from "./user.ts";
@@ -142,7 +142,7 @@ const ADDRESSES: Readonly<Record<string, ApiFlags>> = {
 it.each(offered("environment"))("reads %s", async (name) => {
   const flags = ADDRESSES[name];
   if (flags !== undefined) {
-    const place = await apiPlace(flags, { [name]: "10.1.0.4:9999" });
+    const place = await resolveApiTarget(flags, { [name]: "10.1.0.4:9999" });
     expect(place).toMatchObject({ ok: true, value: { seed: { host: "10.1.0.4", port: 9999 } } });
     return;
   }

@@ -34,10 +34,10 @@ export class GuestInPool {
     const all = parseIp("10.0.0.0");
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
-    const door = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
+    const transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
     const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
     const options = { seed: seed.node.address, security, budget: guestBudget(5_000), ...times };
-    const guest = new Guest(door, options, new SeededRandom(random));
+    const guest = new Guest(transport, options, new SeededRandom(random));
     pool.world.add({ name: "guest", address: ADDRESS }, new Apart(guest, (event) => this.hear(event)));
   }
 
@@ -51,7 +51,7 @@ export class GuestInPool {
   }
 
   get findings(): readonly FindingRow[] {
-    return this.observer.ledger.get("findings");
+    return this.observer.viewBuilder.get("findings");
   }
 
   get nowMs(): number {
@@ -60,7 +60,7 @@ export class GuestInPool {
 
   private hear(event: GuestEvent): void {
     handleGuestEvent(this.observer, this.nowMs, event);
-    this.observer.ledger.takeEvents();
+    this.observer.viewBuilder.takeEvents();
   }
 }
 

@@ -34,7 +34,7 @@ function watch(net: string, foreign: readonly FakeMember[], random: SeededRandom
       versions: [1, 5, 2, 2, 5, 4],
     };
   });
-  const door = new GuestTransport({ label: "" }, [seed], [{ base: `${net}.0`, prefixBits: 24 }]);
+  const transport = new GuestTransport({ label: "" }, [seed], [{ base: `${net}.0`, prefixBits: 24 }]);
   const options = {
     seed,
     security: { label: "" },
@@ -43,7 +43,7 @@ function watch(net: string, foreign: readonly FakeMember[], random: SeededRandom
     streamTimeoutMs: 10_000,
   };
   const listed = random.below(2) === 0 ? own : [...own, ...foreign];
-  const network = new FakeNetwork(new Guest(door, options, random), listed, gossip, random);
+  const network = new FakeNetwork(new Guest(transport, options, random), listed, gossip, random);
   return { own, network };
 }
 

@@ -11,10 +11,10 @@ import { FakeNetwork } from "./fakePool.ts";
 function rowsASecond(size: number, isGrowing: boolean): number {
   const members = Array.from({ length: size }, (_, i) => ({ name: `m${i}`, address: memberAddress(i + 1) }));
   const [seed, security] = [memberAddress(1), { label: "" }];
-  const door = new GuestTransport(security, [seed], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const transport = new GuestTransport(security, [seed], [{ base: "10.0.0.0", prefixBits: 8 }]);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
-    door,
+    transport,
     { seed, security, budget: guestBudget(5_000), ...times },
     new SeededRandom(1),
   );

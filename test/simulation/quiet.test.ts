@@ -30,10 +30,10 @@ class Watched {
     this.members = [...members];
     const random = new SeededRandom(seed);
     const address = members[0]?.address ?? { ip: "10.1.0.1", port: 8301 };
-    const door = new GuestTransport({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
+    const transport = new GuestTransport({ label: "" }, [address], [{ base: "10.1.0.0", prefixBits: 16 }]);
     const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
     const options = { seed: address, security: { label: "" }, budget: guestBudget(intervalMs), ...times };
-    this.network = new FakeNetwork(new Guest(door, options, random), this.members, [], random);
+    this.network = new FakeNetwork(new Guest(transport, options, random), this.members, [], random);
     this.network.onEvent = (at, event) => handleGuestEvent(this.observer, at, event);
   }
 
@@ -73,10 +73,10 @@ function datacenter(dc: string, net: string, clients: number): FakeMember[] {
 it("raises nothing in one quiet hour", () => {
   const watched = new Watched(datacenter("dc1", "10.1", 40), 1, 5_000);
   watched.run(HOUR_MS);
-  expect(watched.observer.ledger.get("reporters").length).toBeGreaterThan(30);
-  expect(watched.observer.ledger.get("findings")).toEqual([]);
-  expect(watched.observer.ledger.get("edges")).toEqual([]);
-  expect(watched.observer.ledger.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);
+  expect(watched.observer.viewBuilder.get("reporters").length).toBeGreaterThan(30);
+  expect(watched.observer.viewBuilder.get("findings")).toEqual([]);
+  expect(watched.observer.viewBuilder.get("edges")).toEqual([]);
+  expect(watched.observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);
 });
 
 it.each([1, 2, 3])("raises nothing in one hour of churn, seed %i", (seed) => {
@@ -104,9 +104,9 @@ it.each([1, 2, 3])("raises nothing in one hour of churn, seed %i", (seed) => {
       if (old !== undefined) members[1] = { ...old, state: "dead" };
     }
     watched.run(atMs);
-    for (const { sentence } of watched.observer.ledger.get("findings")) told.add(textOf(sentence));
+    for (const { sentence } of watched.observer.viewBuilder.get("findings")) told.add(textOf(sentence));
   }
-  expect(watched.observer.ledger.takeEvents().length).toBeGreaterThan(100);
+  expect(watched.observer.viewBuilder.takeEvents().length).toBeGreaterThan(100);
   expect([...told]).toEqual([]);
 });
 
@@ -122,10 +122,10 @@ describe("a foreign member of a watched pool", () => {
       const watched = new Watched(datacenter("dc1", "10.1", 7), seed, 1_000);
       const joinedAt = 30_000 + 10 * seed;
       watched.run(joinedAt);
-      expect(watched.observer.ledger.get("findings"), `seed ${seed}`).toEqual([]);
+      expect(watched.observer.viewBuilder.get("findings"), `seed ${seed}`).toEqual([]);
       watched.members.push(client(1, "dc2", "10.2"));
       watched.run(joinedAt + 2_000);
-      const findings = watched.observer.ledger.get("findings");
+      const findings = watched.observer.viewBuilder.get("findings");
       expect(findings, `seed ${seed}`).toMatchObject([
         { kind: "pools", certainty: "certain", id: "mix/P/dc1/dc2" },
       ]);
@@ -145,8 +145,10 @@ describe("a foreign member of a watched pool", () => {
       };
       watched.run(40_000 + 10_000 * watched.members.length);
     }
-    expect(watched.observer.ledger.takeEvents().filter(({ kind }) => kind === "mixFound")).toHaveLength(1);
-    expect(watched.observer.ledger.get("edges")).toMatchObject([
+    expect(watched.observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound")).toHaveLength(
+      1,
+    );
+    expect(watched.observer.viewBuilder.get("edges")).toMatchObject([
       { id: "edge/lan/dc1/dc2", expected: false, address: "10.2.1.1:8301" },
     ]);
   });
@@ -170,7 +172,7 @@ it("knows since when a member is alive only if it saw it come", () => {
   watched.run(60_000);
   watched.members.push(client(9, "dc1", "10.1"));
   watched.run(120_000);
-  const { table } = watched.observer.ledger;
+  const { table } = watched.observer.viewBuilder;
   const since = (name: string): number | undefined => table.columns.stateSinceMs[table.find(name) ?? NaN];
   expect(since("dc1-c1")).toBe(0);
   expect(since("dc1-c9")).toBeGreaterThan(60_000);

@@ -33,7 +33,7 @@ export interface Sides {
 }
 
 /** Who belongs to which pool, as far as it can be known; undefined if no two have met. */
-export function sidesOf({ ledger: { table } }: Observer): Sides | undefined {
+export function sidesOf({ viewBuilder: { table } }: Observer): Sides | undefined {
   const members = Array.from({ length: table.count }, (_, id) => {
     const origin = ORIGINS[table.columns.origin[id] ?? 0] ?? "unknown";
     return { name: table.name(id), ...(origin === "unknown" ? {} : { origin }) };
@@ -153,7 +153,7 @@ export class Watched {
   /** The mixes that are shown now, each with its certainty and members. */
   get mixes(): readonly string[] {
     const { names } = this;
-    return this.observer.ledger
+    return this.observer.viewBuilder
       .get("findings")
       .filter(isMerge)
       .map(
@@ -170,7 +170,7 @@ export class Watched {
   }
 
   get view(): PoolView {
-    return this.observer.ledger.snapshot(this.nowMs);
+    return this.observer.viewBuilder.snapshot(this.nowMs);
   }
 
   private get names(): readonly string[] {

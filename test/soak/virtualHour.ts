@@ -78,7 +78,7 @@ export function virtualHour(seed: number, forMs = HOUR_MS): VirtualHour {
 }
 
 function rows(observer: Observer, nowMs: number): ReadonlyMap<string, string> {
-  const view = observer.ledger.snapshot(nowMs);
+  const view = observer.viewBuilder.snapshot(nowMs);
   return new Map(
     Array.from({ length: view.count }, (_, id) => memberRow(view, id)).map(({ name, state }) => [
       name,

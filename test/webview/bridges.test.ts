@@ -27,7 +27,7 @@ it("neither dates nor blames a merge from before observing began", () => {
     "4 members of dc2 are in the LAN pool of dc1. Already merged when observing began.",
   );
   expect(bridge.named.map(({ name }) => name)).toEqual(["edge-1", "edge-2", "edge-3"]);
-  expect(bridge).toMatchObject({ more: 1, isCutNext: true, finding: { kind: "pools" } });
+  expect(bridge).toMatchObject({ more: 1, isIsolationNext: true, finding: { kind: "pools" } });
 });
 
 it("speaks like the finding once the members of the other side have failed", () => {
@@ -46,7 +46,7 @@ it("puts edges that should not be there first, and calls servers over the WAN no
 
 it("makes no cut the primary step where Raft may be merged", () => {
   const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
-  expect(bridgesOf({ ...view, findings })[0]?.isCutNext).toBe(false);
+  expect(bridgesOf({ ...view, findings })[0]?.isIsolationNext).toBe(false);
 });
 
 it("groups a hull's members by role and counts their states", () => {

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Problems that the reader should know of before the picture: one sentence each, with what to do. */
-  import { unmeasuredBuilds } from "../../engine/view/measured.ts";
+  import { untestedBuilds } from "../../engine/view/measured.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -9,7 +9,7 @@
   const { pool, filter } = dashboard;
   let accepted = $state.raw(keptState().buildsAccepted ?? []);
   const unmeasured = $derived(
-    pool.view === undefined ? [] : unmeasuredBuilds(pool.view).filter((build) => !accepted.includes(build)),
+    pool.view === undefined ? [] : untestedBuilds(pool.view).filter((build) => !accepted.includes(build)),
   );
 
   function acceptBuilds(): void {

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The table of members. Only visible rows are in the DOM; sorting, selection and keys work with member ids. */
   import { onMount } from "svelte";
-  import { isForeign, isFound } from "../../engine/view/role.ts";
+  import { isForeign, isInFinding } from "../../engine/view/role.ts";
   import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import { durationText } from "../../engine/view/words.ts";
   import { RowWindow } from "../controls/rowWindow.svelte.ts";
@@ -151,7 +151,7 @@
                     title={t`A member of another datacenter or cluster, in this pool`}
                   >
                     {foreignText(view)}
-                  </span>{:else if isFound(view, id)}<span
+                  </span>{:else if isInFinding(view, id)}<span
                     class="foreign"
                     title={t`A finding names this member. See Overview.`}
                   >

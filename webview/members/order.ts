@@ -1,6 +1,6 @@
 /** Which members the table shows, and in which order. Works on the view's columns and returns ids. Pure. */
 import type { MemberFilter } from "../../engine/view/filter.ts";
-import { compared, ranksOfNames, sortText } from "../../engine/view/nameOrder.ts";
+import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/nameOrder.ts";
 import { troubleOf } from "../../engine/view/role.ts";
 import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import { cellText, type ColumnKey } from "./columns.ts";
@@ -114,7 +114,7 @@ export function accuserCounts(view: PoolView): Map<MemberId, number> {
 function ranked(view: PoolView, text: (id: MemberId) => string): (id: MemberId) => number {
   const texts = Array.from({ length: view.count }, (_, id) => text(id));
   const distinct = [...new Set(texts)].map((each) => ({ each, key: sortText(each) }));
-  distinct.sort((a, b) => compared(a.key, b.key));
+  distinct.sort((a, b) => compareSortKeys(a.key, b.key));
   const rank = new Map(distinct.map(({ each }, index) => [each, index]));
   return (id) => rank.get(texts[id] ?? "") ?? 0;
 }

@@ -48,7 +48,7 @@
     return untrack(() =>
       listen(
         {
-          ask: (wish) => dashboard.ask("wireMessages", wish),
+          ask: (request) => dashboard.ask("wireMessages", request),
           hear: (answer) => {
             problem = answer.kind === "unknown" ? answer.reason : "";
             if (answer.kind === "unknown") return;

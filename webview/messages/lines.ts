@@ -2,7 +2,7 @@
  * Listens to a pool's messages, and turns each into a line of the table once, when it comes; filters only select lines.
  */
 import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import type { WireAnswer, WireMessage, WireWish } from "../../engine/view/wireMessages.ts";
+import type { WireAnswer, WireMessage, WireRequest } from "../../engine/view/wireMessages.ts";
 import { isOf, saidBy, typeText, type MessageGroup } from "./words.ts";
 
 export interface Line {
@@ -120,7 +120,7 @@ export class Endpoints {
 const PAUSE_MS = 500;
 
 export interface Listening {
-  readonly ask: (wish: WireWish) => Promise<WireAnswer>;
+  readonly ask: (wish: WireRequest) => Promise<WireAnswer>;
   readonly hear: (answer: WireAnswer) => void;
   readonly fail: (error: unknown) => void;
   /** Runs `action` after `ms`. */
@@ -132,10 +132,10 @@ export interface Listening {
 /** Listens from now on, only to the member at the address `only` if given. Returns a function that stops it. */
 export function listen({ ask, hear, fail, later, isSeen }: Listening, only: string | undefined): () => void {
   let isOver = false;
-  let wish: WireWish = only === undefined ? {} : { only };
+  let wish: WireRequest = only === undefined ? {} : { only };
   const heard = (answer: WireAnswer): void => {
     if (isOver) return;
-    if (answer.kind === "told") wish = { ...wish, after: answer.latest };
+    if (answer.kind === "known") wish = { ...wish, after: answer.latest };
     hear(answer);
     later(next, PAUSE_MS);
   };

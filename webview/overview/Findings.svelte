@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The findings in sentences: how certain each is, its evidence, and the first safe step. */
-  import { edgeOfFinding, isCutNext } from "../../engine/view/remediation.ts";
-  import { aliveOf, firstContact, incidentSummary } from "../../engine/view/incident.ts";
+  import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
+  import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
   import { isOver } from "../../engine/view/poolStatus.ts";
   import { memberName, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/words.ts";
@@ -27,7 +27,7 @@
     const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
     const last = {
       atMs: view.atMs,
-      alive: aliveOf(view, finding),
+      alive: countAlive(view, finding),
       merge: isOver(view, finding) ? undefined : finding,
     };
     const contact = firstContact(view, finding, fromMs);
@@ -81,7 +81,7 @@
               onclick={() => dashboard.goTo("remediate")}
             />
             <Button label={t`Show Links`} onclick={() => dashboard.goTo("topology")} />
-            {#if isCutNext(view, finding)}
+            {#if isIsolationNext(view, finding)}
               <Button
                 label={t`Generate Firewall Rules`}
                 class="remedy"

@@ -2,7 +2,7 @@
  * Paints the state grid: all of it if cells have moved, otherwise only the cells that changed. The looks of a cell are one
  * number, its kind. Each kind is drawn once and then copied, which makes ten thousand cells fast.
  */
-import { isFound } from "../../engine/view/role.ts";
+import { isInFinding } from "../../engine/view/role.ts";
 import { MEMBER_STATES, stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import { wholeText } from "../../engine/view/words.ts";
 import { brushOf, type Theme } from "../controls/canvas.ts";
@@ -37,7 +37,7 @@ function cellKinds(
     for (let index = firstIndex; index < firstIndex + block.ids.length; index += 1) {
       const id = order[index] ?? 0;
       const dim = matches === undefined || matches(id) ? 0 : DIM;
-      const odd = foreign === 0 && isFound(view, id) ? FOREIGN : foreign;
+      const odd = foreign === 0 && isInFinding(view, id) ? FOREIGN : foreign;
       const ground = selected.size > 0 && selected.has(id) ? SELECTED : 0;
       kinds[index] = ((columns.state[id] ?? 0) % MEMBER_STATES.length) | dim | odd | ground;
     }

@@ -54,7 +54,7 @@
                 <span aria-hidden="true">{looks.shape}</span>
                 {statusText(pool, nowMs) || looks.word}
               </span>
-              {#if pool.mix !== undefined}<span class="quiet sentence">{pool.mix.sentence}</span>{/if}
+              {#if pool.merge !== undefined}<span class="quiet sentence">{pool.merge.sentence}</span>{/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
             <td class="number" data-label={t`Suspect`}>{wholeText(pool.suspect)}</td>

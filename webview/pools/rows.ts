@@ -11,11 +11,11 @@ export interface Looks {
 }
 
 export function looksOf(pool: PoolStatus): Looks {
-  const { mix, isSilent, answeredAtMs, findings, failed, suspect, isPartial } = pool;
-  if (mix !== undefined && !mix.isOver) return { level: "merged", shape: "⚠", word: "" };
+  const { merge, isSilent, answeredAtMs, findings, failed, suspect, isPartial } = pool;
+  if (merge !== undefined && !merge.isOver) return { level: "merged", shape: "⚠", word: "" };
   if (isSilent) return { level: "silent", shape: "?", word: "" };
   if (answeredAtMs === 0) return { level: "waiting", shape: "…", word: t`waiting for the first answer` };
-  if (mix !== undefined) return { level: "troubled", shape: "◐", word: "" };
+  if (merge !== undefined) return { level: "troubled", shape: "◐", word: "" };
   if (findings > 0)
     return { level: "troubled", shape: "◐", word: findings === 1 ? t`1 finding` : t`${findings} findings` };
   if (failed + suspect > 0) return { level: "troubled", shape: "◐", word: t`not merged, members failing` };
@@ -29,7 +29,7 @@ export function nextStepOf(pool: PoolStatus): { readonly label: string; readonly
   if (level === "merged") return { label: t`Separate Pools`, page: "remediate" };
   if (level === "silent") return { label: t`Show Problem`, page: "overview" };
   if (level !== "troubled") return { label: t`Open`, page: "overview" };
-  return pool.findings > 0 || pool.mix !== undefined
+  return pool.findings > 0 || pool.merge !== undefined
     ? { label: t`Show Findings`, page: "overview" }
     : { label: t`Show Members`, page: "members" };
 }

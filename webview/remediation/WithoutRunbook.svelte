@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Shown while there is no runbook: the findings, and buttons for what can be done about each. */
-  import { isCutNext } from "../../engine/view/remediation.ts";
+  import { isIsolationNext } from "../../engine/view/remediation.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import type { FindingRow, PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
@@ -39,21 +39,21 @@
   <ul class="findings">
     {#each bridges as bridge (bridge.edge.id)}
       <li>
-        <span class="certainty certainty-{bridge.finding?.certainty ?? 'possible'}"
-          >{CERTAINTY_LABELS[bridge.finding?.certainty ?? "possible"]}</span
-        >
+        <span class="certainty certainty-{bridge.finding?.certainty ?? 'possible'}">
+          {CERTAINTY_LABELS[bridge.finding?.certainty ?? "possible"]}
+        </span>
         <div>
           {@render about(bridge.finding?.sentence ?? bridgeSentence(bridge), bridge.finding)}
           <p class="finding-actions">
-            {#if bridge.isCutNext}
+            {#if bridge.isIsolationNext}
               <Button
                 label={t`Generate Firewall Rules`}
                 onclick={() => dashboard.send("openFirewallRules", { edge: bridge.edge.id })}
               />
             {:else if !isRingView(view)}
-              <span class="quiet"
-                >{t`Don't apply firewall rules yet. Do the first step above, or start a runbook, which guides you.`}</span
-              >
+              <span class="quiet">
+                {t`Don't apply firewall rules yet. Do the first step above, or start a runbook, which guides you.`}
+              </span>
             {/if}
             {#if !isRingView(view)}
               {@render forceLeave(bridge.edge.members)}
@@ -67,7 +67,7 @@
         <span class="certainty certainty-{finding.certainty}">{CERTAINTY_LABELS[finding.certainty]}</span>
         <div>
           {@render about(finding.sentence, finding)}
-          {#if finding.members.length > 0 && (isCutNext(view, finding) || finding.kind === "deadNameReturns")}
+          {#if finding.members.length > 0 && (isIsolationNext(view, finding) || finding.kind === "deadNameReturns")}
             <p class="finding-actions">
               {@render forceLeave(finding.members)}
             </p>

@@ -40,9 +40,9 @@ export class PoolState {
       this.mirror.resume(decodeView(push.view), log, push.vitals);
       this.show();
     } else if (push.kind === "delta") {
-      if (this.mirror.hear(push) !== undefined) this.show();
+      if (this.mirror.handle(push) !== undefined) this.show();
     } else if (push.kind === "events") {
-      this.mirror.hear({ ...push, events: unknownOf(push.events, this.knownUntilMs) });
+      this.mirror.handle({ ...push, events: unknownOf(push.events, this.knownUntilMs) });
       this.log = this.mirror.events.log();
     } else if (push.kind === "detached" || push.kind === "waiting") this.lack = push;
     else if (push.kind === "playback") this.playback = push.playback;

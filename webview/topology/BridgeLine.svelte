@@ -73,9 +73,11 @@
   {:else if !edge.expected}
     <Button
       label={t`Generate Firewall Rules`}
-      look={bridge.isCutNext ? "primary" : "secondary"}
+      look={bridge.isIsolationNext ? "primary" : "secondary"}
       class="remedy"
-      title={bridge.isCutNext ? bridgeSentence(bridge) : t`Read the first step before you use these rules`}
+      title={bridge.isIsolationNext
+        ? bridgeSentence(bridge)
+        : t`Read the first step before you use these rules`}
       onclick={() => dashboard.send("openFirewallRules", { edge: edge.id })}
     />
   {/if}

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** One datacenter: draws its members one by one if there is room, and otherwise counts them by state. */
-  import { isFound } from "../../engine/view/role.ts";
+  import { isInFinding } from "../../engine/view/role.ts";
   import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
   import { wholeText } from "../../engine/view/words.ts";
   import Button from "../controls/Button.svelte";
@@ -15,7 +15,7 @@
   const groups = $derived(hullGroups(view, block));
   const NAMED_MAX = 3;
   /** Another datacenter is marked as a whole. */
-  const found = $derived(block.isForeign ? [] : block.ids.filter((id) => isFound(view, id)));
+  const found = $derived(block.isForeign ? [] : block.ids.filter((id) => isInFinding(view, id)));
   const foundNames = $derived(
     found
       .slice(0, NAMED_MAX)

@@ -1,7 +1,7 @@
 /** Edges between datacenters, with the members that cross, and the finding that says how certain it is. Pure. */
 import { sortedByName } from "../../engine/view/nameOrder.ts";
 import { isOver } from "../../engine/view/poolStatus.ts";
-import { isCutNext, mergeStart } from "../../engine/view/remediation.ts";
+import { isIsolationNext, mergeStart } from "../../engine/view/remediation.ts";
 import { isRingView } from "../../engine/view/ring.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import {
@@ -34,7 +34,7 @@ export interface Bridge {
   readonly start: { readonly atMs: number; readonly name: string; readonly address: string } | undefined;
   readonly finding: FindingRow | undefined;
   /** Whether firewall rules that cut the sides apart are the next step. */
-  readonly isCutNext: boolean;
+  readonly isIsolationNext: boolean;
   /** Its members are still listed, but none as alive. */
   readonly isOver: boolean;
   /** Labels separate rings, not firewall rules. */
@@ -64,7 +64,8 @@ export function bridgesOf(view: PoolView): Bridge[] {
       finding,
       isRing: isRingView(view),
       isOver: finding !== undefined && isOver(view, finding),
-      isCutNext: finding === undefined ? !edge.expected && !isRingView(view) : isCutNext(view, finding),
+      isIsolationNext:
+        finding === undefined ? !edge.expected && !isRingView(view) : isIsolationNext(view, finding),
     };
   });
 }

@@ -96,7 +96,7 @@ async function play(
   const stop = new AbortController();
   void stopped.then(() => stop.abort());
   let [shownMs, steps] = [replay.snapshot().atMs, 0];
-  for (const assertion of assertions) assertion.hearView(replay.snapshot());
+  for (const assertion of assertions) assertion.handleView(replay.snapshot());
   for (let nextMs = replay.nextMs; nextMs !== undefined; nextMs = replay.nextMs) {
     steps += 1;
     const waitMs = Math.max(0, nextMs - shownMs) / speed;
@@ -112,8 +112,8 @@ async function play(
     if (assertions.length === 0) continue;
     const view = replay.snapshot();
     for (const assertion of assertions) {
-      assertion.hearEvents(events);
-      assertion.hearView(view);
+      assertion.handleEvents(events);
+      assertion.handleView(view);
     }
   }
   return true;

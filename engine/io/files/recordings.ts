@@ -8,7 +8,7 @@ import { LINE_LENGTH_MAX } from "../../observe/recording/line.ts";
 import { RecordingReader } from "../../observe/recording/reader.ts";
 import { Redactor } from "../../observe/recording/redact.ts";
 import type { UpdateSink, RecordedUpdate, WatchedSource } from "../../observe/recording/updateSink.ts";
-import type { RecordingWish } from "../../observe/recording/recordingProtocol.ts";
+import type { RecordingRequest } from "../../observe/recording/recordingProtocol.ts";
 import { RECORDING_LENGTH_MAX, RecordingWriter } from "../../observe/recording/writer.ts";
 import type { PoolView } from "../../view/view.ts";
 import { VERSION } from "../../base/version.ts";
@@ -57,7 +57,7 @@ export function record(
 
 /** Opens the file and returns its tape. `onEnd` is called once with the reason if it ends without being stopped. */
 export function startRecording(
-  { path, isRedacted, ...limits }: RecordingWish,
+  { path, isRedacted, ...limits }: RecordingRequest,
   onEnd: (message: string) => void,
   writeBytes?: WriteBytes,
 ): Result<RunningRecording, string> {
@@ -159,7 +159,7 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
         writer: new RecordingWriter(write, { ...options, lengthMax: FILE_BYTES_MAX }),
       };
     }
-    copy?.writer.hear(entry);
+    copy?.writer.handle(entry);
     if (problem !== undefined) break;
   }
   if (copy === undefined) return fail(`${from}: ${reader.report ?? textOf(NO_VIEW)}`);

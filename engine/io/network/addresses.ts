@@ -52,7 +52,7 @@ export class SeedName {
    * Records whether the member at `address` (`ip:port`) answered. Resolves the name again after too many
    * failures, or at once after a problem that stops all further requests to that address.
    */
-  async asked(address: string, problem: PoolProblem | undefined): Promise<void> {
+  async recordResult(address: string, problem: PoolProblem | undefined): Promise<void> {
     if (address !== formatAddress(this.seed)) return;
     this.failures = problem === undefined ? 0 : this.failures + 1;
     const isGivenUp = problem !== undefined && waitsForUser(problem);

@@ -27,8 +27,8 @@ export interface ApiFlags {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The part of an attach request that is about the API. */
-export interface ApiPlace {
-  readonly place: string;
+export interface ApiTarget {
+  readonly address: string;
   readonly kind: AttachRequest["kind"];
   readonly seed: AttachRequest["seed"];
   readonly api: ApiAccess;
@@ -40,25 +40,25 @@ const WHICH_ADDRESS =
 const WEB_PORTS = { http: 80, https: 443 };
 
 /** The API to ask, with the files that flags and variables name; undefined without `--http` and `--rpc`. */
-export async function apiPlace(
+export async function resolveApiTarget(
   flags: ApiFlags,
   environment: Environment,
-): Promise<Result<ApiPlace | undefined, string>> {
+): Promise<Result<ApiTarget | undefined, string>> {
   if (flags.http !== undefined && flags.rpc !== undefined)
     return fail("--http and --rpc are two ways to ask; give one of them");
-  if (flags.http !== undefined) return consulPlace(flags, flags.http, environment);
-  if (flags.rpc !== undefined) return serfPlace(flags, flags.rpc, environment);
+  if (flags.http !== undefined) return consulTarget(flags, flags.http, environment);
+  if (flags.rpc !== undefined) return serfTarget(flags, flags.rpc, environment);
   return ok(undefined);
 }
 
 type Product = "consul" | "nomad";
 
 /** Source of the variables' names and meaning: consul api/api.go; nomad api/api.go. */
-async function consulPlace(
+async function consulTarget(
   flags: ApiFlags,
   given: string | true,
   environment: Environment,
-): Promise<Result<ApiPlace, string>> {
+): Promise<Result<ApiTarget, string>> {
   const consul = splitLogin(environment["CONSUL_HTTP_ADDR"] ?? "");
   if (!consul.ok) return fail(`CONSUL_HTTP_ADDR: ${consul.error}`);
   const nomad = splitLogin(environment["NOMAD_ADDR"] ?? "");
@@ -67,7 +67,7 @@ async function consulPlace(
   if (given === true && named.length > 1) return fail(WHICH_ADDRESS);
   const asked = given === true ? ok(named[0] ?? { text: "127.0.0.1:8500", login: "" }) : splitLogin(given);
   if (!asked.ok) return asked;
-  const place = httpPlace(asked.value.text, {
+  const place = httpTarget(asked.value.text, {
     ...environment,
     CONSUL_HTTP_ADDR: consul.value.text,
     NOMAD_ADDR: nomad.value.text,
@@ -80,14 +80,14 @@ async function consulPlace(
     owner ?? (seed.port === NOMAD_PORTS.http ? "nomad" : "consul"),
   );
   if (!tls.ok) return tls;
-  const login = await loginOf(flags, environment, given === true ? (owner ?? "consul") : owner);
+  const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : owner);
   if (!login.ok) return login;
   // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
   const partition = environment["CONSUL_PARTITION"] ?? "";
   return ok({
-    place: url,
+    address: url,
     kind: "consul",
     seed,
     api: {
@@ -101,7 +101,7 @@ async function consulPlace(
   });
 }
 
-interface HttpPlace {
+interface HttpTarget {
   readonly url: string;
   readonly seed: AttachRequest["seed"];
   /** The product whose variable names the address; undefined if none does, or both. */
@@ -109,7 +109,7 @@ interface HttpPlace {
 }
 
 /** Parses an address by the rules of the product whose variable has the same text or origin. */
-function httpPlace(text: string, environment: Environment): Result<HttpPlace, string> {
+function httpTarget(text: string, environment: Environment): Result<HttpTarget, string> {
   const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
   const isSsl = /^(1|t|true)$/i.test(ssl);
   const isNomadText = text === nomad && text !== consul;
@@ -152,7 +152,7 @@ function ownerOf(isConsul: boolean, isNomad: boolean): Product | undefined {
  * The credentials to send. A token file is for any product. Credentials in the environment are for one
  * product, so without an `owner`, both sets are returned until the product is detected.
  */
-async function loginOf(
+async function readLogin(
   { tokenFile }: ApiFlags,
   environment: Environment,
   owner: Product | undefined,
@@ -243,11 +243,11 @@ async function certificatesIn(folder: string): Promise<Result<string, string>> {
 }
 
 /** Source: serf cmd/serf/command, RPCAddrFlag and RPCAuthFlag. */
-async function serfPlace(
+async function serfTarget(
   { authFile }: ApiFlags,
   given: string | true,
   environment: Environment,
-): Promise<Result<ApiPlace, string>> {
+): Promise<Result<ApiTarget, string>> {
   const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1:7373" : given;
   const seed = parseHostPort(text, 7373);
   if (!seed.ok) return seed;
@@ -257,7 +257,7 @@ async function serfPlace(
   const secret = key === "" ? {} : { authKey: bytesOf(key) };
   const { host, port } = seed.value;
   return ok({
-    place: formatAddress({ ip: host, port }),
+    address: formatAddress({ ip: host, port }),
     kind: "serf",
     seed: seed.value,
     api: { kind: "serfRpc", ...secret },

@@ -53,7 +53,7 @@ export class ApiPool extends FedPool implements PoolSource {
   ) {
     super();
     this.observer = new Observer(options.info, options.membersMax);
-    this.feed = new PoolFeed(this.observer.ledger, () => this.traffic());
+    this.feed = new PoolFeed(this.observer.viewBuilder, () => this.traffic());
   }
 
   /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */
@@ -73,7 +73,7 @@ export class ApiPool extends FedPool implements PoolSource {
     const answer = await this.agent.metrics?.(now());
     if (answer === undefined)
       return { kind: "unknown", reason: t`What an agent counts is read from Consul only.` };
-    if (answer.ok) return { kind: "told", metrics: answer.value };
+    if (answer.ok) return { kind: "known", metrics: answer.value };
     return { kind: "unknown", reason: t`${answer.error.message}  ${answer.error.advice}` };
   }
 
@@ -134,7 +134,7 @@ function brokenAgent(cause: unknown): Result<never, PoolProblem> {
 
 const AGAIN_MS = 60_000;
 
-export class FailedQuestions {
+export class FailedRequests {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
 
   /**

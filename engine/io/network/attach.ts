@@ -22,7 +22,7 @@ import {
   coveringRanges,
   refusalOfPool,
   refusalToJoin,
-  type MemberWish,
+  type JoinIdentity,
 } from "../../observe/client/admission.ts";
 import type { PoolSource } from "../../observe/client/source.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
@@ -50,7 +50,7 @@ export function attachGuest(
   trace?: (line: string) => void,
 ): Promise<Result<GuestPool, PoolProblem>> {
   return firstThatAnswers(request, async (ip) => {
-    const pool = guestOf(request, ip, trace);
+    const pool = createGuestPool(request, ip, trace);
     return { pool, problem: await firstAnswer(pool) };
   });
 }
@@ -70,15 +70,17 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
           partition: api.partition,
         });
       const http = open();
-      const consul = await answered(asked(request, new ConsulAgent(http, request.poolType)));
+      const consul = await sourceOrProblem(startPolling(request, new ConsulAgent(http, request.poolType)));
       if (!http.isNomad) return consul;
       // The agent turned out to be Nomad. Attach again as that, so that the view has Nomad's commands and
       // timings.
-      return answered(asked({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())));
+      return sourceOrProblem(
+        startPolling({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())),
+      );
     }
     case "serfRpc":
       return firstThatAnswers(request, (ip) =>
-        asked(request, new SerfAgent({ ip, port: request.seed.port }, secretOf(api.authKey))),
+        startPolling(request, new SerfAgent({ ip, port: request.seed.port }, secretOf(api.authKey))),
       );
     default:
       return unreachable(api);
@@ -104,7 +106,7 @@ async function loginFor(
   return ok({ ...logins[product.value ?? usual], ...forAnyone });
 }
 
-async function answered(
+async function sourceOrProblem(
   asking: Promise<{ pool: ApiPool; problem: PoolProblem | undefined }>,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const { pool, problem } = await asking;
@@ -113,7 +115,7 @@ async function answered(
   return fail(problem);
 }
 
-async function asked(
+async function startPolling(
   request: AttachRequest,
   agent: ApiAgent,
 ): Promise<{ pool: ApiPool; problem: PoolProblem | undefined }> {
@@ -138,7 +140,7 @@ async function firstThatAnswers<Pool extends PoolSource>(
   return fail(last ?? { kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
 }
 
-function guestOf(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
+function createGuestPool(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
   const { keys, label } = request;
   const keyring =
     keys.length === 0
@@ -186,7 +188,7 @@ function notBound(error: unknown): PoolProblem {
 }
 
 /** Resolves when `isSeen` returns true (checked after each change), or after `longestMs`. */
-export function untilSeen(
+export function waitUntil(
   pools: readonly PoolSource[],
   isSeen: () => boolean,
   longestMs: number,
@@ -218,7 +220,7 @@ export function preflightReport(view: PoolView): PreflightReport {
     answeredBy: first?.address ?? "",
     members: members.length,
     datacenters: datacenters.map(([name, count]) => ({ name, members: count })),
-    kind: view.info.kind === "ring" ? "ring" : kindOf(members),
+    kind: view.info.kind === "ring" ? "ring" : detectPoolKind(members),
     poolType: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
     encrypted: view.info.encrypted === true,
     // Through an API, only this one agent is asked.
@@ -234,7 +236,7 @@ function isWanMember({ name, tags }: MemberRow): boolean {
   return tags["role"] === "consul" && name.endsWith(`.${tags["dc"] ?? ""}`);
 }
 
-function kindOf(members: readonly MemberRow[]): PoolKind {
+function detectPoolKind(members: readonly MemberRow[]): PoolKind {
   if (members.some(({ tags }) => tags["role"] === "consul" || tags["role"] === "node")) return "consul";
   if (members.some(({ tags }) => tags["role"] === "nomad")) return "nomad";
   return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
@@ -251,7 +253,7 @@ export interface MemberAccess {
 
 /** What a guest saw, how we would join, and the consequences that the user must accept. */
 export interface MemberPlan {
-  readonly wish: MemberWish;
+  readonly identity: JoinIdentity;
   readonly seed: Address;
   readonly seen: PoolView;
   readonly consequences: string;
@@ -267,30 +269,30 @@ export async function planMember(
 ): Promise<Result<MemberPlan, PoolProblem>> {
   const pool = refusalOfPool(infoOf(request));
   if (pool !== undefined) return fail(pool);
-  const seed = await seedOf(request);
+  const seed = await resolveSeed(request);
   if (!seed.ok) return seed;
   const looked = await attachGuest({ ...request, confirmedCidrs: [] });
   if (!looked.ok) return looked;
   const seen = looked.value.snapshot();
   await looked.value.detach();
   const ip = access.ip ?? (await addressTowards(seed.value));
-  const wish = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
+  const identity = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
   const kind = isConsul(seen) ? ("consul" as const) : request.kind;
   const view = { ...seen, info: { ...seen.info, kind } };
-  const refusal = refusalToJoin(wish, view);
+  const refusal = refusalToJoin(identity, view);
   if (refusal !== undefined) return fail(refusal);
-  return ok({ wish, seed: seed.value, seen: view, consequences: consequencesOfJoining(wish, view) });
+  return ok({ identity, seed: seed.value, seen: view, consequences: consequencesOfJoining(identity, view) });
 }
 
 /** Joins as planned. The caller must have the user's consent. */
 export async function attachMember(
   request: AttachRequest,
-  { wish, seed, seen }: MemberPlan,
+  { identity, seed, seen }: MemberPlan,
 ): Promise<Result<MemberPool, PoolProblem>> {
   const keys = request.keys.map((key) => new Secret(key));
   const pool = new MemberPool({
     info: { ...infoOf(request), kind: seen.info.kind, encrypted: keys.length > 0 },
-    wish,
+    identity,
     seed,
     seen,
     label: request.label,
@@ -302,7 +304,7 @@ export async function attachMember(
   return started.ok ? ok(pool) : started;
 }
 
-async function seedOf({ seed }: AttachRequest): Promise<Result<Address, PoolProblem>> {
+async function resolveSeed({ seed }: AttachRequest): Promise<Result<Address, PoolProblem>> {
   const ips = await resolveHost(seed.host);
   if (!ips.ok) return ips;
   const [ip = ""] = ips.value;

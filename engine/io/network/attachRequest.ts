@@ -6,7 +6,7 @@ import { reasonOf } from "../files/fileReason.ts";
 import type { PoolType, PoolInfo } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { parseKeyFile } from "../../protocol/wire/encryption.ts";
-import { apiPlace, type ApiFlags, type Environment } from "./apiAccess.ts";
+import { resolveApiTarget, type ApiFlags, type Environment } from "./apiAccess.ts";
 import { decodeText, readStream } from "../files/decodeText.ts";
 
 export interface PoolAccess extends ApiFlags {
@@ -25,11 +25,11 @@ export async function attachRequest(
   options: PoolAccess,
   environment: Environment = process.env,
 ): Promise<Result<AttachRequest, string>> {
-  const api = await apiPlace(options, environment);
+  const api = await resolveApiTarget(options, environment);
   if (!api.ok) return api;
   if (api.value === undefined) return gossipRequest(place, options);
   if (place !== undefined) return fail("give a gossip address, or --http, or --rpc: one pool at a time");
-  const { place: poolId, ...access } = api.value;
+  const { address: poolId, ...access } = api.value;
   return ok({ ...sharedRequest(poolId, options), ...access });
 }
 

@@ -18,7 +18,7 @@ import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
-import { FailedQuestions, type ApiAgent } from "./apiPool.ts";
+import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
@@ -26,12 +26,12 @@ const COORDINATES_EVERY_MS = 30_000;
 const METRICS_EVERY_MS = 10_000;
 
 export class ConsulAgent implements ApiAgent {
-  private readonly failed = new FailedQuestions();
+  private readonly failed = new FailedRequests();
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: AgentMetrics | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
-  private told: readonly ListedMember[] | undefined;
+  private lastList: readonly ListedMember[] | undefined;
 
   constructor(
     private readonly http: ConsulHttp,
@@ -66,7 +66,7 @@ export class ConsulAgent implements ApiAgent {
     const reading: AgentReading = {
       reporter: this.http.url,
       self: self.ok ? this.memberName(self.value) : undefined,
-      members: members === this.told ? undefined : members,
+      members: members === this.lastList ? undefined : members,
       partial,
       clock: self.ok && partial === undefined ? this.stats(self.value)?.clock : undefined,
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
@@ -74,7 +74,7 @@ export class ConsulAgent implements ApiAgent {
       raft: raft.ok ? raft.value : undefined,
       coordinates,
     };
-    this.told = members;
+    this.lastList = members;
     return ok(reading);
   }
 

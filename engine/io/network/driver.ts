@@ -67,7 +67,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
 
   /** Binds UDP and TCP to one address and port, and starts the machine. Rejects with the system's error. */
   async listen({ ip, port }: Address): Promise<void> {
-    const server = createServer((stream) => this.accepted(stream));
+    const server = createServer((stream) => this.accept(stream));
     this.server = server;
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
@@ -184,7 +184,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
   }
 
   /** Handles an incoming stream. */
-  private accepted(stream: Stream): void {
+  private accept(stream: Stream): void {
     const ip = parseIp(stream.remoteAddress ?? "");
     if (!ip.ok || this.isClosed || this.acceptedCount >= ACCEPTED_MAX) {
       stream.destroy();
@@ -243,10 +243,10 @@ export class Driver<Command, Event> implements Outbox<Event> {
     clearTimeout(this.timer);
     const waitMs = Math.min(TIMER_MS_MAX, Math.max(0, Math.ceil(deadline - now())));
     this.alarmAt = waitMs === TIMER_MS_MAX ? now() + waitMs : deadline;
-    this.timer = setTimeout(() => this.ring(), waitMs);
+    this.timer = setTimeout(() => this.handleTimer(), waitMs);
   }
 
-  private ring(): void {
+  private handleTimer(): void {
     this.alarmAt = Infinity;
     if (this.machine.deadline <= now()) this.step({ kind: "deadline" });
     else this.sleep();

@@ -7,13 +7,13 @@ import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
-import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client/budget.ts";
 import { GuestTransport } from "../../observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../observe/client/observer.ts";
-import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
 import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
@@ -52,7 +52,7 @@ export class GuestPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
   protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
-  private readonly door: GuestTransport;
+  private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
   private readonly tap: WireTap;
   private packetsUnasked = 0;
@@ -72,15 +72,15 @@ export class GuestPool extends FedPool implements PoolSource {
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName = seedName === undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs);
-    this.door = new GuestTransport(security, [seed], confirmed, info.kind === "ring");
+    this.transport = new GuestTransport(security, [seed], confirmed, info.kind === "ring");
     this.observer = new Observer(info, options.membersMax);
     this.feed = new PoolFeed(
-      this.observer.ledger,
+      this.observer.viewBuilder,
       () => this.traffic(),
-      () => vitalsOf(this.door.tally, this.observer.ledger.rtts, { bytes: this.bytes }),
+      () => buildVitals(this.transport.tally, this.observer.viewBuilder.rtts, { bytes: this.bytes }),
     );
     const guest = new Guest(
-      this.door,
+      this.transport,
       { seed, security, budget: this.budget, ...TIMEOUTS[info.poolType] },
       systemRandom,
     );
@@ -95,7 +95,7 @@ export class GuestPool extends FedPool implements PoolSource {
       wire.listen(isTapped || trace !== undefined ? listener : undefined);
     this.tap = new WireTap({
       security,
-      isRing: this.door.isRing,
+      isRing: this.transport.isRing,
       epochMs,
       clock: now,
       onSwitch: listen,
@@ -120,8 +120,8 @@ export class GuestPool extends FedPool implements PoolSource {
     });
   }
 
-  wireMessages(wish: WireWish): WireAnswer {
-    return this.tap.answer(wish);
+  wireMessages(request: WireRequest): WireAnswer {
+    return this.tap.answer(request);
   }
 
   detach(): Promise<void> {
@@ -137,8 +137,8 @@ export class GuestPool extends FedPool implements PoolSource {
     handleGuestEvent(this.observer, wallMs(), event);
     if (event.kind === "stateRead") {
       this.userState = event.rows.userState;
-      this.asked(event.from, undefined);
-    } else if (event.kind === "unanswered") this.asked(event.address, event.problem);
+      this.recordResult(event.from, undefined);
+    } else if (event.kind === "unanswered") this.recordResult(event.address, event.problem);
     else if (event.kind === "unasked") this.packetsUnasked += 1;
     else if (event.kind === "probed") {
       this.probes.get(event.probeId)?.(event.answer);
@@ -147,20 +147,20 @@ export class GuestPool extends FedPool implements PoolSource {
     this.feed.notify();
   }
 
-  private asked(address: string, problem: PoolProblem | undefined): void {
+  private recordResult(address: string, problem: PoolProblem | undefined): void {
     this.onAnswer(problem);
-    void this.seedName?.asked(address, problem);
+    void this.seedName?.recordResult(address, problem);
   }
 
   private get bytes(): { in: number; out: number } {
-    return { in: this.driver.traffic.bytesIn, out: this.door.traffic.bytesOut };
+    return { in: this.driver.traffic.bytesIn, out: this.transport.traffic.bytesOut };
   }
 
   private traffic(): OwnTraffic {
-    const { packetsPerSecond, bytesPerSecond } = budgetRates(this.budget, this.door.isRing);
+    const { packetsPerSecond, bytesPerSecond } = budgetRates(this.budget, this.transport.isRing);
     const { packetsIn, bytesIn } = this.driver.traffic;
     return {
-      ...this.door.traffic,
+      ...this.transport.traffic,
       packetsIn,
       bytesIn,
       packetsUnasked: this.packetsUnasked,

@@ -9,9 +9,9 @@ import { msg, type Message } from "../../base/message.ts";
 import { laneGuard } from "../../protocol/products/merge.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
-import { laneOf, type MemberWish } from "../../observe/client/admission.ts";
+import { laneOf, type JoinIdentity } from "../../observe/client/admission.ts";
 import { Observer } from "../../observe/client/observer.ts";
-import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
 import { consulLan, serfAgent } from "../../protocol/serf/config.ts";
 import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import type { UserEvent } from "../../protocol/serf/messages.ts";
@@ -21,7 +21,7 @@ import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
-import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { Keyring } from "../../protocol/wire/encryption.ts";
 import type { NodeTraffic } from "../../protocol/wire/tally.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
@@ -32,7 +32,7 @@ import { WireTap } from "./wireTap.ts";
 
 export interface MemberPoolOptions {
   readonly info: PoolInfo;
-  readonly wish: MemberWish;
+  readonly identity: JoinIdentity;
   readonly seed: Address;
   readonly keyring: Keyring | undefined;
   readonly label: string;
@@ -64,20 +64,20 @@ export class MemberPool extends FedPool implements PoolSource {
 
   constructor(private readonly options: MemberPoolOptions) {
     super();
-    const { info, wish, seed, keyring, label, ranges, seen } = options;
+    const { info, identity, seed, keyring, label, ranges, seen } = options;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.observer = new Observer(info, options.membersMax);
     this.feed = new PoolFeed(
-      this.observer.ledger,
+      this.observer.viewBuilder,
       // A member has no budget: it must answer every probe.
       () => ({ ...NO_TRAFFIC, ...this.member.traffic }),
       () => this.vitals(),
     );
     this.addresses = new Set([formatAddress(seed)]);
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
-    const guard = laneGuard(laneOf(seen, ranges, wish.name, isMember));
+    const guard = laneGuard(laneOf(seen, ranges, identity.name, isMember));
     this.member = new LiveMember({
-      ...wish,
+      ...identity,
       label,
       tags: OBSERVER_TAGS,
       config:
@@ -86,7 +86,7 @@ export class MemberPool extends FedPool implements PoolSource {
           : serfAgent({ swim: STRICT }),
       // The pool lists us too, and our own address need not be in its ranges.
       guard: (candidates) =>
-        guard(candidates.filter(({ name, ip }) => name !== wish.name || ip !== wish.address.ip)),
+        guard(candidates.filter(({ name, ip }) => name !== identity.name || ip !== identity.address.ip)),
       mayReach: (to) => this.addresses.has(formatAddress(to)),
       keyring,
     });
@@ -95,7 +95,7 @@ export class MemberPool extends FedPool implements PoolSource {
       epochMs,
       clock: now,
       onSwitch: (isOn) =>
-        this.member.listen(isOn ? (note) => this.tap.handle(note, wish.address) : undefined),
+        this.member.listen(isOn ? (note) => this.tap.handle(note, identity.address) : undefined),
     });
   }
 
@@ -104,7 +104,7 @@ export class MemberPool extends FedPool implements PoolSource {
    * running.
    */
   async start(): Promise<Result<undefined, PoolProblem>> {
-    const { address } = this.options.wish;
+    const { address } = this.options.identity;
     const problem = await this.member.start().then(
       () => undefined,
       (error: unknown) => noListener(address, error),
@@ -120,8 +120,8 @@ export class MemberPool extends FedPool implements PoolSource {
     return fail(notJoined(this.options.seed, failures[0]?.reason ?? msg`no answer`));
   }
 
-  wireMessages(wish: WireWish): WireAnswer {
-    return this.tap.answer(wish);
+  wireMessages(request: WireRequest): WireAnswer {
+    return this.tap.answer(request);
   }
 
   /** Leaves gracefully; the pool shows us as left. */
@@ -146,7 +146,7 @@ export class MemberPool extends FedPool implements PoolSource {
       case "memberFailed":
         return this.readSoon();
       case "memberReaped":
-        this.observer.handleLeave(wallMs(), this.options.wish.name, { node: event.name, prune: true });
+        this.observer.handleLeave(wallMs(), this.options.identity.name, { node: event.name, prune: true });
         this.addresses.delete(formatAddress(event.member));
         return this.feed.notify();
       case "coordinateHeard":
@@ -178,7 +178,7 @@ export class MemberPool extends FedPool implements PoolSource {
     if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
     const { name: node, from } = event;
     const incarnation = this.member.node.swim.member(node)?.incarnation ?? 0;
-    this.observer.handleGossip(wallMs(), this.options.wish.name, {
+    this.observer.handleGossip(wallMs(), this.options.identity.name, {
       kind: "suspect",
       node,
       from,
@@ -197,14 +197,14 @@ export class MemberPool extends FedPool implements PoolSource {
   }
 
   private note(event: Omit<PoolEvent, "atMs">): void {
-    this.observer.ledger.notify({ atMs: wallMs(), ...event });
+    this.observer.viewBuilder.notify({ atMs: wallMs(), ...event });
     this.feed.notify();
   }
 
   /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
   private loseName(): void {
     this.hasWithdrawn = true;
-    const message = msg`Another member has the name ${this.options.wish.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
+    const message = msg`Another member has the name ${this.options.identity.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
     this.observer.setPoolProblems([
       { kind: "quarantined", message, advice: msg`Stop observing, and join under another name.` },
     ]);
@@ -236,14 +236,14 @@ export class MemberPool extends FedPool implements PoolSource {
     this.reading = undefined;
     const table = ownTable(this.member.node);
     if (table === undefined) return;
-    this.observer.handleState(wallMs(), formatAddress(this.options.wish.address), table.rows, table.serf);
+    this.observer.handleState(wallMs(), formatAddress(this.options.identity.address), table.rows, table.serf);
     this.feed.notify();
   }
 
   private vitals(): Vitals {
     const { node, traffic } = this.member;
     const { tally, healthScore: score } = node.swim;
-    return vitalsOf(tally, this.observer.ledger.rtts, {
+    return buildVitals(tally, this.observer.viewBuilder.rtts, {
       bytes: { in: traffic.bytesIn, out: traffic.bytesOut },
       health: { members: 1, worst: score, sum: score },
     });

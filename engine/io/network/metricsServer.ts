@@ -33,7 +33,7 @@ export function serveMetrics(
     server.once("error", (error) =>
       resolve(fail(`cannot serve metrics at ${host}:${port}: ${error.message}`)),
     );
-    server.listen({ host, port }, () => resolve(ok({ url: urlOf(server), end: () => ended(server) })));
+    server.listen({ host, port }, () => resolve(ok({ url: urlOf(server), end: () => closeServer(server) })));
   });
 }
 
@@ -61,7 +61,7 @@ function urlOf(server: Server): string {
   return `http://${host}:${address.port}/metrics`;
 }
 
-function ended(server: Server): Promise<void> {
+function closeServer(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(() => resolve());
     server.closeAllConnections();

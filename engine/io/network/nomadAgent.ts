@@ -6,13 +6,13 @@ import type { Instant } from "../../base/time.ts";
 import type { NomadMembers } from "../../protocol/products/agentJson.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { FailedQuestions, type ApiAgent } from "./apiPool.ts";
+import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
 
 export class NomadAgent implements ApiAgent {
-  private readonly failed = new FailedQuestions();
+  private readonly failed = new FailedRequests();
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
-  private told: NomadMembers | undefined;
+  private lastList: NomadMembers | undefined;
 
   constructor(private readonly http: ConsulHttp) {}
 
@@ -29,12 +29,12 @@ export class NomadAgent implements ApiAgent {
     if (!list.ok) return list;
     const stats = await this.failed.ask("self", now, () => this.http.nomadStats());
     const raft = await this.failed.ask("raft", now, () => this.http.raft());
-    const isNews = list.value !== this.told;
-    this.told = list.value;
+    const isChanged = list.value !== this.lastList;
+    this.lastList = list.value;
     return ok({
       reporter: this.http.url,
       self: list.value.self,
-      members: isNews ? list.value.members : undefined,
+      members: isChanged ? list.value.members : undefined,
       // Nomad's ACLs allow the whole list or nothing.
       partial: undefined,
       clock: stats.ok ? stats.value.clock : undefined,

@@ -24,7 +24,7 @@ export class PoolFeed {
   private isNotified = false;
 
   constructor(
-    private readonly ledger: ViewBuilder,
+    private readonly viewBuilder: ViewBuilder,
     private readonly traffic: () => OwnTraffic,
     /** Absent for a pool that counts no messages. */
     private readonly vitals?: () => Vitals,
@@ -34,25 +34,25 @@ export class PoolFeed {
   snapshot(): PoolView {
     this.isNotified = false;
     this.count();
-    return this.ledger.snapshot(this.clock.wallMs());
+    return this.viewBuilder.snapshot(this.clock.wallMs());
   }
 
   takeDelta(): ViewDelta | undefined {
     this.isNotified = false;
-    if (!this.ledger.hasNews) return undefined;
+    if (!this.viewBuilder.hasChanges) return undefined;
     this.count();
-    return this.ledger.takeDelta(this.clock.wallMs());
+    return this.viewBuilder.takeDelta(this.clock.wallMs());
   }
 
   private count(): void {
-    this.ledger.set("traffic", this.traffic());
+    this.viewBuilder.set("traffic", this.traffic());
     if (this.vitals === undefined || this.clock.now() - this.vitalsAt < VITALS_MS) return;
     this.vitalsAt = this.clock.now();
-    this.ledger.set("vitals", this.vitals());
+    this.viewBuilder.set("vitals", this.vitals());
   }
 
   takeEvents(): readonly PoolEvent[] {
-    return this.ledger.takeEvents();
+    return this.viewBuilder.takeEvents();
   }
 
   onChange(listener: () => void): void {
@@ -63,7 +63,7 @@ export class PoolFeed {
 
   /** Calls the listener if there are changes, but only once until they are taken. */
   notify(): void {
-    if (this.isNotified || !(this.ledger.hasNews || this.ledger.hasEvents)) return;
+    if (this.isNotified || !(this.viewBuilder.hasChanges || this.viewBuilder.hasEvents)) return;
     this.isNotified = true;
     this.listener();
   }

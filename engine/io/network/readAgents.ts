@@ -11,7 +11,7 @@ import { sideFinder } from "../../remediate/runbook/ringLists.ts";
 import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { attachPool, untilSeen } from "./attach.ts";
+import { attachPool, waitUntil } from "./attach.ts";
 
 /** A `source` is the `poolId` of its request. */
 export interface AgentReadings {
@@ -42,7 +42,7 @@ export async function readAgents(
     }));
   try {
     if (answered.some(({ request }) => request.api === undefined && request.confirmedCidrs.length > 0))
-      await untilSeen(pools, () => isEveryAgentRead(journal, read()), longestMs);
+      await waitUntil(pools, () => isEveryAgentRead(journal, read()), longestMs);
     const problems = [
       ...results.flatMap(({ request, attached }) =>
         attached.ok ? [] : [{ source: request.poolId, problem: attached.error }],

@@ -35,12 +35,12 @@ export class SerfAgent implements ApiAgent {
     if (!connection.ok) return connection;
     const listed = await connection.value.call({ command: "members" });
     if (!listed.ok) return listed;
-    const told = await connection.value.call({ command: "stats" });
-    if (!told.ok) return told;
-    if (listed.value.kind !== "members" || told.value.kind !== "stats")
+    const statsReply = await connection.value.call({ command: "stats" });
+    if (!statsReply.ok) return statsReply;
+    if (listed.value.kind !== "members" || statsReply.value.kind !== "stats")
       return fail(notSerfRpc(this.reporter, msg`its answers do not fit the questions`));
     const { members } = listed.value;
-    const { stats } = told.value;
+    const { stats } = statsReply.value;
     const encrypted = stats.get("serf.encrypted");
     return ok({
       reporter: this.reporter,

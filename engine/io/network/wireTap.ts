@@ -12,7 +12,7 @@ import {
   type WireAnswer,
   type WireMessage,
   type WirePart,
-  type WireWish,
+  type WireRequest,
 } from "../../view/wireMessages.ts";
 import { decodeToJson } from "../../protocol/wire/describe.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
@@ -23,7 +23,7 @@ import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 const KEPT_MAX = 1_000;
 const KEPT_BYTES_MAX = 8 * 1_048_576;
 /** Most messages in one answer, and bytes that are decoded for it. */
-const TOLD_MAX = 200;
+const ANSWER_MESSAGES_MAX = 200;
 const READ_BYTES_MAX = 1_048_576;
 /** Most members that are followed at the same time. */
 const SUBSCRIPTIONS_MAX = 8;
@@ -64,21 +64,21 @@ export class WireTap {
     }
   }
 
-  answer({ after, only = "" }: WireWish): WireAnswer {
+  answer({ after, only = "" }: WireRequest): WireAnswer {
     const subscription = this.subscriptions.get(only) ?? this.begin(only);
     subscription.askedAtMs = this.options.clock();
     const { count } = subscription;
-    const told = subscription.last(Math.min(TOLD_MAX, count - Math.min(count, after ?? count)));
+    const latest = subscription.last(Math.min(ANSWER_MESSAGES_MAX, count - Math.min(count, after ?? count)));
     const epochMs = this.options.epochMs();
     let bytesLeft = READ_BYTES_MAX;
-    const messages = told.map((kept, i) => {
+    const messages = latest.map((kept, i) => {
       const { bytes } = kept.note;
       bytesLeft -= bytes?.length ?? 0;
-      const number = count - told.length + i + 1;
+      const number = count - latest.length + i + 1;
       return { number, ...this.read(kept, epochMs, bytesLeft < 0 ? undefined : bytes) };
     });
-    const leftOut = Math.max(0, count - (after ?? count) - told.length);
-    return { kind: "told", latest: count, leftOut, messages };
+    const leftOut = Math.max(0, count - (after ?? count) - latest.length);
+    return { kind: "known", latest: count, leftOut, messages };
   }
 
   private begin(only: string): Subscription {
@@ -231,7 +231,7 @@ const LINES_PER_SECOND_MAX = 100;
 export class WireTrace {
   private second = 0;
   private lines = 0;
-  private untold = 0;
+  private skipped = 0;
 
   constructor(
     private readonly security: PacketSecurity,
@@ -243,11 +243,11 @@ export class WireTrace {
   handle(note: WireNote): void {
     const second = Math.floor(this.clock() / 1_000);
     if (second !== this.second) {
-      if (this.untold > 0) this.notify(t`… ${this.untold} more are not shown`);
-      [this.second, this.lines, this.untold] = [second, 0, 0];
+      if (this.skipped > 0) this.notify(t`… ${this.skipped} more are not shown`);
+      [this.second, this.lines, this.skipped] = [second, 0, 0];
     }
     if (this.lines >= LINES_PER_SECOND_MAX) {
-      this.untold += 1;
+      this.skipped += 1;
       return;
     }
     this.lines += 1;

@@ -25,7 +25,7 @@ import {
 } from "../../view/view.ts";
 
 /** The name and address under which an observer wants to join. */
-export interface MemberWish {
+export interface JoinIdentity {
   readonly name: string;
   readonly address: Address;
 }
@@ -56,7 +56,7 @@ function onlyServersJoin(pool: string): PoolProblem {
 }
 
 /** Why we must not join the pool that the guest saw; undefined if we may. */
-export function refusalToJoin({ name, address }: MemberWish, view: PoolView): PoolProblem | undefined {
+export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): PoolProblem | undefined {
   const pool = refusalOfPool(view.info);
   if (pool !== undefined) return pool;
   const members = rowsOf(view);
@@ -87,7 +87,7 @@ export function refusalToJoin({ name, address }: MemberWish, view: PoolView): Po
 }
 
 /** What joining does and what it leaves behind. The user reads and confirms this first. */
-export function consequencesOfJoining(wish: MemberWish, view: PoolView): string {
+export function consequencesOfJoining(identity: JoinIdentity, view: PoolView): string {
   const others = rowsOf(view).filter(({ state }) => state === "alive").length;
   const hours = view.info.kind === "consul" ? 72 : 24;
   const catalog =
@@ -96,11 +96,11 @@ export function consequencesOfJoining(wish: MemberWish, view: PoolView): string 
       : "";
   return [
     joinMessages([
-      msg`This joins ${view.info.name} as a member: ${wish.name} at ${formatAddress(wish.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
+      msg`This joins ${view.info.name} as a member: ${identity.name} at ${formatAddress(identity.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
       catalog,
     ]),
-    msg`Detaching leaves gracefully: the pool shows ${wish.name} as left, and forgets it after 24 hours.`,
-    msg`If this machine crashes, sleeps or loses its connection, the pool lists ${wish.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
+    msg`Detaching leaves gracefully: the pool shows ${identity.name} as left, and forgets it after 24 hours.`,
+    msg`If this machine crashes, sleeps or loses its connection, the pool lists ${identity.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
     msg`If members of another pool appear, it stops exchanging states and leaves the pool.`,
   ]
     .map((line) => textOf(line))
@@ -159,11 +159,11 @@ function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
 /** A member that the others can't reach would be suspected over and over. */
 function unreachableFromPool(address: Address, members: readonly MemberRow[]): PoolProblem | undefined {
   const isLocal = addressRange(address.ip) === "loopback";
-  const stranger = members.find(({ ip, state }) => state === "alive" && isLoopback(ip) !== isLocal);
-  if (stranger === undefined) return undefined;
+  const unreachable = members.find(({ ip, state }) => state === "alive" && isLoopback(ip) !== isLocal);
+  if (unreachable === undefined) return undefined;
   const text = formatAddress(address);
   return refused(
-    msg`${stranger.name} at ${stranger.address} cannot reach ${text}: one of them is a loopback address.`,
+    msg`${unreachable.name} at ${unreachable.address} cannot reach ${text}: one of them is a loopback address.`,
     msg`Choose an address of this machine that all members can reach.`,
   );
 }

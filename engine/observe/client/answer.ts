@@ -35,7 +35,7 @@ export class ListedStates {
     this.incarnations = new Uint32Array(capacity);
   }
 
-  says(id: MemberId, state: MemberState, incarnation: number): void {
+  set(id: MemberId, state: MemberState, incarnation: number): void {
     this.states[id] = stateCode(state);
     this.incarnations[id] = incarnation;
   }
@@ -49,19 +49,23 @@ export class ListedStates {
   }
 
   /** A copy that is trimmed to a table of `count` members. */
-  cut(count: number): { readonly states: Uint8Array; readonly incarnations: Uint32Array } {
+  trimmed(count: number): { readonly states: Uint8Array; readonly incarnations: Uint32Array } {
     return { states: this.states.slice(0, count), incarnations: this.incarnations.slice(0, count) };
   }
 }
 
 /** The member at the reporter's address. If the answer lists several there, an alive one is preferred. */
-export function memberAt(ledger: ViewBuilder, reporter: string, states: Uint8Array): MemberId | undefined {
+export function memberAt(
+  viewBuilder: ViewBuilder,
+  reporter: string,
+  states: Uint8Array,
+): MemberId | undefined {
   const address = parseHostPort(reporter, 0);
   if (!address.ok) return undefined;
   const { host: ip, port } = address.value;
   let found: MemberId | undefined;
   for (let id = 0; id < states.length; id += 1) {
-    if (states[id] === 0 || !ledger.isAt(id, { ip, port })) continue;
+    if (states[id] === 0 || !viewBuilder.isAt(id, { ip, port })) continue;
     if (states[id] === stateCode("alive")) return id;
     found ??= id;
   }
@@ -108,20 +112,20 @@ export function stateIn(
 
 /** The states that an answer gives the members that are already in the view. */
 export function answerOfKnown(
-  ledger: ViewBuilder,
+  viewBuilder: ViewBuilder,
   rows: PushPullColumns,
   serf: SerfState | undefined,
 ): ListedStates {
-  const answer = new ListedStates(ledger.table.count);
+  const answer = new ListedStates(viewBuilder.table.count);
   for (let row = 0; row < rows.count; row += 1) {
     const name = rows.names[row] ?? "";
-    const id = ledger.table.find(name);
-    if (id !== undefined) answer.says(id, stateOfRow(rows, row, name, serf), rows.incarnations[row] ?? 0);
+    const id = viewBuilder.table.find(name);
+    if (id !== undefined) answer.set(id, stateOfRow(rows, row, name, serf), rows.incarnations[row] ?? 0);
   }
   for (const name of serf?.known.keys() ?? []) {
-    const id = ledger.table.find(name);
+    const id = viewBuilder.table.find(name);
     if (id !== undefined && !answer.names(id))
-      answer.says(id, serf?.left.has(name) === true ? "left" : "failed", ledger.incarnation(id));
+      answer.set(id, serf?.left.has(name) === true ? "left" : "failed", viewBuilder.incarnation(id));
   }
   return answer;
 }

@@ -24,76 +24,76 @@ export type HostFailure =
  * system's error text.
  */
 export function apiFailure(address: string, failure: HostFailure, detail: Message): PoolProblem {
-  const place = hostPort(address);
+  const hostAndPort = hostPort(address);
   const checkPort = address.includes("://") ? CHECK_API_PORT : CHECK_RPC_PORT;
   switch (failure) {
     case "unresolved":
       return problem(
         "unresolved",
-        msg`The name in ${place} cannot be resolved.`,
+        msg`The name in ${hostAndPort} cannot be resolved.`,
         msg`Check it, or give an address.`,
       );
     case "refused":
-      return problem("noListener", msg`Nothing listens on ${place} (connection refused).`, checkPort);
+      return problem("noListener", msg`Nothing listens on ${hostAndPort} (connection refused).`, checkPort);
     case "unreachable":
-      return problem("unreachable", msg`${place} cannot be reached from this machine.`, CHECK_ROUTE);
+      return problem("unreachable", msg`${hostAndPort} cannot be reached from this machine.`, CHECK_ROUTE);
     case "timeout":
       return problem(
         "timeout",
         withUsualService(
           address,
           detail === ""
-            ? msg`${place} did not answer in time.`
-            : msg`${place} did not answer in time: ${detail}.`,
+            ? msg`${hostAndPort} did not answer in time.`
+            : msg`${hostAndPort} did not answer in time: ${detail}.`,
         ),
         CHECK_SLOW,
       );
     case "closed":
       return problem(
         "notAgent",
-        withUsualService(address, msg`${place} closed the connection without an answer.`),
+        withUsualService(address, msg`${hostAndPort} closed the connection without an answer.`),
         checkPort,
       );
     case "cutOff":
       return problem(
         "unreachable",
-        msg`The answer of ${place} ended too early.`,
+        msg`The answer of ${hostAndPort} ended too early.`,
         msg`Try again. If it happens again, see the log of the agent, or of the proxy in front of it.`,
       );
     case "notHttp":
       return problem(
         "notAgent",
-        withUsualService(address, msg`${place} does not answer in HTTP.`),
+        withUsualService(address, msg`${hostAndPort} does not answer in HTTP.`),
         checkPort,
       );
     case "tooLarge":
-      return problem("tooLarge", msg`The answer of ${place} is refused: ${detail}.`, checkPort);
+      return problem("tooLarge", msg`The answer of ${hostAndPort} is refused: ${detail}.`, checkPort);
     case "failed":
-      return problem("unreachable", msg`${place} could not be asked: ${detail}.`, CHECK_ROUTE);
+      return problem("unreachable", msg`${hostAndPort} could not be asked: ${detail}.`, CHECK_ROUTE);
     default:
-      return problem("tls", ...tlsFailure(place, failure, detail));
+      return problem("tls", ...tlsFailure(hostAndPort, failure, detail));
   }
 }
 
 function tlsFailure(
-  place: string,
+  hostAndPort: string,
   failure: TlsFailure,
   detail: Message,
 ): [message: Message, advice: Message] {
   switch (failure) {
     case "plainServer":
-      return [msg`${place} answers without TLS.`, PLAIN_PORT];
+      return [msg`${hostAndPort} answers without TLS.`, PLAIN_PORT];
     case "untrusted":
-      return [msg`The certificate of ${place} is not trusted: ${detail}.`, GIVE_CA];
+      return [msg`The certificate of ${hostAndPort} is not trusted: ${detail}.`, GIVE_CA];
     case "wrongName":
-      return [msg`The certificate of ${place} is for another name: ${detail}.`, GIVE_NAME];
+      return [msg`The certificate of ${hostAndPort} is for another name: ${detail}.`, GIVE_NAME];
     case "expired":
-      return [msg`The certificate of ${place} is not valid now: ${detail}.`, msg`Renew it.`];
+      return [msg`The certificate of ${hostAndPort} is not valid now: ${detail}.`, msg`Renew it.`];
     case "clientCertificate":
       return detail === ""
-        ? [msg`${place} requires a client certificate, or rejected the one you gave.`, GIVE_CLIENT]
+        ? [msg`${hostAndPort} requires a client certificate, or rejected the one you gave.`, GIVE_CLIENT]
         : [
-            msg`${place} requires a client certificate, or rejected the one you gave (${detail}).`,
+            msg`${hostAndPort} requires a client certificate, or rejected the one you gave (${detail}).`,
             GIVE_CLIENT,
           ];
   }
@@ -111,7 +111,7 @@ export function httpRefusal(
   if (status >= 300 && status < 400) {
     return problem(
       "refused",
-      msg`${url} redirects to ${placeOf(location ?? "")} (${status}). Lanekeeper doesn't follow redirects, so that no token goes to another server.`,
+      msg`${url} redirects to ${redirectOrigin(location ?? "")} (${status}). Lanekeeper doesn't follow redirects, so that no token goes to another server.`,
       msg`If that is the agent, give its address instead.`,
     );
   }
@@ -150,7 +150,7 @@ export function httpRefusal(
 }
 
 /** Only the scheme, host and port of a redirect, because its user name, password or path may be secret. */
-function placeOf(location: string): Message {
+function redirectOrigin(location: string): Message {
   const [, scheme, host] = /^(https?:\/\/)(?:[^/?#]*@)?([^/?#@\s]{1,200})/i.exec(location) ?? [];
   return scheme === undefined || host === undefined ? msg`another path` : `${scheme}${host}`;
 }
@@ -246,10 +246,10 @@ export function notSerfRpc(address: string, what: Message): PoolProblem {
 
 /** Names the service that usually listens on this port, unless it is the expected one. */
 function withUsualService(address: string, message: Message): Message {
-  const place = hostPort(address);
-  const port = Number(place.slice(place.lastIndexOf(":") + 1));
+  const hostAndPort = hostPort(address);
+  const port = Number(hostAndPort.slice(hostAndPort.lastIndexOf(":") + 1));
   const isMeant = address.includes("://") ? HTTP_PORTS.includes(port) : port === RPC_PORT;
-  const service = isMeant ? undefined : (usualService(place) ?? usualGossip(port));
+  const service = isMeant ? undefined : (usualService(hostAndPort) ?? usualGossip(port));
   return service === undefined ? message : joinMessages([message, msg`That is usually ${service}.`]);
 }
 

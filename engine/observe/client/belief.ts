@@ -28,10 +28,10 @@ const RANK: Readonly<Record<MemberState, number>> = {
 };
 
 /** Whether `received` replaces `held`. Gossip may arrive late, repeated and out of order. */
-export function supersedes(heard: Rumor, held: Rumor): boolean {
+export function supersedes(received: Rumor, held: Rumor): boolean {
   if (held.state === "unknown") return true;
-  if (heard.incarnation !== held.incarnation) return heard.incarnation > held.incarnation;
-  return RANK[heard.state] > RANK[held.state];
+  if (received.incarnation !== held.incarnation) return received.incarnation > held.incarnation;
+  return RANK[received.state] > RANK[held.state];
 }
 
 /**
@@ -43,8 +43,8 @@ const LEAVE_MS_MAX = 13_000;
  * Whether a member has refuted a leave intent. Refuting one takes no new incarnation, so only the elapsed
  * time shows it. Source: serf.go, handleNodeLeaveIntent.
  */
-export function isStaying(heard: MemberState, held: MemberState, heldMs: number): boolean {
-  return held === "leaving" && heard === "alive" && heldMs > LEAVE_MS_MAX;
+export function isStaying(received: MemberState, held: MemberState, heldMs: number): boolean {
+  return held === "leaving" && received === "alive" && heldMs > LEAVE_MS_MAX;
 }
 
 /** Whether a member in this state is gone, until it joins again. */
@@ -66,13 +66,13 @@ const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {
  * The event for a member's change of state. Undefined for a member that had left before it was first seen:
  * pools remember such members for a long time.
  */
-export function changeNews(
+export function eventForChange(
   held: MemberState,
   state: MemberState,
 ): Pick<PoolEvent, "kind" | "detail"> | undefined {
-  const isUnheardOf = held === "unknown" || held === "reaped";
-  if (isUnheardOf && (state === "left" || state === "reaped")) return undefined;
-  if (isUnheardOf && state === "failed")
+  const isUnknown = held === "unknown" || held === "reaped";
+  if (isUnknown && (state === "left" || state === "reaped")) return undefined;
+  if (isUnknown && state === "failed")
     return { kind: "memberFailed", detail: msg`had failed before it first appeared` };
   const isRefuted = held === "suspect" && state === "alive";
   return { kind: isRefuted ? "memberRefuted" : EVENT_OF_STATE[state], detail: "" };
@@ -83,33 +83,33 @@ export function changeNews(
  * other as failed, and one table can't hold both opinions. The table follows the side that answered first;
  * answers from the other side are kept only with their reporters.
  */
-export class CutOff {
+export class PartitionSide {
   /**
    * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over.
    */
   private home = "";
   /** A member on the other side has answered. */
-  private isCut = false;
+  private isPartitioned = false;
 
   constructor(private readonly reporters: Reporters) {}
 
   /** Whether `reporter` is on the other side. `stateOf` gives the state of a member in its latest answer. */
   isAcross(
     reporter: string,
-    stateOf: (id: MemberId) => MemberState = (id) => this.reporters.said(reporter, id),
+    stateOf: (id: MemberId) => MemberState = (id) => this.reporters.stateOf(reporter, id),
   ): boolean {
     if (!this.reporters.isAnswering(this.home)) this.home = reporter;
     if (reporter === this.home) return false;
     const [own, other] = [this.reporters.memberAt(this.home), this.reporters.memberAt(reporter)];
-    const isHeldGone = other !== undefined && isGone(this.reporters.said(this.home, other));
+    const isHeldGone = other !== undefined && isGone(this.reporters.stateOf(this.home, other));
     const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
-    this.isCut ||= isAcross;
+    this.isPartitioned ||= isAcross;
     return isAcross;
   }
 
   /** Whether the pool is partitioned and `reporter` is the member whose side is shown. */
   isHome(reporter: string): boolean {
-    return this.isCut && reporter === this.home;
+    return this.isPartitioned && reporter === this.home;
   }
 }
 
@@ -118,22 +118,22 @@ const ACCUSATIONS_MAX = 1_000;
 
 /** Tracks who suspects whom. An accusation ends when the accused member refutes it or is gone. */
 export class Accusations {
-  constructor(private readonly ledger: ViewBuilder) {}
+  constructor(private readonly viewBuilder: ViewBuilder) {}
 
   /** Adds an accusation by the member called `from`, unless it is open already. */
   add(accused: MemberId, from: string, incarnation: number, nowMs: number): void {
-    const accuser = this.ledger.table.find(from);
-    const open = this.ledger.get("accusations");
+    const accuser = this.viewBuilder.table.find(from);
+    const open = this.viewBuilder.get("accusations");
     const isKnown = open.some((each) => each.accused === accused && each.accuser === accuser);
     if (accuser === undefined || isKnown || open.length >= ACCUSATIONS_MAX) return;
-    this.ledger.set("accusations", [...open, { accused, accuser, sinceMs: nowMs, incarnation }]);
+    this.viewBuilder.set("accusations", [...open, { accused, accuser, sinceMs: nowMs, incarnation }]);
   }
 
   /** Ends all accusations of a member that is no longer suspect. */
   drop(accused: MemberId): void {
-    const open = this.ledger.get("accusations");
+    const open = this.viewBuilder.get("accusations");
     const left = open.filter((each) => each.accused !== accused);
-    if (left.length < open.length) this.ledger.set("accusations", left);
+    if (left.length < open.length) this.viewBuilder.set("accusations", left);
   }
 }
 

@@ -20,7 +20,7 @@ import { openPacket, type Framing, type PacketSecurity } from "../../protocol/wi
 import {
   MESSAGE_TYPE,
   type Dead,
-  type HeardAlive,
+  type ReceivedAlive,
   type PacketMessage,
   type Suspect,
 } from "../../protocol/wire/messages.ts";
@@ -59,7 +59,7 @@ export type GuestEvent =
       readonly serf: SerfState | undefined;
       readonly rings?: RingSummary;
     }
-  | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | HeardAlive | Dead }
+  | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | ReceivedAlive | Dead }
   | { readonly kind: "leave"; readonly from: string; readonly intent: LeaveIntent }
   | {
       readonly kind: "pong";
@@ -119,7 +119,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   /** Members whose error made the guest switch keys, until they answer. */
   private readonly keyFollowed = new Set<string>();
   private silentPings = 0;
-  private hasHeardPong = false;
+  private hasReceivedPong = false;
   private readonly poolProblems: PoolProblems;
   private isStopped = false;
   /** Whether the pool could be given a label later. Serf and Consul have no labels. */
@@ -128,15 +128,15 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   private readonly allowance = new ReadingAllowance();
 
   constructor(
-    private readonly door: GuestTransport,
+    private readonly transport: GuestTransport,
     private readonly options: GuestOptions,
     private readonly random: Random,
   ) {
-    this.rounds = new Rounds(door, options.seed, random);
+    this.rounds = new Rounds(transport, options.seed, random);
     this.poolProblems = new PoolProblems(options.security.keyring !== undefined);
     this.paces = new MemberPaces(options.budget.pingIntervalMs);
     this.probes = new Probes(
-      door,
+      transport,
       options.security,
       this.paces,
       options.pingTimeoutMs,
@@ -160,7 +160,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.handlePacket(now, input.from, input.bytes, out);
         break;
       case "streamOpened":
-        if (this.readings.has(input.stream)) this.door.ask(input.stream, out);
+        if (this.readings.has(input.stream)) this.transport.ask(input.stream, out);
         else this.probes.streamOpened(input.stream, out);
         break;
       case "streamData":
@@ -185,7 +185,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       case "probe":
         return this.probes.ask(now, command.probeId, command.probe, out);
       case "seed":
-        this.door.addSeed(command.address);
+        this.transport.addSeed(command.address);
         return this.rounds.begin(command.address);
       case "stop":
         for (const stream of this.readings.keys()) out.close(stream);
@@ -217,7 +217,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.lastReadAt = now;
     this.nextReadAt = now + readIntervalMs * readScale(this.rounds.size);
     if (endpoint === undefined) return;
-    const stream = this.door.dial(endpoint, out);
+    const stream = this.transport.dial(endpoint, out);
     const dueAt = now + this.options.streamTimeoutMs;
     this.readings.set(stream, new Reading(stream, endpoint, this.options.security, dueAt));
   }
@@ -276,7 +276,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       const hasKey = this.options.security.keyring !== undefined;
       return this.unanswered(now, endpoint, noState(endpoint.text, plain, hasKey), out);
     }
-    this.door.tally.countReceived(MESSAGE_TYPE.pushPull);
+    this.transport.tally.countReceived(MESSAGE_TYPE.pushPull);
     const serf = decodeSerfState(rows.value.userState);
     if (!this.rounds.fits(rows.value)) {
       return this.misfit(now, endpoint, t`it lists none of the members of this pool`, out);
@@ -291,7 +291,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       this.nextReadAt = this.lastReadAt + this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
     if (this.rounds.hasNewcomer) this.readSoon();
     const store = decodeRingStore(rows.value.userState);
-    this.mayGetLabel ||= this.door.isRing || store !== undefined;
+    this.mayGetLabel ||= this.transport.isRing || store !== undefined;
     out.event({
       kind: "stateRead",
       from: endpoint.text,
@@ -299,7 +299,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       serf: serf.ok ? serf.value : undefined,
       ...(store === undefined ? {} : { rings: summarizeRings(store, rows.value) }),
     });
-    if (this.silentPings >= LOST_PINGS_MAX) this.hasHeardPong = false;
+    if (this.silentPings >= LOST_PINGS_MAX) this.hasReceivedPong = false;
     if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);
   }
 
@@ -332,7 +332,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   }
 
   private ping(now: Instant, out: Outbox<GuestEvent>): void {
-    if (this.door.isRing) {
+    if (this.transport.isRing) {
       this.nextPingAt = NEVER;
       return;
     }
@@ -341,7 +341,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (target === undefined || !this.paces.take(target.endpoint.text, now)) return;
     const seqNo = this.nextSeqNo();
     this.pings.set(seqNo, { target, sentAt: now });
-    this.door.say({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+    this.transport.send({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
   }
 
   /** Sequence numbers are random because they alone identify an answer, so they must not be guessable. */
@@ -360,19 +360,20 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       if (now < sentAt + this.options.pingTimeoutMs) continue;
       this.pings.delete(seqNo);
       this.silentPings += 1;
-      if (!this.hasHeardPong && this.silentPings === SILENT_PINGS_MAX) this.reportUdp(target.endpoint, out);
+      if (!this.hasReceivedPong && this.silentPings === SILENT_PINGS_MAX)
+        this.reportUdp(target.endpoint, out);
     }
   }
 
   private reportUdp(endpoint: Endpoint, out: Outbox<GuestEvent>): void {
-    if (!this.hasHeardPong) this.poolProblems.udpFails(endpoint.text, out);
+    if (!this.hasReceivedPong) this.poolProblems.udpFails(endpoint.text, out);
   }
 
   private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Outbox<GuestEvent>): void {
     if (!this.allowance.take(now)) return out.event({ kind: "unasked", from: formatAddress(from) });
     const opened = openPacket(bytes, this.options.security);
     const messages = opened.ok ? opened.value.messages : [];
-    for (const { kind } of messages) this.door.tally.countReceived(MESSAGE_TYPE[kind]);
+    for (const { kind } of messages) this.transport.tally.countReceived(MESSAGE_TYPE[kind]);
     if (messages.some((message) => this.probes.handle(now, message, out))) return;
     const answered = messages.find((message) => message.kind === "ackResp" && this.pings.has(message.seqNo));
     // Drop packets that answer none of our requests. The sender's address isn't checked, because a machine
@@ -402,14 +403,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
 
   private udpPasses(out: Outbox<GuestEvent>): void {
     this.silentPings = 0;
-    this.hasHeardPong = true;
+    this.hasReceivedPong = true;
     this.poolProblems.udpPasses(out);
   }
 
   private handleGossip(from: string, message: PacketMessage, out: Outbox<GuestEvent>): void {
     switch (message.kind) {
       case "alive":
-        if (this.rounds.meet(message.node, message)) this.readSoon();
+        if (this.rounds.addNewcomer(message.node, message)) this.readSoon();
         return out.event({ kind: "gossip", from, message });
       case "suspect":
       case "dead":

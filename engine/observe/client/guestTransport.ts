@@ -91,7 +91,7 @@ export class GuestTransport {
   }
 
   /** Sends one datagram. */
-  say(what: GuestMessage, to: Endpoint, out: Outbox<unknown>): void {
+  send(what: GuestMessage, to: Endpoint, out: Outbox<unknown>): void {
     assert(!this.isRing, "members of Loki, Tempo and Mimir don't receive datagrams");
     const message =
       what.kind === "ping"
@@ -125,12 +125,12 @@ export class GuestTransport {
     this.write(stream, { kind: "ping", seqNo: ping.seqNo, node: ping.node }, out);
   }
 
-  private write(stream: StreamId, question: StreamMessage, out: Outbox<unknown>): void {
-    const sealed = sealStream(question, { ...this.security, dialed: true, compress: true });
+  private write(stream: StreamId, request: StreamMessage, out: Outbox<unknown>): void {
+    const sealed = sealStream(request, { ...this.security, dialed: true, compress: true });
     const bytes = this.isRing ? Uint8Array.of(RING_STREAM_START, ...sealed) : sealed;
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
-    this.tally.countSent(MESSAGE_TYPE[question.kind]);
+    this.tally.countSent(MESSAGE_TYPE[request.kind]);
     out.write(stream, bytes);
   }
 

@@ -20,7 +20,7 @@ export function readKeyrings(text: string, poolType: PoolType): KeyringAnswer {
     .filter((pool) => (field(pool, "WAN") === true) === (poolType === "wan"));
   const keyrings = pools.slice(0, COUNT_MAX).flatMap((pool) => keyringOf(pool, poolType) ?? []);
   return keyrings.length > 0 && keyrings.length === pools.length
-    ? { kind: "told", keyrings }
+    ? { kind: "known", keyrings }
     : { kind: "unknown", reason: t`The agent's answer has no readable keyring of this pool.` };
 }
 

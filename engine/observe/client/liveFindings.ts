@@ -30,7 +30,7 @@ import {
 import { checksText, FIRST } from "../../diagnose/verdict/steps.ts";
 import { stateOf, type EdgeRow, type FindingRow, type MemberId, type PoolType } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
-import { RingWitness, type RingSummary } from "./ringSummary.ts";
+import { RingTracker, type RingSummary } from "./ringSummary.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
 function pauseMs(count: number): number {
@@ -71,22 +71,22 @@ export class LiveFindings {
    * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
    */
   private isTimed = false;
-  private judgedAtMs = -Infinity;
+  private evaluatedAtMs = -Infinity;
   private shown = "";
   private resumedAtMs: readonly number[] = [];
   private gaps: Gaps = new Map();
-  private readonly witness: RingWitness;
+  private readonly ringTracker: RingTracker;
   private stores: readonly SeenStore[] = [];
 
-  constructor(private readonly ledger: ViewBuilder) {
-    this.witness = new RingWitness(ledger);
+  constructor(private readonly viewBuilder: ViewBuilder) {
+    this.ringTracker = new RingTracker(viewBuilder);
   }
 
   /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
-  handleRings(nowMs: number, testimony: RingSummary): void {
-    const { keys, strays } = testimony;
-    this.witness.handleAnswer(nowMs, testimony);
-    this.stores = [{ from: this.ledger.get("info").name, system: "", keys, strays }];
+  handleRings(nowMs: number, summary: RingSummary): void {
+    const { keys, strays } = summary;
+    this.ringTracker.handleAnswer(nowMs, summary);
+    this.stores = [{ from: this.viewBuilder.get("info").name, system: "", keys, strays }];
     this.touch();
   }
 
@@ -100,7 +100,7 @@ export class LiveFindings {
    * none.
    */
   answered(nowMs: number, lastMs: number): void {
-    const { attach } = this.ledger.get("info");
+    const { attach } = this.viewBuilder.get("info");
     // A member receives gossip continuously; only sources that poll have pauses.
     const isAsking = attach === "shadow" || attach === "api";
     if (isAsking && lastMs > 0 && nowMs - lastMs > PAUSE_MS_MAX)
@@ -113,20 +113,20 @@ export class LiveFindings {
   }
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
-  judge(nowMs: number): void {
-    const { count } = this.ledger.table;
-    const sinceMs = nowMs - this.judgedAtMs;
+  evaluate(nowMs: number): void {
+    const { count } = this.viewBuilder.table;
+    const sinceMs = nowMs - this.evaluatedAtMs;
     const isDue = this.isStale || (this.isTimed && sinceMs >= LASTING_MS);
     if (!isDue || sinceMs < pauseMs(count)) return;
     this.isStale = false;
-    this.judgedAtMs = nowMs;
-    if (this.renumbered !== this.ledger.renumbered) {
-      this.renumbered = this.ledger.renumbered;
+    this.evaluatedAtMs = nowMs;
+    if (this.renumbered !== this.viewBuilder.renumbered) {
+      this.renumbered = this.viewBuilder.renumbered;
       this.reader = new ViewReader();
       this.gaps = new Map();
     }
     const { rows } = this;
-    const reporters = this.ledger.get("reporters");
+    const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
     const list = { ...this.reader.list(rows), isPartial, resumedAtMs: this.resumedAtMs };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
@@ -134,7 +134,7 @@ export class LiveFindings {
     const evidence = {
       ...NO_EVIDENCE,
       lists: [list],
-      raft: (this.ledger.get("raft") ?? []).map(({ reporter, peers }) => ({
+      raft: (this.viewBuilder.get("raft") ?? []).map(({ reporter, peers }) => ({
         from: `Raft (${reporter})`,
         peers,
         coverage: ALL_READ,
@@ -153,29 +153,29 @@ export class LiveFindings {
   }
 
   private get rows(): ViewRows {
-    const { count, columns, strings, tagSets } = this.ledger.table;
-    return { info: this.ledger.get("info"), count, columns, strings: strings.strings, tagSets };
+    const { count, columns, strings, tagSets } = this.viewBuilder.table;
+    return { info: this.viewBuilder.get("info"), count, columns, strings: strings.strings, tagSets };
   }
 
-  private readonly nameOf = (id: MemberId): string => this.ledger.table.name(id);
+  private readonly nameOf = (id: MemberId): string => this.viewBuilder.table.name(id);
 
-  private readonly addressOf = (id: MemberId): string => this.ledger.address(id);
+  private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
   private show(findings: readonly FindingRow[], edges: ReturnType<typeof edgesOf>): void {
     const shown = JSON.stringify([findings, edges]);
     if (shown === this.shown || (this.shown === "" && findings.length + edges.length === 0)) return;
     this.shown = shown;
-    this.ledger.set("findings", findings);
-    this.ledger.set("edges", edges);
+    this.viewBuilder.set("findings", findings);
+    this.viewBuilder.set("edges", edges);
   }
 
-  private announce(mixes: readonly FindingRow[], nowMs: number): void {
-    const seen = new Set(mixes.map(({ id }) => id));
+  private announce(findings: readonly FindingRow[], nowMs: number): void {
+    const seen = new Set(findings.map(({ id }) => id));
     for (const [id, { goneAtMs = nowMs, isCertain }] of this.announced) {
       if (nowMs - goneAtMs >= UNDONE_MS) this.announced.delete(id);
       else if (!seen.has(id)) this.announced.set(id, { goneAtMs, isCertain });
     }
-    for (const { id, certainty, sentence, members } of mixes) {
+    for (const { id, certainty, sentence, members } of findings) {
       const before = this.announced.get(id);
       const isCertain = certainty === "certain" || before?.isCertain === true;
       this.announced.set(id, { isCertain });
@@ -183,7 +183,7 @@ export class LiveFindings {
       if (before !== undefined && before.isCertain === isCertain) continue;
       const member = members[0] === undefined ? "" : this.nameOf(members[0]);
       const event = { atMs: nowMs, member, by: "", incarnation: 0, detail: sentence, finding: id };
-      this.ledger.notify({ kind: "mixFound", ...event });
+      this.viewBuilder.notify({ kind: "mixFound", ...event });
     }
   }
 }
@@ -203,7 +203,7 @@ function findingRow({ members, sinceMs, step, checks, ...rest }: Finding, nowMs:
 }
 
 /** An address that a reporter lists for a member but the table doesn't, and for how long. */
-interface Saying {
+interface Claim {
   readonly address: string;
   readonly sinceMs: number;
   lastMs: number;
@@ -216,20 +216,20 @@ const CLAIMS_MAX = 1_000;
 const DISAGREEMENT_MS = 90_000;
 
 export class Claims {
-  private readonly byMember = new Map<MemberId, Map<string, Saying>>();
+  private readonly byMember = new Map<MemberId, Map<string, Claim>>();
 
-  /** A reporter listed the member as alive at the address `said`, and the table has it at `held`. */
-  handle(id: MemberId, reporter: string, said: string, held: string, nowMs: number): void {
+  /** A reporter listed the member as alive at the address `listed`, and the table has it at `held`. */
+  handle(id: MemberId, reporter: string, listed: string, held: string, nowMs: number): void {
     const sayings = this.byMember.get(id);
-    if (said === held) {
+    if (listed === held) {
       this.drop(id, reporter);
       return;
     }
-    const saying = sayings?.get(reporter);
-    if (saying?.address === said) saying.lastMs = nowMs;
-    else if (sayings !== undefined) sayings.set(reporter, { address: said, sinceMs: nowMs, lastMs: nowMs });
+    const claim = sayings?.get(reporter);
+    if (claim?.address === listed) claim.lastMs = nowMs;
+    else if (sayings !== undefined) sayings.set(reporter, { address: listed, sinceMs: nowMs, lastMs: nowMs });
     else if (this.byMember.size < CLAIMS_MAX) {
-      this.byMember.set(id, new Map([[reporter, { address: said, sinceMs: nowMs, lastMs: nowMs }]]));
+      this.byMember.set(id, new Map([[reporter, { address: listed, sinceMs: nowMs, lastMs: nowMs }]]));
     }
   }
 
@@ -286,7 +286,7 @@ function edgesOf(pool: Pool): EdgeRow[] {
   const groups = groupsOf(pool);
   const own = ownDatacenter(pool, groups);
   const names = [...groups.keys()].sort((a, b) => (a === own ? -1 : b === own ? 1 : a < b ? -1 : 1));
-  const edges = metEdges(pool, groups);
+  const edges = namesakeEdges(pool, groups);
   for (const from of names) {
     for (const to of names.slice(names.indexOf(from) + 1)) {
       if ((pool.poolType === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
@@ -296,15 +296,15 @@ function edgesOf(pool: Pool): EdgeRow[] {
   return edges;
 }
 
-function metEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): EdgeRow[] {
-  const met = sidesByOrigin(pool.members.filter(isThere));
-  if (met === undefined) return [];
+function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): EdgeRow[] {
+  const sides = sidesByOrigin(pool.members.filter(isThere));
+  if (sides === undefined) return [];
   const names = groups.size === 0 ? [""] : [...groups.keys()];
   return names.flatMap((name) => {
     const isOfName = (member: SeenMember): boolean =>
       name === "" || groups.get(name)?.includes(member) === true;
-    const came = met.came.filter(isOfName);
-    if (came.length === 0 || !met.own.some(isOfName)) return [];
+    const came = sides.came.filter(isOfName);
+    if (came.length === 0 || !sides.own.some(isOfName)) return [];
     return [{ ...edge(pool.poolType, name, name, came), expected: false }];
   });
 }
@@ -376,15 +376,15 @@ export class Returns {
     nowMs: number,
     keepers: (id: MemberId) => readonly string[],
   ): boolean {
-    let isNews = false;
+    let isChanged = false;
     for (let id = 0; id < Math.max(before.states.length, after.states.length); id += 1) {
       const [was, is] = [stateOf(before.states[id]), stateOf(after.states[id])];
       if ((was === "failed" || was === "left") && is === "unknown") this.drop(id, reporter);
       else if (was === "unknown" && is !== "unknown") {
-        isNews = this.takeBack(id, reporter, is === "alive", nowMs, keepers) || isNews;
+        isChanged = this.takeBack(id, reporter, is === "alive", nowMs, keepers) || isChanged;
       }
     }
-    return isNews;
+    return isChanged;
   }
 
   /** Names that came back lately. */

@@ -13,10 +13,18 @@ import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../..
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem, RaftPeer } from "../../view/view.ts";
-import type { Dead, HeardAlive, Suspect } from "../../protocol/wire/messages.ts";
+import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentReading } from "./answer.ts";
-import { Absences, Accusations, changeNews, CutOff, isGone, isStaying, supersedes } from "./belief.ts";
+import {
+  Absences,
+  Accusations,
+  eventForChange,
+  PartitionSide,
+  isGone,
+  isStaying,
+  supersedes,
+} from "./belief.ts";
 import { datacenterOf, MemberLimit, SeenIdentities } from "./table.ts";
 import type { GuestEvent } from "./guest.ts";
 import { ViewBuilder } from "./viewBuilder.ts";
@@ -40,12 +48,12 @@ const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
 };
 
 export class Observer {
-  readonly ledger: ViewBuilder;
+  readonly viewBuilder: ViewBuilder;
   private readonly reporters = new Reporters();
-  private readonly cutOff = new CutOff(this.reporters);
+  private readonly partition = new PartitionSide(this.reporters);
   private readonly accusations: Accusations;
   private readonly silence: Silence;
-  private readonly mixes: LiveFindings;
+  private readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
   private readonly absences = new Absences();
   private readonly origins: Origins;
@@ -54,12 +62,12 @@ export class Observer {
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
   constructor(info: PoolInfo, membersMax?: number) {
-    this.ledger = new ViewBuilder(info);
-    this.accusations = new Accusations(this.ledger);
-    this.mixes = new LiveFindings(this.ledger);
-    this.origins = new Origins(this.ledger);
-    this.silence = new Silence(this.ledger, this.reporters);
-    this.limit = new MemberLimit(this.ledger.table, membersMax);
+    this.viewBuilder = new ViewBuilder(info);
+    this.accusations = new Accusations(this.viewBuilder);
+    this.findings = new LiveFindings(this.viewBuilder);
+    this.origins = new Origins(this.viewBuilder);
+    this.silence = new Silence(this.viewBuilder, this.reporters);
+    this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
   }
 
   /** Handles the full state that the member at `reporter` (`ip:port`) sent. */
@@ -70,59 +78,61 @@ export class Observer {
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
-    this.reporters.hasRings(reporter, rings);
-    if (this.cutOff.isAcross(reporter, (id) => stateIn(this.ledger, id, rows, serf))) {
-      this.rememberAnswer(nowMs, reporter, answerOfKnown(this.ledger, rows, serf));
-      return this.mixes.judge(nowMs);
+    this.reporters.setRings(reporter, rings);
+    if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
+      this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
+      return this.findings.evaluate(nowMs);
     }
-    if (this.cutOff.isHome(reporter)) this.restore(nowMs, reporter, answerOfKnown(this.ledger, rows, serf));
-    const answer = new ListedStates(this.ledger.table.count + rows.count + (serf?.known.size ?? 0));
+    if (this.partition.isHome(reporter))
+      this.restore(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
+    const answer = new ListedStates(this.viewBuilder.table.count + rows.count + (serf?.known.size ?? 0));
     this.limit.begin();
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
       if (!this.limit.takesIn(name)) continue;
-      const id = this.ledger.table.idOf(name, nowMs);
+      const id = this.viewBuilder.table.idOf(name, nowMs);
       const incarnation = rows.incarnations[row] ?? 0;
       const state = stateOfRow(rows, row, name, serf);
       const isSame = this.identities.isSame(id, rows, row);
-      if (!isSame || !this.mixes.claims.isEmpty) this.compareAddress(id, rows, row, state, nowMs, reporter);
+      if (!isSame || !this.findings.claims.isEmpty)
+        this.compareAddress(id, rows, row, state, nowMs, reporter);
       if (!isSame) this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
-      if (!this.ledger.isBelieved(id, state, incarnation))
+      if (!this.viewBuilder.isBelieved(id, state, incarnation))
         this.handleRow(nowMs, reporter, id, state, incarnation);
-      answer.says(id, state, incarnation);
+      answer.set(id, state, incarnation);
     }
     for (const { id, state } of this.onlyRemembered(nowMs, answer, serf)) {
-      const incarnation = this.ledger.incarnation(id);
+      const incarnation = this.viewBuilder.incarnation(id);
       this.handleRow(nowMs, reporter, id, state, incarnation);
-      answer.says(id, state, incarnation);
+      answer.set(id, state, incarnation);
     }
-    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.mixes.touch();
-    if (rings !== undefined) this.mixes.handleRings(nowMs, rings);
+    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.findings.touch();
+    if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     this.rememberAnswer(nowMs, reporter, answer);
-    this.mixes.judge(nowMs);
+    this.findings.evaluate(nowMs);
   }
 
   /** Restores members that the other side's reports marked as failed before the partition was noticed. */
-  private restore(nowMs: number, reporter: string, told: ListedStates): void {
-    const own = this.ledger.get("accusations").filter(({ accuser }) => !isGone(told.state(accuser)));
+  private restore(nowMs: number, reporter: string, answer: ListedStates): void {
+    const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
     const accused = new Set(own.map((accusation) => accusation.accused));
-    for (let id = 0; id < this.ledger.table.count; id += 1) {
-      const held = this.ledger.state(id);
-      const isTheirWord = held === "failed" || (held === "suspect" && !accused.has(id));
-      if (isTheirWord && told.state(id) === "alive")
-        this.change(nowMs, id, "alive", this.ledger.incarnation(id), reporter, "");
+    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
+      const held = this.viewBuilder.state(id);
+      const isFromOtherSide = held === "failed" || (held === "suspect" && !accused.has(id));
+      if (isFromOtherSide && answer.state(id) === "alive")
+        this.change(nowMs, id, "alive", this.viewBuilder.incarnation(id), reporter, "");
     }
   }
 
   /** Handles gossip that came with an ack from the member at `by`. */
-  handleGossip(nowMs: number, by: string, message: Suspect | HeardAlive | Dead): void {
-    if (this.cutOff.isAcross(by)) return;
+  handleGossip(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
+    if (this.partition.isAcross(by)) return;
     this.handleRumor(nowMs, by, message);
-    this.mixes.judge(nowMs);
+    this.findings.evaluate(nowMs);
   }
 
-  private handleRumor(nowMs: number, by: string, message: Suspect | HeardAlive | Dead): void {
-    const id = this.ledger.table.find(message.node);
+  private handleRumor(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
+    const id = this.viewBuilder.table.find(message.node);
     if (id === undefined && (message.kind !== "alive" || !this.limit.takesIn(message.node))) return;
     switch (message.kind) {
       case "suspect":
@@ -140,61 +150,61 @@ export class Observer {
 
   /** A member announced that it is leaving, or was force-left. */
   handleLeave(nowMs: number, by: string, { node, prune }: Omit<LeaveIntent, "time">): void {
-    const id = this.ledger.table.find(node);
+    const id = this.viewBuilder.table.find(node);
     if (id === undefined) return;
-    const held = this.ledger.state(id);
-    const incarnation = this.ledger.incarnation(id);
+    const held = this.viewBuilder.state(id);
+    const incarnation = this.viewBuilder.incarnation(id);
     if (isGone(held)) this.change(nowMs, id, prune ? "reaped" : "left", incarnation, by, "forced");
     else if (held === "alive") this.change(nowMs, id, "leaving", incarnation, by, "");
   }
 
   /** A ping of ours was answered. */
   handlePong(nowMs: number, name: string, rttMs: number, coordinate: Coordinate | undefined): void {
-    const id = this.ledger.table.find(name);
-    if (id !== undefined) this.ledger.setRtt(id, rttMs, coordinate, nowMs);
-    this.mixes.judge(nowMs);
+    const id = this.viewBuilder.table.find(name);
+    if (id !== undefined) this.viewBuilder.setRtt(id, rttMs, coordinate, nowMs);
+    this.findings.evaluate(nowMs);
   }
 
   /**
    * Handles a reading of an agent's API. Only one agent is asked, so its answer replaces the previous one.
    */
   handleReading(nowMs: number, { reporter, self, members, partial, problems, ...rest }: AgentReading): void {
-    this.mixes.answered(nowMs, this.reporters.answeredAtMs);
+    this.findings.answered(nowMs, this.reporters.answeredAtMs);
     const wasPartial = this.reporters.lastOf(reporter).partial;
     if (members !== undefined) this.handleList(nowMs, reporter, members, partial !== undefined);
-    else this.reporters.answeredAgain(reporter, nowMs);
-    const selfId = self === undefined ? undefined : this.ledger.table.find(self);
-    if (selfId !== undefined) this.reporters.isMember(reporter, selfId);
-    this.reporters.mayLack(reporter, partial?.message);
-    const info = this.ledger.get("info");
+    else this.reporters.repeatAnswer(reporter, nowMs);
+    const selfId = self === undefined ? undefined : this.viewBuilder.table.find(self);
+    if (selfId !== undefined) this.reporters.setMember(reporter, selfId);
+    this.reporters.setPartial(reporter, partial?.message);
+    const info = this.viewBuilder.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
-      this.ledger.set("info", { ...info, encrypted: rest.isEncrypted });
+      this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
     this.handleRaft(nowMs, reporter, rest.raft);
     for (const [name, coordinate] of rest.coordinates) {
-      const id = this.ledger.table.find(name);
-      if (id !== undefined) this.ledger.setCoordinate(id, coordinate);
+      const id = this.viewBuilder.table.find(name);
+      if (id !== undefined) this.viewBuilder.setCoordinate(id, coordinate);
     }
     this.setPoolProblems(partial === undefined ? problems : [partial, ...problems]);
     if (this.origins.handleClock(nowMs, rest.clock) || (partial === undefined) !== (wasPartial === undefined))
-      this.mixes.touch();
+      this.findings.touch();
     this.silence.answered(nowMs, reporter);
-    this.mixes.judge(nowMs);
+    this.findings.evaluate(nowMs);
   }
 
   /** If Raft's peers cannot be read for `RAFT_KNOWN_MS`, they count as unknown. */
   private handleRaft(nowMs: number, reporter: string, peers: readonly RaftPeer[] | undefined): void {
-    const [held] = this.ledger.get("raft") ?? [];
+    const [held] = this.viewBuilder.get("raft") ?? [];
     if (peers === undefined && (held === undefined || nowMs - held.readAtMs < RAFT_KNOWN_MS)) return;
-    if (JSON.stringify(held?.peers) !== JSON.stringify(peers)) this.mixes.touch();
-    this.ledger.set("raft", peers === undefined ? [] : [{ reporter, readAtMs: nowMs, peers }]);
+    if (JSON.stringify(held?.peers) !== JSON.stringify(peers)) this.findings.touch();
+    this.viewBuilder.set("raft", peers === undefined ? [] : [{ reporter, readAtMs: nowMs, peers }]);
   }
 
   /**
    * The member at `reporter` didn't answer. After two failures in a row, its address claims no longer count.
    */
   reporterFailed(nowMs: number, reporter: string, problem: PoolProblem): void {
-    if (!this.reporters.isAnswering(reporter)) this.mixes.forget(reporter);
-    this.reporters.failed(reporter, problem);
+    if (!this.reporters.isAnswering(reporter)) this.findings.forget(reporter);
+    this.reporters.setProblem(reporter, problem);
     this.silence.failed(nowMs, reporter, problem);
     this.publishReporters();
   }
@@ -214,11 +224,12 @@ export class Observer {
     nowMs: number,
     reporter: string,
   ): void {
-    const said = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
-    const isSame = this.ledger.isAt(id, said);
-    if (state !== "alive" || (isSame && this.mixes.claims.isEmpty)) return;
-    const held = this.ledger.address(id);
-    if (held !== UNKNOWN_ADDRESS) this.mixes.claims.handle(id, reporter, formatAddress(said), held, nowMs);
+    const stateOf = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
+    const isSame = this.viewBuilder.isAt(id, stateOf);
+    if (state !== "alive" || (isSame && this.findings.claims.isEmpty)) return;
+    const held = this.viewBuilder.address(id);
+    if (held !== UNKNOWN_ADDRESS)
+      this.findings.claims.handle(id, reporter, formatAddress(stateOf), held, nowMs);
   }
 
   /**
@@ -231,22 +242,23 @@ export class Observer {
     members: readonly ListedMember[],
     isPartial: boolean,
   ): void {
-    const answer = new ListedStates(this.ledger.table.count + members.length);
+    const answer = new ListedStates(this.viewBuilder.table.count + members.length);
     this.limit.begin();
     for (const { name, ip, port, tags, versions, status } of members) {
       if (!this.limit.takesIn(name)) continue;
-      const id = this.ledger.table.idOf(name, nowMs);
+      const id = this.viewBuilder.table.idOf(name, nowMs);
       const state = STATE_OF_STATUS[status];
       this.setIdentity(nowMs, id, ip, port, tags, reporter);
-      this.ledger.setVersions(id, versions);
-      if (this.ledger.state(id) !== state) this.change(nowMs, id, state, 0, reporter, "");
-      answer.says(id, state, 0);
+      this.viewBuilder.setVersions(id, versions);
+      if (this.viewBuilder.state(id) !== state) this.change(nowMs, id, state, 0, reporter, "");
+      answer.set(id, state, 0);
     }
-    const { states, incarnations } = answer.cut(this.ledger.table.count);
-    this.reporters.answered(reporter, nowMs, states, incarnations);
+    const { states, incarnations } = answer.trimmed(this.viewBuilder.table.count);
+    this.reporters.setAnswer(reporter, nowMs, states, incarnations);
     if (isPartial) return;
     states.forEach((code, id) => {
-      if (code === 0 && this.ledger.state(id) !== "reaped") this.change(nowMs, id, "reaped", 0, reporter, "");
+      if (code === 0 && this.viewBuilder.state(id) !== "reaped")
+        this.change(nowMs, id, "reaped", 0, reporter, "");
     });
   }
 
@@ -258,21 +270,21 @@ export class Observer {
     nowMs: number,
     reporter: string,
   ): void {
-    if (incarnation < this.ledger.incarnation(id)) return;
+    if (incarnation < this.viewBuilder.incarnation(id)) return;
     this.identities.remember(id, rows, row);
     const tags = decodeTags(rows.meta(row));
     this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], reporter);
-    this.ledger.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
+    this.viewBuilder.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
   }
 
   private setIdentity(nowMs: number, id: MemberId, ip: string, port: number, tags: Tags, by: string): void {
-    if (this.ledger.isAt(id, { ip, port }) && this.ledger.table.hasTags(id, tags)) return;
-    const name = this.ledger.table.name(id);
-    const isNew = this.ledger.state(id) === "unknown";
-    const tagSet = this.ledger.table.tagSetId(tags);
-    const datacenter = datacenterOf(name, tags, this.ledger.get("info"));
-    const isChanged = this.ledger.setIdentity(id, ip, port, tagSet, datacenter);
-    if (isChanged) this.mixes.touch();
+    if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return;
+    const name = this.viewBuilder.table.name(id);
+    const isNew = this.viewBuilder.state(id) === "unknown";
+    const tagSet = this.viewBuilder.table.tagSetId(tags);
+    const datacenter = datacenterOf(name, tags, this.viewBuilder.get("info"));
+    const isChanged = this.viewBuilder.setIdentity(id, ip, port, tagSet, datacenter);
+    if (isChanged) this.findings.touch();
     if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, msg`address or tags`);
   }
 
@@ -287,17 +299,17 @@ export class Observer {
     state: MemberState,
     incarnation: number,
   ): void {
-    const held = this.ledger.state(id);
+    const held = this.viewBuilder.state(id);
     const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
-    const isNews = isUnlisted || this.reporters.said(reporter, id) !== "alive";
-    const isReturn = isGone(held) && state === "alive" && isNews;
-    const heldMs = nowMs - (this.ledger.table.columns.stateSinceMs[id] ?? 0);
+    const isChanged = isUnlisted || this.reporters.stateOf(reporter, id) !== "alive";
+    const isReturn = isGone(held) && state === "alive" && isChanged;
+    const heldMs = nowMs - (this.viewBuilder.table.columns.stateSinceMs[id] ?? 0);
     if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
     else this.believe(nowMs, id, state, incarnation, reporter);
   }
 
   private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: string): void {
-    const held = { state: this.ledger.state(id), incarnation: this.ledger.incarnation(id) };
+    const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
     if (supersedes({ state, incarnation }, held)) this.change(nowMs, id, state, incarnation, by, "");
   }
 
@@ -309,40 +321,40 @@ export class Observer {
     by: string,
     detail: Message,
   ): void {
-    const held = this.ledger.state(id);
+    const held = this.viewBuilder.state(id);
     // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (held === "alive" && state === "failed") {
       this.notify(nowMs, "memberSuspected", id, by, msg`not seen, but it must have come before the failure`);
     }
     // The first answer doesn't say how old a state is. Only `suspect` and `leaving` must have just begun.
     const isOld = held === "unknown" && LASTING.has(state) && this.reporters.answeredAtMs === 0;
-    this.ledger.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
+    this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
     if (state !== "suspect") this.accusations.drop(id);
     if (held === state) return;
     this.origins.handleChange(nowMs, held, state);
     // A suspect member is still present, so a suspicion can't change the findings.
-    if (!isPresent({ state: held }) || !isPresent({ state })) this.mixes.touch();
-    const news = changeNews(held, state);
-    if (news !== undefined) this.notify(nowMs, news.kind, id, by, detail === "" ? news.detail : detail);
+    if (!isPresent({ state: held }) || !isPresent({ state })) this.findings.touch();
+    const event = eventForChange(held, state);
+    if (event !== undefined) this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail);
   }
 
   private handleSuspect(nowMs: number, { node, from, incarnation }: Suspect): void {
-    const accused = this.ledger.table.idOf(node, nowMs);
-    const held = this.ledger.state(accused);
-    if (incarnation < this.ledger.incarnation(accused) || isGone(held)) return;
+    const accused = this.viewBuilder.table.idOf(node, nowMs);
+    const held = this.viewBuilder.state(accused);
+    if (incarnation < this.viewBuilder.incarnation(accused) || isGone(held)) return;
     if (held !== "suspect") this.change(nowMs, accused, "suspect", incarnation, from, "");
     this.accusations.add(accused, from, incarnation, nowMs);
   }
 
-  private handleAlive(nowMs: number, by: string, message: HeardAlive): void {
-    const id = this.ledger.table.idOf(message.node, nowMs);
-    const held = { state: this.ledger.state(id), incarnation: this.ledger.incarnation(id) };
+  private handleAlive(nowMs: number, by: string, message: ReceivedAlive): void {
+    const id = this.viewBuilder.table.idOf(message.node, nowMs);
+    const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
     if (!supersedes({ state: "alive", incarnation: message.incarnation }, held)) return;
     if (held.state === "unknown") this.origins.handleNewName(id);
     this.identities.forget(id);
     const tags = decodeTags(message.meta);
     this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
-    if (message.versions !== undefined) this.ledger.setVersions(id, message.versions);
+    if (message.versions !== undefined) this.viewBuilder.setVersions(id, message.versions);
     this.change(nowMs, id, "alive", message.incarnation, by, "");
   }
 
@@ -353,29 +365,29 @@ export class Observer {
     serf: SerfState | undefined,
   ): Generator<{ id: MemberId; state: MemberState }> {
     for (const name of serf?.known.keys() ?? []) {
-      const known = this.ledger.table.find(name);
+      const known = this.viewBuilder.table.find(name);
       if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
       const state = serf?.left.has(name) === true ? "left" : "failed";
-      yield { id: this.ledger.table.idOf(name, nowMs), state };
+      yield { id: this.viewBuilder.table.idOf(name, nowMs), state };
     }
   }
 
   private rememberAnswer(nowMs: number, reporter: string, answer: ListedStates): void {
-    const after = answer.cut(this.ledger.table.count);
+    const after = answer.trimmed(this.viewBuilder.table.count);
     const before = this.reporters.lastOf(reporter);
-    const self = memberAt(this.ledger, reporter, after.states);
-    if (self !== undefined) this.reporters.isMember(reporter, self);
-    const isReturned = this.mixes.returns.answered(reporter, before, after, nowMs, (id) =>
-      this.reporters.namersOf(id),
+    const self = memberAt(this.viewBuilder, reporter, after.states);
+    if (self !== undefined) this.reporters.setMember(reporter, self);
+    const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>
+      this.reporters.reportersListing(id),
     );
     const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
-    if (isReturned || !this.mixes.claims.isEmpty || isListNew) this.mixes.touch();
-    this.mixes.answered(nowMs, this.reporters.answeredAtMs);
-    this.reporters.answered(reporter, nowMs, after.states, after.incarnations);
+    if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
+    this.findings.answered(nowMs, this.reporters.answeredAtMs);
+    this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
     this.silence.answered(nowMs, reporter);
-    for (let id = 0; id < this.ledger.table.count; id += 1) {
-      if (this.ledger.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, reporter);
+    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
+      if (this.viewBuilder.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, reporter);
     }
     this.publishReporters();
   }
@@ -386,14 +398,14 @@ export class Observer {
   private forget(nowMs: number, id: MemberId, isNamedNow: boolean, reporter: string): void {
     const isNamed = isNamedNow || this.reporters.isMentioned(id, nowMs);
     const isLost = this.absences.isForgotten(id, isNamed, nowMs);
-    if (isNamed || !(isLost || isGone(this.ledger.state(id)))) return;
+    if (isNamed || !(isLost || isGone(this.viewBuilder.state(id)))) return;
     const detail = isLost ? msg`no member that was asked lists it anymore` : "";
-    this.change(nowMs, id, "reaped", this.ledger.incarnation(id), reporter, detail);
+    this.change(nowMs, id, "reaped", this.viewBuilder.incarnation(id), reporter, detail);
   }
 
   private publishReporters(): void {
-    this.ledger.set("reporters", this.reporters.list());
-    this.ledger.set("problems", [
+    this.viewBuilder.set("reporters", this.reporters.list());
+    this.viewBuilder.set("problems", [
       ...this.poolProblems,
       ...this.limit.problems(),
       ...this.reporters.problems(),
@@ -401,8 +413,15 @@ export class Observer {
   }
 
   private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: Message): void {
-    const member = this.ledger.table.name(id);
-    this.ledger.notify({ atMs: nowMs, kind, member, by, incarnation: this.ledger.incarnation(id), detail });
+    const member = this.viewBuilder.table.name(id);
+    this.viewBuilder.notify({
+      atMs: nowMs,
+      kind,
+      member,
+      by,
+      incarnation: this.viewBuilder.incarnation(id),
+      detail,
+    });
   }
 }
 

@@ -26,7 +26,7 @@ const READINGS_MAX = 500;
 /** A join spreads within seconds. If the clock hasn't moved for this long, ms, nobody is joining. */
 const CALM_MS = 3_000;
 /** The members of a merged pool, and the join that merged it, appear within this time, ms. */
-const MEETING_MS = 10_000;
+const MERGE_MS = 10_000;
 /**
  * How many of our latest announcements, in clock ticks, a member of the other pool may have received already.
  */
@@ -50,7 +50,7 @@ interface Newcomer {
   readonly unseenMs: number;
   /** Which pool it joined; undefined until an answer has its Lamport `joinTime`. */
   joined?: "here" | "elsewhere" | "unknown";
-  told?: number;
+  joinTime?: number;
   /**
    * When an answer first listed it without a join time, and the latest clock of such an answer from our pool.
    */
@@ -89,15 +89,15 @@ function isJumpedOver({ gaps }: Newcomer, gapMin: number): boolean {
 
 /** Whether a member that appeared during a merge belongs to the other pool. Weaker signs count here too. */
 function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
-  const { joined, told = 0, silentMs = nowMs, silentAt = 0 } = one;
+  const { joined, joinTime = 0, silentMs = nowMs, silentAt = 0 } = one;
   if (joined === undefined) return nowMs - silentMs >= CALM_MS;
-  const wasUnheard = told < silentAt - 1;
-  return joined === "elsewhere" || one.isLate === true || wasUnheard || isJumpedOver(one, gapMin);
+  const wasMissed = joinTime < silentAt - 1;
+  return joined === "elsewhere" || one.isLate === true || wasMissed || isJumpedOver(one, gapMin);
 }
 
 interface Announcement {
   readonly atMs: number;
-  readonly told: number;
+  readonly joinTime: number;
   /** It may be the member's first announcement, which was still spreading when observing began. */
   readonly mayBeFirst: boolean;
 }
@@ -105,7 +105,7 @@ interface Announcement {
 interface Sender {
   readonly id: MemberId | undefined;
   readonly knowsUs: boolean;
-  readonly isStranger: boolean;
+  readonly isForeign: boolean;
 }
 
 /** Counts members by their join times. */
@@ -147,12 +147,12 @@ export class Origins {
   private loopedAtMs = -Infinity;
   private answeredAtMs = -Infinity;
   /** When members of another pool were last present. */
-  private mixedUntilMs = -Infinity;
+  private mergedUntilMs = -Infinity;
 
   private readonly ticks: Ticks;
 
-  constructor(private readonly ledger: ViewBuilder) {
-    this.ticks = new Ticks(ledger);
+  constructor(private readonly viewBuilder: ViewBuilder) {
+    this.ticks = new Ticks(viewBuilder);
   }
 
   /** A member came back, or is gone. */
@@ -170,7 +170,7 @@ export class Origins {
 
   /** Gossip has named a new member before any answer listed it. */
   handleNewName(id: MemberId): void {
-    if (this.readings.length > 0) this.ledger.setOrigin(id, "unheard");
+    if (this.readings.length > 0) this.viewBuilder.setOrigin(id, "unheard");
   }
 
   /**
@@ -183,7 +183,7 @@ export class Origins {
     const isNewLife = before !== undefined && time < before && time < (this.clockAt(nowMs - BURST_MS) ?? 0);
     if (this.readings.length === 0 || isNewLife)
       return this.begin({ atMs: nowMs, clock: time, untilMs: nowMs }, known);
-    const { columns, count } = this.ledger.table;
+    const { columns, count } = this.viewBuilder.table;
     for (; this.seen < count; this.seen += 1)
       this.newcomers.set(this.seen, {
         seenMs: columns.firstSeenMs[this.seen] ?? nowMs,
@@ -194,15 +194,15 @@ export class Origins {
     const joins = new Joins(known);
     const sender = this.senderAt(reporter, known);
     for (const [id, newcomer] of this.newcomers) {
-      const told = known.get(this.ledger.table.name(id));
-      if (told === undefined || newcomer.joined === "elsewhere") continue;
-      if (told > 0) {
-        if (newcomer.joined === "here" && told > (newcomer.told ?? told))
-          this.announcedAgain(nowMs, id, told);
-        newcomer.joined ??= this.joinedAt(told, time, newcomer, joins);
-        newcomer.told = Math.max(told, newcomer.told ?? 0);
-        const isOld = told < time - LATEST && newcomer.isNext !== true;
-        if (sender.isStranger && (id === sender.id || isOld)) newcomer.joined = "elsewhere";
+      const joinTime = known.get(this.viewBuilder.table.name(id));
+      if (joinTime === undefined || newcomer.joined === "elsewhere") continue;
+      if (joinTime > 0) {
+        if (newcomer.joined === "here" && joinTime > (newcomer.joinTime ?? joinTime))
+          this.announcedAgain(nowMs, id, joinTime);
+        newcomer.joined ??= this.joinedAt(joinTime, time, newcomer, joins);
+        newcomer.joinTime = Math.max(joinTime, newcomer.joinTime ?? 0);
+        const isOld = joinTime < time - LATEST && newcomer.isNext !== true;
+        if (sender.isForeign && (id === sender.id || isOld)) newcomer.joined = "elsewhere";
       } else if (sender.knowsUs || id === sender.id) {
         // The sender has no join time for it: not yet, or never if the member founded its pool.
         newcomer.silentMs ??= nowMs;
@@ -223,17 +223,21 @@ export class Origins {
    * all our join times at once, so a sender that has joined somebody and knows none of them is foreign.
    */
   private senderAt(reporter: string, known: SerfState["known"]): Sender {
-    const heard = (each: MemberId): number => known.get(this.ledger.table.name(each)) ?? -1;
-    const id = [...this.newcomers.keys()].find((each) => this.ledger.address(each) === reporter);
-    if (id === undefined) return { id, knowsUs: true, isStranger: false };
-    const ours = [...this.announced].filter(([each, told]) => told > 0 && !this.again.has(each));
-    const knowsUs = ours.some(([each, told]) => heard(each) === told);
-    return { id, knowsUs, isStranger: !knowsUs && heard(id) > 0 && ours.some(([each]) => heard(each) === 0) };
+    const joinTimeOf = (each: MemberId): number => known.get(this.viewBuilder.table.name(each)) ?? -1;
+    const id = [...this.newcomers.keys()].find((each) => this.viewBuilder.address(each) === reporter);
+    if (id === undefined) return { id, knowsUs: true, isForeign: false };
+    const ours = [...this.announced].filter(([each, joinTime]) => joinTime > 0 && !this.again.has(each));
+    const knowsUs = ours.some(([each, joinTime]) => joinTimeOf(each) === joinTime);
+    return {
+      id,
+      knowsUs,
+      isForeign: !knowsUs && joinTimeOf(id) > 0 && ours.some(([each]) => joinTimeOf(each) === 0),
+    };
   }
 
   /** Which pool a member with this `joinTime` joined, given that the clock now shows `time`. */
   private joinedAt(
-    told: number,
+    joinTime: number,
     time: number,
     newcomer: Newcomer,
     joins: Joins,
@@ -242,25 +246,26 @@ export class Origins {
     if (Math.abs(seenMs - this.returnedAtMs) < RETURN_MS) return "unknown";
     const calm = this.readings.filter((each) => Math.min(each.untilMs, unseenMs) - each.atMs >= CALM_MS);
     const early = this.clockAt(seenMs - LOST_MS) ?? (calm.length > 0 ? this.readings[0]?.clock : undefined);
-    if (told < (early ?? 0)) return "elsewhere";
-    newcomer.isLate = told < (calm.at(-1)?.clock ?? 0);
+    if (joinTime < (early ?? 0)) return "elsewhere";
+    newcomer.isLate = joinTime < (calm.at(-1)?.clock ?? 0);
     // An answer may have a join's clock before it lists the members. Such a reading doesn't count as earlier.
-    const before = this.readings.filter(({ atMs, clock }) => atMs < seenMs && clock <= told).at(-1);
+    const before = this.readings.filter(({ atMs, clock }) => atMs < seenMs && clock <= joinTime).at(-1);
     if (before === undefined) return "unknown";
     const { clock: last, untilMs } = before;
     // Each join and leave moves the clock by one.
     const moves = 2 * joins.since(last) + 2;
-    newcomer.isNext = told <= last + 1;
-    newcomer.gaps = { before: joins.hidden(last, told), after: joins.hidden(told, time) };
-    newcomer.mayBeOurs = joins.lacks(early ?? last, newcomer.isNext ? told : last);
+    newcomer.isNext = joinTime <= last + 1;
+    newcomer.gaps = { before: joins.hidden(last, joinTime), after: joins.hidden(joinTime, time) };
+    newcomer.mayBeOurs = joins.lacks(early ?? last, newcomer.isNext ? joinTime : last);
     // The other pool's clock was ahead and became ours, long after this member had joined there.
     const restarts = (TICKS_PER_SECOND * Math.max(0, seenMs - untilMs)) / 1_000;
     const hidden = 2 + restarts;
-    const isAhead = joins.hidden(last, told) >= hidden;
-    if (isAhead && joins.hidden(told, time) >= hidden) return "elsewhere";
-    if (silentMs !== undefined && told > last && told < time - moves) return "elsewhere";
-    if (isAhead && [...this.again.values()].some((inviter) => inviter.told > told)) return "elsewhere";
-    const isNow = told <= last + moves || told >= time - moves;
+    const isAhead = joins.hidden(last, joinTime) >= hidden;
+    if (isAhead && joins.hidden(joinTime, time) >= hidden) return "elsewhere";
+    if (silentMs !== undefined && joinTime > last && joinTime < time - moves) return "elsewhere";
+    if (isAhead && [...this.again.values()].some((inviter) => inviter.joinTime > joinTime))
+      return "elsewhere";
+    const isNow = joinTime <= last + moves || joinTime >= time - moves;
     return isNow ? "here" : "unknown";
   }
 
@@ -268,68 +273,69 @@ export class Origins {
    * Records original members that have announced themselves again, because they joined somebody or restarted.
    */
   private findAnnouncedAgain(nowMs: number, known: SerfState["known"]): void {
-    const last = this.clockAt(nowMs - MEETING_MS) ?? this.readings[0]?.clock ?? 0;
+    const last = this.clockAt(nowMs - MERGE_MS) ?? this.readings[0]?.clock ?? 0;
     for (const [id, before] of this.announced) {
-      const told = known.get(this.ledger.table.name(id)) ?? 0;
-      if (told <= before) continue;
-      this.announced.set(id, told);
-      const mayBeFirst = before === 0 && this.clockAt(nowMs - MEETING_MS) === undefined;
-      if (told >= last) this.announcedAgain(nowMs, id, told, mayBeFirst);
+      const joinTime = known.get(this.viewBuilder.table.name(id)) ?? 0;
+      if (joinTime <= before) continue;
+      this.announced.set(id, joinTime);
+      const mayBeFirst = before === 0 && this.clockAt(nowMs - MERGE_MS) === undefined;
+      if (joinTime >= last) this.announcedAgain(nowMs, id, joinTime, mayBeFirst);
     }
   }
 
-  private announcedAgain(nowMs: number, id: MemberId, told: number, mayBeFirst = false): void {
+  private announcedAgain(nowMs: number, id: MemberId, joinTime: number, mayBeFirst = false): void {
     // A leave is announced too, and doesn't count.
-    if (!isPresent({ state: this.ledger.state(id) })) return;
+    if (!isPresent({ state: this.viewBuilder.state(id) })) return;
     const before = this.again.get(id);
     if (before?.mayBeFirst === false && nowMs - before.atMs < BURST_MS) this.loopedAtMs = nowMs;
-    this.again.set(id, { atMs: nowMs, told, mayBeFirst });
+    this.again.set(id, { atMs: nowMs, joinTime, mayBeFirst });
   }
 
   /** Writes each newcomer's origin, taking into account the members that appeared with it. */
   private writeOrigins(nowMs: number): boolean {
-    const strangers = [...this.newcomers].filter(([, each]) => this.provesMeeting(each));
-    const isMixed = strangers.some(([id]) => isPresent({ state: this.ledger.state(id) }));
-    if (isMixed) this.mixedUntilMs = nowMs;
-    const meetings = new Set(strangers.map(([, { seenMs }]) => Math.floor(seenMs / 1_000) * 1_000));
-    const isAtMeeting = (ms: number, forMs = MEETING_MS): boolean =>
-      [...meetings].some((atMs) => Math.abs(ms - atMs) <= forMs);
-    const metMs = Math.min(...meetings);
-    const isBetween = (ms: number): boolean => isAtMeeting(ms) || (ms > metMs && ms <= this.mixedUntilMs);
-    const inviters = [...this.again].flatMap(([id, { atMs }]) => (isAtMeeting(atMs, BURST_MS) ? [id] : []));
-    const gapMin = isAtMeeting(this.loopedAtMs, BURST_MS) ? Infinity : GAP;
-    const cameAlong = (each: Newcomer): boolean =>
-      isAtMeeting(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
+    const foreigners = [...this.newcomers].filter(([, each]) => this.provesMerge(each));
+    const isMerged = foreigners.some(([id]) => isPresent({ state: this.viewBuilder.state(id) }));
+    if (isMerged) this.mergedUntilMs = nowMs;
+    const mergeTimes = new Set(foreigners.map(([, { seenMs }]) => Math.floor(seenMs / 1_000) * 1_000));
+    const isAtMerge = (ms: number, forMs = MERGE_MS): boolean =>
+      [...mergeTimes].some((atMs) => Math.abs(ms - atMs) <= forMs);
+    const firstMergeMs = Math.min(...mergeTimes);
+    const isBetween = (ms: number): boolean =>
+      isAtMerge(ms) || (ms > firstMergeMs && ms <= this.mergedUntilMs);
+    const inviters = [...this.again].flatMap(([id, { atMs }]) => (isAtMerge(atMs, BURST_MS) ? [id] : []));
+    const gapMin = isAtMerge(this.loopedAtMs, BURST_MS) ? Infinity : GAP;
+    const arrivedInMerge = (each: Newcomer): boolean =>
+      isAtMerge(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
     const arrivals = [...this.newcomers.values()].filter(({ joined }) => joined === "here");
     // Some member ran the join and announced the later of the two clocks. If it wasn't ours, it is a
     // newcomer.
     const joiners = arrivals.filter(
-      (each) => isAtMeeting(each.seenMs) && !cameAlong(each) && (each.gaps?.after ?? 0) < gapMin,
+      (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && (each.gaps?.after ?? 0) < gapMin,
     );
     const bridge = inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
     const inviter = inviters.length === 1 ? inviters[0] : undefined;
     const originOf = (id: MemberId, newcomer: Newcomer): Origin => {
       if (newcomer === bridge) return "bridge";
-      if (cameAlong(newcomer)) return "elsewhere";
-      if (!isAtMeeting(newcomer.seenMs) && this.isBrought(newcomer, arrivals, nowMs)) return "brought";
+      if (arrivedInMerge(newcomer)) return "elsewhere";
+      if (!isAtMerge(newcomer.seenMs) && this.isBrought(newcomer, arrivals, nowMs)) return "brought";
       if (isBetween(newcomer.seenMs)) return "either";
       return id === inviter ? "inviter" : newcomer.joined === "here" ? "here" : "unknown";
     };
-    let isNews = false;
+    let isChanged = false;
     for (const [id, newcomer] of this.newcomers) {
-      const isTold = newcomer.joined !== undefined || newcomer.silentMs !== undefined;
-      if (isTold) isNews = this.ledger.setOrigin(id, originOf(id, newcomer)) || isNews;
+      const isEvaluated = newcomer.joined !== undefined || newcomer.silentMs !== undefined;
+      if (isEvaluated) isChanged = this.viewBuilder.setOrigin(id, originOf(id, newcomer)) || isChanged;
     }
     for (const id of inviters.filter((each) => !this.newcomers.has(each)))
-      isNews = this.ledger.setOrigin(id, id === inviter ? "inviter" : "unknown") || isNews;
-    return isNews;
+      isChanged = this.viewBuilder.setOrigin(id, id === inviter ? "inviter" : "unknown") || isChanged;
+    return isChanged;
   }
 
   /** Whether the newcomer proves a merge. A pool has at least two members, so a second newcomer must fit. */
-  private provesMeeting(one: Newcomer): boolean {
+  private provesMerge(one: Newcomer): boolean {
     const fits = this.secondOf(one);
     if (fits === undefined) return false;
-    const withinMs = one.joined === "elsewhere" ? LOST_MS : MEETING_MS;
+    const withinMs = one.joined === "elsewhere" ? LOST_MS : MERGE_MS;
     for (const other of this.newcomers.values())
       if (other !== one && isNear(one, other, withinMs) && fits(other)) return true;
     return false;
@@ -338,14 +344,14 @@ export class Origins {
   private secondOf(one: Newcomer): ((other: Newcomer) => boolean) | undefined {
     if (one.joined === "elsewhere")
       // Join time 1 alone proves nothing: two new agents may have found each other just before they found us.
-      return one.told !== 1 || this.isInvited(one)
+      return one.joinTime !== 1 || this.isInvited(one)
         ? () => true
         : ({ joined, silentMs }) => (joined === undefined ? silentMs !== undefined : joined === "elsewhere");
     if (Math.abs(one.seenMs - this.loopedAtMs) <= BURST_MS) return undefined;
     // One of our members joined the founder of a pool, which another member had joined earlier.
     if (one.isLate === true && this.isInvited(one)) return isFounder;
     if (isJumpedOver(one, GAP))
-      return (other) => isFounder(other) || (other.told !== one.told && isJumpedOver(other, GAP));
+      return (other) => isFounder(other) || (other.joinTime !== one.joinTime && isJumpedOver(other, GAP));
     return isFounder(one) && !this.isInvited(one) ? ({ gaps }) => (gaps?.before ?? 0) >= 2 * GAP : undefined;
   }
 
@@ -357,10 +363,10 @@ export class Origins {
     const { joined, silentMs = Infinity, isSilent } = one;
     const isPassive =
       joined === undefined
-        ? nowMs - silentMs >= (isSilent === true ? MEETING_MS : LOST_MS)
+        ? nowMs - silentMs >= (isSilent === true ? MERGE_MS : LOST_MS)
         : joined === "elsewhere";
     if (!isPassive || this.isInvited(one)) return false;
-    const joiners = arrivals.filter((each) => isNear(one, each, MEETING_MS));
+    const joiners = arrivals.filter((each) => isNear(one, each, MERGE_MS));
     return joiners.length > 0 && !joiners.some(({ mayBeOurs }) => mayBeOurs === true);
   }
 
@@ -383,13 +389,13 @@ export class Origins {
     this.newcomers.clear();
     this.announced.clear();
     this.again.clear();
-    this.mixedUntilMs = -Infinity;
-    this.seen = this.ledger.table.count;
-    let isNews = false;
+    this.mergedUntilMs = -Infinity;
+    this.seen = this.viewBuilder.table.count;
+    let isChanged = false;
     for (let id = 0; id < this.seen; id += 1) {
-      this.announced.set(id, known.get(this.ledger.table.name(id)) ?? 0);
-      isNews = this.ledger.setOrigin(id, "unknown") || isNews;
+      this.announced.set(id, known.get(this.viewBuilder.table.name(id)) ?? 0);
+      isChanged = this.viewBuilder.setOrigin(id, "unknown") || isChanged;
     }
-    return isNews;
+    return isChanged;
   }
 }

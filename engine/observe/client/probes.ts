@@ -43,7 +43,7 @@ export class Probes {
   private readonly open = new Set<Open>();
 
   constructor(
-    private readonly door: GuestTransport,
+    private readonly transport: GuestTransport,
     private readonly security: PacketSecurity,
     private readonly paces: MemberPaces,
     private readonly timeoutMs: number,
@@ -95,7 +95,7 @@ export class Probes {
 
   streamOpened(id: StreamId, out: Outbox<ProbeAnswered>): void {
     const open = this.openOn(id);
-    if (open !== undefined) this.door.pingOver(id, { seqNo: open.seqNo, node: open.probe.member }, out);
+    if (open !== undefined) this.transport.pingOver(id, { seqNo: open.seqNo, node: open.probe.member }, out);
   }
 
   streamData(now: Instant, id: StreamId, bytes: Uint8Array, out: Outbox<ProbeAnswered>): void {
@@ -121,7 +121,7 @@ export class Probes {
     const target = this.target(probe);
     if (typeof asked === "string") return this.refuse(probeId, asked, out);
     if (typeof target === "string") return this.refuse(probeId, target, out);
-    if (probe.kind === "pingFrom" && this.door.isRing)
+    if (probe.kind === "pingFrom" && this.transport.isRing)
       return this.refuse(
         probeId,
         t`members of Loki, Tempo and Mimir accept this request from members only`,
@@ -133,12 +133,12 @@ export class Probes {
     switch (probe.kind) {
       case "ping": {
         const reader = new StreamReader({ ...this.security, dialed: true });
-        this.open.add({ ...open, stream: { id: this.door.dial(asked, out), reader } });
+        this.open.add({ ...open, stream: { id: this.transport.dial(asked, out), reader } });
         return true;
       }
       case "pingFrom":
         this.open.add({ ...open, stream: undefined });
-        this.door.say({ kind: "indirectPing", seqNo, node: probe.member, target }, asked, out);
+        this.transport.send({ kind: "indirectPing", seqNo, node: probe.member, target }, asked, out);
         return true;
       default:
         return unreachable(probe);

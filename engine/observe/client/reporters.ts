@@ -19,17 +19,17 @@ import type { RingSummary } from "./ringSummary.ts";
  * The most entries of all reporters, five bytes each: 1,000 reporters in a pool of 500, or 50 in one of
  * 10,000.
  */
-const SAYINGS_MAX = 500_000;
+const ENTRIES_MAX = 500_000;
 
 /**
  * An answer older than this, ms, no longer keeps members in the view, and its reporter is forgotten if it is
  * silent.
  */
-const LATELY_MS = 1_800_000;
+const RECENT_MS = 1_800_000;
 
-const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0), partial: undefined };
+const NO_ANSWER = { states: new Uint8Array(0), incarnations: new Uint32Array(0), partial: undefined };
 
-class OneReporter {
+class ReporterState {
   member: MemberId | undefined = undefined;
   answeredAtMs = 0;
   problem: PoolProblem | undefined = undefined;
@@ -57,68 +57,68 @@ class OneReporter {
 }
 
 export class Reporters {
-  private readonly byAddress = new Map<string, OneReporter>();
+  private readonly byAddress = new Map<string, ReporterState>();
 
   /** The state that the reporter at `address` last gave a member. */
-  said(address: string, id: MemberId): MemberState {
+  stateOf(address: string, id: MemberId): MemberState {
     return stateOf(this.byAddress.get(address)?.states[id]);
   }
 
   /** Replaces a reporter's answer. `states` and `incarnations` have one entry per member. */
-  answered(address: string, atMs: number, states: Uint8Array, incarnations: Uint32Array): void {
+  setAnswer(address: string, atMs: number, states: Uint8Array, incarnations: Uint32Array): void {
     const reporter = this.at(address);
     reporter.answeredAtMs = atMs;
     reporter.problem = undefined;
     reporter.states = states;
     reporter.incarnations = incarnations;
     this.forgetGone(atMs);
-    if (this.byAddress.size * states.length > SAYINGS_MAX) this.forgetOldest();
+    if (this.byAddress.size * states.length > ENTRIES_MAX) this.forgetOldest();
   }
 
   /** The reporter gave the same answer as before. */
-  answeredAgain(address: string, atMs: number): void {
+  repeatAnswer(address: string, atMs: number): void {
     const reporter = this.at(address);
     reporter.answeredAtMs = atMs;
     reporter.problem = undefined;
   }
 
   /** Sets why the reporter's list may be incomplete; undefined if it is complete. */
-  mayLack(address: string, why: Message | undefined): void {
+  setPartial(address: string, why: Message | undefined): void {
     this.at(address).partial = why;
   }
 
-  hasRings(address: string, rings: RingSummary | undefined): void {
+  setRings(address: string, rings: RingSummary | undefined): void {
     this.at(address).rings =
       rings === undefined ? {} : { strays: rings.strays, partitions: rings.partitions };
   }
 
-  isMember(address: string, id: MemberId): void {
+  setMember(address: string, id: MemberId): void {
     this.at(address).member = id;
   }
 
-  failed(address: string, problem: PoolProblem): void {
+  setProblem(address: string, problem: PoolProblem): void {
     this.at(address).problem = problem;
   }
 
   /**
-   * Whether a responsive reporter has listed the member within `LATELY_MS`. In a large pool, each is asked
+   * Whether a responsive reporter has listed the member within `RECENT_MS`. In a large pool, each is asked
    * rarely.
    */
   isMentioned(id: MemberId, nowMs: number): boolean {
     for (const { states, problem, answeredAtMs } of this.byAddress.values()) {
       const isNamed = (states[id] ?? 0) !== stateCode("unknown");
-      if (isNamed && problem === undefined && nowMs - answeredAtMs < LATELY_MS) return true;
+      if (isNamed && problem === undefined && nowMs - answeredAtMs < RECENT_MS) return true;
     }
     return false;
   }
 
   /** A reporter's last answer; empty before its first. */
-  lastOf(address: string): Pick<OneReporter, "states" | "incarnations" | "partial"> {
-    return this.byAddress.get(address) ?? NOTHING_SAID;
+  lastOf(address: string): Pick<ReporterState, "states" | "incarnations" | "partial"> {
+    return this.byAddress.get(address) ?? NO_ANSWER;
   }
 
   /** The reporters whose last answer lists the member. */
-  namersOf(id: MemberId): string[] {
+  reportersListing(id: MemberId): string[] {
     return [...this.byAddress].flatMap(([address, { states }]) =>
       (states[id] ?? 0) === stateCode("unknown") ? [] : [address],
     );
@@ -160,7 +160,7 @@ export class Reporters {
   }
 
   /** All reporters but the first, which the user named. */
-  private get others(): OneReporter[] {
+  private get others(): ReporterState[] {
     return [...this.byAddress.values()].slice(1);
   }
 
@@ -168,7 +168,7 @@ export class Reporters {
   private forgetGone(nowMs: number): void {
     for (const { address, problem, answeredAtMs } of this.others) {
       const isSilent = problem !== undefined && !waitsForUser(problem);
-      if (isSilent && answeredAtMs > 0 && nowMs - answeredAtMs >= LATELY_MS) this.byAddress.delete(address);
+      if (isSilent && answeredAtMs > 0 && nowMs - answeredAtMs >= RECENT_MS) this.byAddress.delete(address);
     }
   }
 
@@ -177,10 +177,10 @@ export class Reporters {
     if (oldest !== undefined && rest.length > 0) this.byAddress.delete(oldest.address);
   }
 
-  private at(address: string): OneReporter {
+  private at(address: string): ReporterState {
     const known = this.byAddress.get(address);
     if (known !== undefined) return known;
-    const reporter = new OneReporter(address);
+    const reporter = new ReporterState(address);
     this.byAddress.set(address, reporter);
     return reporter;
   }
@@ -202,7 +202,7 @@ export class Silence {
   private unanswered = 0;
 
   constructor(
-    private readonly ledger: ViewBuilder,
+    private readonly viewBuilder: ViewBuilder,
     private readonly reporters: Reporters,
   ) {}
 
@@ -224,7 +224,7 @@ export class Silence {
       problem.message,
       isLabel ? problem.advice : "",
     ]);
-    this.ledger.notify({ atMs, kind: "poolSilent", member: "", by: "", incarnation: 0, detail });
+    this.viewBuilder.notify({ atMs, kind: "poolSilent", member: "", by: "", incarnation: 0, detail });
   }
 
   /** The member at `by` answered. Adds an event if this is the first answer after a silence. */
@@ -233,6 +233,6 @@ export class Silence {
     if (!this.isSilent) return;
     this.isSilent = false;
     const detail = msg`${by} answers.`;
-    this.ledger.notify({ atMs, kind: "poolAnswers", member: "", by: "", incarnation: 0, detail });
+    this.viewBuilder.notify({ atMs, kind: "poolAnswers", member: "", by: "", incarnation: 0, detail });
   }
 }

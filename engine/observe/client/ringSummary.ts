@@ -41,20 +41,20 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     append(atIp, rows.ip(row), name);
     append(onHost, hostOf(name), name);
   }
-  const placed = instances
+  const located = instances
     .filter(({ state }) => state !== "left")
     .map((instance) => ({ ...instance, ip: ipOf(instance) }));
   // Where ids are host names, addresses aren't matched: a pod may reuse the address of an old instance.
-  const isByHost = new Set(placed.flatMap(({ key, id }) => (onHost.has(id) ? [key] : [])));
-  const ownersOf = ({ key, id, ip }: (typeof placed)[number]): readonly string[] =>
+  const isByHost = new Set(located.flatMap(({ key, id }) => (onHost.has(id) ? [key] : [])));
+  const ownersOf = ({ key, id, ip }: (typeof located)[number]): readonly string[] =>
     onHost.get(id) ?? (isByHost.has(key) ? undefined : atIp.get(ip)) ?? [];
   // Take the current time from the heartbeats, because this machine's clock or one member's may be wrong.
-  const beats = placed.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
+  const beats = located.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
   const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
   const keys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
-  for (const instance of placed) {
+  for (const instance of located) {
     const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
     const owners = ownersOf(instance);
     const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
@@ -83,8 +83,8 @@ function append(lists: Map<string, string[]>, key: string, name: string): void {
 }
 
 function ipOf({ address }: RingInstance): string {
-  const place = parseHostPort(address, 0);
-  const ip = parseIp(place.ok ? place.value.host : address.replace(/:0$/, "").replace(/^\[|\]$/g, ""));
+  const parsed = parseHostPort(address, 0);
+  const ip = parseIp(parsed.ok ? parsed.value.host : address.replace(/:0$/, "").replace(/^\[|\]$/g, ""));
   return ip.ok ? ip.value : "";
 }
 
@@ -95,18 +95,18 @@ interface Resident {
    * there.
    */
   readonly absentAtMs: number;
-  readonly cameAtMs: number;
+  readonly appearedAtMs: number;
   /** It was already running before it appeared in the pool. */
   ranBefore: boolean;
   origin: Origin;
 }
 
-export class RingWitness {
+export class RingTracker {
   /** By host, or for Alertmanager by address. */
   private readonly residents = new Map<string, Resident>();
   private answeredAtMs = 0;
 
-  constructor(private readonly ledger: ViewBuilder) {}
+  constructor(private readonly viewBuilder: ViewBuilder) {}
 
   /** Writes products, roles and origins to the view. */
   handleAnswer(nowMs: number, { isAlertmanager, members, strays }: RingSummary): void {
@@ -114,31 +114,31 @@ export class RingWitness {
     if (this.answeredAtMs === 0) for (const { id } of strays) this.resident(id, nowMs);
     const present = new Map<MemberId, Resident>();
     for (const [name, { rings, ageMs }] of members) {
-      const id = this.ledger.table.find(name);
+      const id = this.viewBuilder.table.find(name);
       if (id === undefined) continue;
-      this.ledger.setRings(id, rings, systemOfRings(rings, name));
+      this.viewBuilder.setRings(id, rings, systemOfRings(rings, name));
       const startMs = isAlertmanager ? startOfPeer(name) : nowMs - ageMs;
       if (startMs === undefined) continue;
-      const resident = this.resident(isAlertmanager ? this.ledger.address(id) : hostOf(name), nowMs);
+      const resident = this.resident(isAlertmanager ? this.viewBuilder.address(id) : hostOf(name), nowMs);
       resident.ranBefore ||= startMs < resident.absentAtMs - JOIN_MS;
       present.set(id, resident);
     }
     const lately = [...new Set(present.values())].filter(
-      ({ absentAtMs, cameAtMs }) => absentAtMs > 0 && cameAtMs >= this.answeredAtMs - TOGETHER_MS,
+      ({ absentAtMs, appearedAtMs }) => absentAtMs > 0 && appearedAtMs >= this.answeredAtMs - TOGETHER_MS,
     );
     // A single such member may only have been slow to join.
     if (lately.filter(({ ranBefore }) => ranBefore).length > 1)
       for (const resident of lately) resident.origin = resident.ranBefore ? "elsewhere" : "either";
     const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");
     for (const resident of lately) if (isMerged && resident.origin === "here") resident.origin = "either";
-    for (const [id, { origin }] of present) this.ledger.setOrigin(id, origin);
+    for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);
     this.answeredAtMs = nowMs;
   }
 
-  private resident(key: string, cameAtMs: number): Resident {
+  private resident(key: string, appearedAtMs: number): Resident {
     const resident = this.residents.get(key) ?? {
       absentAtMs: this.answeredAtMs,
-      cameAtMs,
+      appearedAtMs,
       ranBefore: false,
       origin: "here",
     };

@@ -48,14 +48,14 @@ export class Rounds {
   private nextTarget = 0;
   /** Failed requests since the last answer, and the member that last responded. */
   private misses = 0;
-  private lastHeard: Asked | undefined;
+  private lastResponder: Asked | undefined;
   /**
    * The addresses of all members in the last answer, including dead ones, and of members behind a partition.
    */
   private addresses: ReadonlyMap<string, Address> = new Map();
 
   constructor(
-    private readonly door: GuestTransport,
+    private readonly transport: GuestTransport,
     seed: Address,
     private readonly random: Random,
   ) {
@@ -64,15 +64,15 @@ export class Rounds {
 
   /** Sets the seed, which is always asked, whatever the members list. */
   begin(seed: Address): void {
-    const admitted = this.door.admit(seed);
+    const admitted = this.transport.admit(seed);
     this.seed = admitted instanceof Endpoint ? admitted : undefined;
     if (this.seed !== undefined) this.remember(this.seed);
   }
 
   /** Gossip has named a member. Returns whether it is new and will be asked next. */
-  meet(name: string, address: Address): boolean {
+  addNewcomer(name: string, address: Address): boolean {
     if (this.addresses.size === 0 || this.addresses.has(name)) return false;
-    const endpoint = this.door.admit(address);
+    const endpoint = this.transport.admit(address);
     const newcomers = [...this.asked.values()].filter(({ isNew }) => isNew).length;
     return endpoint instanceof Endpoint && newcomers < NEWCOMERS_MAX && this.remember(endpoint, true);
   }
@@ -107,7 +107,7 @@ export class Rounds {
         continue;
       if (isBeingRead(candidate.endpoint)) continue;
       // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
-      if (this.misses >= MISSES_MAX && candidate === this.lastHeard && candidate.failures === 0) {
+      if (this.misses >= MISSES_MAX && candidate === this.lastResponder && candidate.failures === 0) {
         best = candidate;
         break;
       }
@@ -135,14 +135,16 @@ export class Rounds {
   /** The endpoint of a member of the last answer, or else of `lastAt`; or why nothing may be sent to it. */
   find(name: string, lastAt?: Address): Endpoint | string {
     const address = this.addresses.get(name) ?? lastAt;
-    return address === undefined ? t`no member is called ${JSON.stringify(name)}` : this.door.admit(address);
+    return address === undefined
+      ? t`no member is called ${JSON.stringify(name)}`
+      : this.transport.admit(address);
   }
 
   /** Whether an answer can be from this pool: it must share a member with earlier answers. */
   fits(rows: PushPullColumns): boolean {
     if (this.addresses.size === 0 || rows.names.some((name) => this.addresses.has(name))) return true;
     // All members of a ring may have restarted, and have new names.
-    const hosts = new Set(this.door.isRing ? [...this.addresses.keys()].map(hostOf) : []);
+    const hosts = new Set(this.transport.isRing ? [...this.addresses.keys()].map(hostOf) : []);
     return rows.names.some((name) => hosts.has(hostOf(name)));
   }
 
@@ -162,7 +164,7 @@ export class Rounds {
       const asked = this.asked.get(formatAddress(address));
       if (asked !== undefined) asked.hasLeft = state === "left" || (state === "dead" && left.has(name));
       if (state === "dead" || state === "left") continue;
-      const endpoint = this.door.admit(address);
+      const endpoint = this.transport.admit(address);
       if (!(endpoint instanceof Endpoint)) continue;
       const isNew = this.addresses.size > 0 && !this.addresses.has(name) && newcomers < NEWCOMERS_MAX;
       if (this.remember(endpoint, isNew) && isNew) newcomers += 1;
@@ -170,8 +172,8 @@ export class Rounds {
     }
     const listed = new Set(targets.map(({ endpoint }) => endpoint.text));
     for (const [text, { hasAnswered, failures }] of this.asked) {
-      const isBehindCut = hasAnswered && failures < SILENCES_MAX;
-      if (!listed.has(text) && text !== this.seed?.text && !isBehindCut) this.asked.delete(text);
+      const isBehindPartition = hasAnswered && failures < SILENCES_MAX;
+      if (!listed.has(text) && text !== this.seed?.text && !isBehindPartition) this.asked.delete(text);
     }
     // Members forget dead peers within a minute. Keep the addresses of those that we still ask.
     for (const [name, address] of this.addresses) {
@@ -197,12 +199,12 @@ export class Rounds {
     const asked = this.asked.get(endpoint.text);
     if (asked !== undefined) Object.assign(asked, { hasAnswered: true, failures: 0 });
     this.misses = 0;
-    this.lastHeard = asked;
+    this.lastResponder = asked;
   }
 
   answeredPing(name: string): void {
     const address = this.addresses.get(name);
-    if (address !== undefined) this.lastHeard = this.asked.get(formatAddress(address));
+    if (address !== undefined) this.lastResponder = this.asked.get(formatAddress(address));
   }
 
   failed(endpoint: Endpoint, now: Instant, isGivenUp: boolean): void {

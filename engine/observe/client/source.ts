@@ -8,7 +8,7 @@ import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ViewDelta } from "../../view/delta.ts";
-import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
 import type { MessageTally } from "../../protocol/wire/tally.ts";
 
@@ -32,7 +32,7 @@ export interface PoolSource {
   /** Asks which gossip keys the members have; absent if no agent is asked. */
   keyring?(): Promise<KeyringAnswer>;
   /** The messages sent and received since the last request; absent if the source sees no packets. */
-  wireMessages?(wish: WireWish): WireAnswer;
+  wireMessages?(request: WireRequest): WireAnswer;
   /** Stops and frees everything; a member leaves gracefully first. */
   detach(): Promise<void>;
 }
@@ -52,7 +52,7 @@ const TYPE_OF: Readonly<Record<MessageKind, number>> = {
   pushPull: MESSAGE_TYPE.pushPull,
 };
 
-export function vitalsOf(
+export function buildVitals(
   { received, sent }: MessageTally,
   rtts: readonly number[],
   { bytes, health }: Pick<Vitals, "bytes" | "health"> = {},

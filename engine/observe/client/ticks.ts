@@ -16,7 +16,7 @@ interface Reading {
 /** Allowance for joins that are never seen: an agent in a crash loop at systemd's rate, and a few at once. */
 const UNSEEN = { perSecond: 0.5, atOnce: 2 };
 /** An agent adopts the other pool's clock at once, but may learn of its members only this much later, ms. */
-const HEARD_MS = 60_000;
+const MEMBERS_LAG_MS = 60_000;
 /**
  * The origin of newcomers is decided at the first reading without further ones, or after this many readings.
  */
@@ -31,9 +31,9 @@ export class Ticks {
   /** When the clock last jumped. */
   private jumpedAtMs = -Infinity;
   /** Another pool has merged with this one, so later newcomers may belong to either. */
-  private hasMet = false;
+  private hasMerged = false;
 
-  constructor(private readonly ledger: ViewBuilder) {}
+  constructor(private readonly viewBuilder: ViewBuilder) {}
 
   /** A member left, failed or announced that it is leaving. */
   gone(): void {
@@ -50,12 +50,12 @@ export class Ticks {
    * known.
    */
   read(atMs: number, clock: number): boolean {
-    const { count } = this.ledger.table;
+    const { count } = this.viewBuilder.table;
     const now = { atMs, clock, count };
     const before = this.readings[0];
     const last = this.readings.at(-1);
     if (before === undefined || last === undefined || clock < last.clock) {
-      this.hasMet = false;
+      this.hasMerged = false;
       return this.begin(now);
     }
     this.readings = [...this.readings, now];
@@ -65,12 +65,12 @@ export class Ticks {
       return this.begin(now);
     }
     if (count > last.count && this.readings.length <= READINGS_MAX) {
-      for (const id of newcomers) this.ledger.setOrigin(id, "unheard");
+      for (const id of newcomers) this.viewBuilder.setOrigin(id, "unheard");
       return true;
     }
     const origin = this.originOf(newcomers.length, before, now);
-    this.hasMet ||= origin === "ahead";
-    for (const id of newcomers) this.ledger.setOrigin(id, origin);
+    this.hasMerged ||= origin === "ahead";
+    for (const id of newcomers) this.viewBuilder.setOrigin(id, origin);
     this.begin(now);
     return true;
   }
@@ -82,8 +82,8 @@ export class Ticks {
   ): "unknown" | "here" | "ahead" | "either" {
     if (this.isReturn) return "unknown";
     if (this.isJump(newcomers, before, now)) return "ahead";
-    if (this.hasMet) return "either";
-    if (now.atMs - this.jumpedAtMs < HEARD_MS) return "ahead";
+    if (this.hasMerged) return "either";
+    if (now.atMs - this.jumpedAtMs < MEMBERS_LAG_MS) return "ahead";
     const ticks = now.clock - before.clock;
     return ticks >= newcomers && ticks <= newcomers + this.moved ? "here" : "unknown";
   }

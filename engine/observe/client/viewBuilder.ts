@@ -161,7 +161,7 @@ export class ViewBuilder {
     return this.events.length > 0;
   }
 
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     return this.dirtyRows.size + this.dirtyCoordinates.size + this.dirtyLists.size > 0;
   }
 
@@ -173,7 +173,7 @@ export class ViewBuilder {
     }
     this.atMs = nowMs;
     this.revision += 1;
-    this.forgetNews();
+    this.clearChanges();
     const { count, strings, tagSets } = this.table;
     return {
       revision: this.revision,
@@ -192,7 +192,7 @@ export class ViewBuilder {
    * compacted snapshot.
    */
   takeDelta(nowMs: number): ViewDelta | undefined {
-    if (!this.hasNews) return undefined;
+    if (!this.hasChanges) return undefined;
     this.atMs = nowMs;
     this.revision += this.table.isWasteful ? 2 : 1;
     const ids = Uint32Array.from(this.dirtyRows);
@@ -210,7 +210,7 @@ export class ViewBuilder {
       ...(coordinates.length > 0 ? { coordinates } : {}),
       ...Object.fromEntries([...this.dirtyLists].map((list) => [list, this.lists[list]])),
     };
-    this.forgetNews();
+    this.clearChanges();
     return delta;
   }
 
@@ -219,7 +219,7 @@ export class ViewBuilder {
     this.dirtyRows.add(id);
   }
 
-  private forgetNews(): void {
+  private clearChanges(): void {
     this.stringsTaken = this.table.strings.strings.length;
     this.tagSetsTaken = this.table.tagSets.length;
     this.dirtyRows.clear();

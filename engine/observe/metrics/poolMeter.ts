@@ -4,7 +4,7 @@
  */
 import { unreachable } from "../../base/assert.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import { PoolMirror, type PoolNews } from "../../view/poolMirror.ts";
+import { PoolMirror, type PoolUpdate } from "../../view/poolMirror.ts";
 import { numberText, type Labels, type Sample } from "./exposition.ts";
 
 /** The upper bounds of the round-trip buckets, seconds: from within one rack up to a probe's timeout. */
@@ -29,33 +29,33 @@ export class PoolMeter implements PoolCounters {
   /** The last round trip of each row, ms. A different value means a new answer. */
   private readonly rttMs: number[] = [];
 
-  hear(heard: PoolNews): void {
-    switch (heard.kind) {
+  handle(update: PoolUpdate): void {
+    switch (update.kind) {
       case "view": {
-        const { count, columns } = heard.view;
-        for (let id = 0; id < count; id += 1) this.hearRtt(id, columns.rttMs[id]);
+        const { count, columns } = update.view;
+        for (let id = 0; id < count; id += 1) this.countRtt(id, columns.rttMs[id]);
         return;
       }
       case "delta": {
-        const { ids, columns } = heard.delta.rows;
-        for (let row = 0; row < ids.length; row += 1) this.hearRtt(ids[row] ?? 0, columns.rttMs[row]);
+        const { ids, columns } = update.delta.rows;
+        for (let row = 0; row < ids.length; row += 1) this.countRtt(ids[row] ?? 0, columns.rttMs[row]);
         return;
       }
       case "events":
-        for (const event of heard.events) this.hearEvent(event);
+        for (const event of update.events) this.countEvent(event);
         return;
       default:
-        return unreachable(heard);
+        return unreachable(update);
     }
   }
 
-  private hearRtt(id: number, rttMs = NaN): void {
+  private countRtt(id: number, rttMs = NaN): void {
     if (Number.isNaN(rttMs) || this.rttMs[id] === rttMs) return;
     this.rttMs[id] = rttMs;
     this.rtt.observe(rttMs / 1_000);
   }
 
-  private hearEvent({ kind, member, atMs }: PoolEvent): void {
+  private countEvent({ kind, member, atMs }: PoolEvent): void {
     this.events.set(kind, (this.events.get(kind) ?? 0) + 1);
     if (kind === "memberFailed") {
       this.forgetFailed(atMs);
@@ -118,8 +118,8 @@ function leText(bound: number): string {
 export class MeteredPool extends PoolMirror {
   readonly counters = new PoolMeter();
 
-  override hear(news: PoolNews): PoolNews | undefined {
-    this.counters.hear(news);
-    return super.hear(news);
+  override handle(update: PoolUpdate): PoolUpdate | undefined {
+    this.counters.handle(update);
+    return super.handle(update);
   }
 }

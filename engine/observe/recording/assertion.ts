@@ -39,11 +39,11 @@ export class Assertion {
     private readonly holds: (count: number) => boolean,
   ) {}
 
-  hearEvents(events: readonly PoolEvent[]): void {
+  handleEvents(events: readonly PoolEvent[]): void {
     this.events += events.filter(this.isCounted).length;
   }
 
-  hearView(view: PoolView): void {
+  handleView(view: PoolView): void {
     this.last = this.count(view, this.events);
     this.least = Math.min(this.least, this.last);
     this.most = Math.max(this.most, this.last);

@@ -152,7 +152,7 @@ export class LineDecoder {
   private reporters(lines: readonly LineReporter[]): Reporter[] {
     const reporters = lines.map(
       ({ member, address, answeredAtMs, problem, partial, states, incarnations }) => {
-        const before = this.answers.get(address) ?? NOTHING_SAID;
+        const before = this.answers.get(address) ?? NO_ANSWER;
         const id = member !== undefined && member < this.count ? member : undefined;
         return {
           member: id,
@@ -172,7 +172,7 @@ export class LineDecoder {
 
 type Lists = Pick<ViewLine, "accusations" | "edges" | "findings" | "coordinates">;
 
-const NOTHING_SAID = { states: new Uint8Array(0), incarnations: new Uint32Array(0) };
+const NO_ANSWER = { states: new Uint8Array(0), incarnations: new Uint32Array(0) };
 
 function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
   return { ...fromPublicFields(rest), encrypted };

@@ -10,7 +10,7 @@ import type { Accusation, FindingRow, PoolView, Reporter } from "../../view/view
 import { timeOf, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 /** A whole view and the deltas that follow it. */
-interface Stretch {
+interface Segment {
   readonly view: PoolView;
   readonly deltas: ViewDelta[];
   readonly viewBytes: number;
@@ -20,11 +20,11 @@ interface Stretch {
 /** The share of the memory limit that events may take. */
 const EVENTS_SHARE = 1 / 8;
 /** A segment ends when its deltas are as large as its view, and at least this many bytes. */
-const STRETCH_BYTES_MIN = 65_536;
-const STRETCH_DELTAS_MAX = 2_000;
+const SEGMENT_BYTES_MIN = 65_536;
+const SEGMENT_DELTAS_MAX = 2_000;
 
 export class History implements UpdateSink {
-  private readonly stretches: Stretch[] = [];
+  private readonly segments: Segment[] = [];
   private fold: ViewFold | undefined;
   private kept: PoolEvent[] = [];
   private readonly meter = new SizeMeter();
@@ -35,7 +35,7 @@ export class History implements UpdateSink {
     assert(bytesMax > 0, "a history has room");
   }
 
-  hear(entry: RecordedUpdate): void {
+  handle(entry: RecordedUpdate): void {
     switch (entry.kind) {
       case "view":
         return this.begin(entry.view);
@@ -48,15 +48,15 @@ export class History implements UpdateSink {
 
   /** First and last moment that can be shown, ms since 1970. */
   get span(): { readonly fromMs: number; readonly toMs: number } | undefined {
-    const [first] = this.stretches;
-    const last = this.stretches.at(-1);
+    const [first] = this.segments;
+    const last = this.segments.at(-1);
     if (first === undefined || last === undefined) return undefined;
     return { fromMs: first.view.atMs, toMs: last.deltas.at(-1)?.atMs ?? last.view.atMs };
   }
 
   /** Whether older moments were dropped. */
-  get isCut(): boolean {
-    return this.firstMs !== this.stretches[0]?.view.atMs;
+  get isTruncated(): boolean {
+    return this.firstMs !== this.segments[0]?.view.atMs;
   }
 
   /** Events after the first view, oldest first. */
@@ -66,11 +66,11 @@ export class History implements UpdateSink {
 
   /** The view as it was at `atMs`, or the first one if that is later. */
   viewAt(atMs: number): PoolView | undefined {
-    let stretch = this.stretches[0];
-    for (const later of this.stretches) if (later.view.atMs <= atMs) stretch = later;
-    if (stretch === undefined) return undefined;
-    const fold = new ViewFold(stretch.view);
-    for (const delta of stretch.deltas) {
+    let segment = this.segments[0];
+    for (const later of this.segments) if (later.view.atMs <= atMs) segment = later;
+    if (segment === undefined) return undefined;
+    const fold = new ViewFold(segment.view);
+    for (const delta of segment.deltas) {
       if (delta.atMs > atMs) break;
       fold.apply(delta);
     }
@@ -80,7 +80,7 @@ export class History implements UpdateSink {
   /** Everything that is kept, in the order of a recording. */
   entries(): RecordedUpdate[] {
     const fromMs = this.span?.fromMs ?? Infinity;
-    const changes = this.stretches.flatMap(({ view, deltas }): RecordedUpdate[] => [
+    const changes = this.segments.flatMap(({ view, deltas }): RecordedUpdate[] => [
       { kind: "view", view },
       ...deltas.map((delta) => ({ kind: "delta", delta }) as const),
     ]);
@@ -94,21 +94,21 @@ export class History implements UpdateSink {
     this.firstMs ??= view.atMs;
     this.fold = new ViewFold(view);
     const bytes = this.meter.view(view);
-    this.stretches.push({ view, deltas: [], viewBytes: bytes, bytes });
+    this.segments.push({ view, deltas: [], viewBytes: bytes, bytes });
     this.bytes += bytes;
     this.makeRoom();
   }
 
   private follow(delta: ViewDelta): void {
-    const stretch = this.stretches.at(-1);
-    if (stretch === undefined || this.fold === undefined) return;
+    const segment = this.segments.at(-1);
+    if (segment === undefined || this.fold === undefined) return;
     this.fold.apply(delta);
     const bytes = this.meter.delta(delta);
-    stretch.deltas.push(delta);
-    stretch.bytes += bytes;
+    segment.deltas.push(delta);
+    segment.bytes += bytes;
     this.bytes += bytes;
-    const isFull = stretch.bytes > 2 * Math.max(STRETCH_BYTES_MIN, stretch.viewBytes);
-    if (isFull || stretch.deltas.length >= STRETCH_DELTAS_MAX) this.begin(this.fold.view());
+    const isFull = segment.bytes > 2 * Math.max(SEGMENT_BYTES_MIN, segment.viewBytes);
+    if (isFull || segment.deltas.length >= SEGMENT_DELTAS_MAX) this.begin(this.fold.view());
     else this.makeRoom();
   }
 
@@ -122,8 +122,8 @@ export class History implements UpdateSink {
 
   private makeRoom(): void {
     const room = this.bytesMax * (1 - EVENTS_SHARE);
-    while (this.bytes > room && this.stretches.length > 1) {
-      const gone = this.stretches.shift();
+    while (this.bytes > room && this.segments.length > 1) {
+      const gone = this.segments.shift();
       this.bytes -= gone?.bytes ?? 0;
     }
   }

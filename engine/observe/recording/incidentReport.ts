@@ -2,7 +2,13 @@
 import { utcText } from "../../base/time.ts";
 import { t } from "../../base/message.ts";
 import { applyDelta } from "../../view/delta.ts";
-import { aliveOf, firstContact, incidentSummary, type Incident, type Response } from "../../view/incident.ts";
+import {
+  countAlive,
+  firstContact,
+  incidentSummary,
+  type Incident,
+  type Response,
+} from "../../view/incident.ts";
 import { isAlarm, isOver } from "../../view/poolStatus.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
@@ -27,7 +33,7 @@ export class IncidentReport implements UpdateSink {
   /** `fromMs`: when observing began. */
   constructor(private readonly fromMs: number) {}
 
-  hear(entry: RecordedUpdate): void {
+  handle(entry: RecordedUpdate): void {
     if (entry.kind === "view") this.see(entry.view);
     else if (entry.kind === "delta" && this.view !== undefined) this.see(applyDelta(this.view, entry.delta));
   }
@@ -55,13 +61,13 @@ export class IncidentReport implements UpdateSink {
     const alarms = view.findings.filter(isAlarm);
     const merge = alarms.find((each) => !isOver(view, each));
     const finding = merge ?? alarms[0];
-    const alive = finding === undefined ? 0 : aliveOf(view, finding);
+    const alive = finding === undefined ? 0 : countAlive(view, finding);
     const last = { atMs, alive, merge };
     const wasMerged = this.incident?.last.merge !== undefined;
     const isAnother = merge !== undefined && !wasMerged && atMs - this.mergedAtMs > RELAPSE_MS;
     if (merge !== undefined || wasMerged) this.mergedAtMs = atMs;
     if (this.incident !== undefined && !isAnother) {
-      const isPeak = finding !== undefined && alive > aliveOf(this.incident.view, this.incident.finding);
+      const isPeak = finding !== undefined && alive > countAlive(this.incident.view, this.incident.finding);
       // The pool's clock identifies the joining member only some time after the others have appeared.
       const { contact: known } = this.incident;
       const later =

@@ -47,7 +47,7 @@ export class LatestEvents {
   private kept: readonly PoolEvent[] = [];
 
   /** `atMs`: the moment of the recording at which a viewer sees them. */
-  hear(atMs: number, events: readonly PoolEvent[]): void {
+  add(atMs: number, events: readonly PoolEvent[]): void {
     const before = atMs > this.atMs ? [] : this.kept;
     this.atMs = atMs;
     this.kept = [...before, ...events].slice(-LATEST_MAX);
@@ -66,21 +66,21 @@ export class LatestEvents {
 }
 
 /** Events beyond this many are still shown, but aren't counted or stepped to. */
-const MARKS_MAX = 1_000_000;
+const EVENT_TIMES_MAX = 1_000_000;
 const TROUBLE: ReadonlySet<PoolEvent["kind"]> = new Set(["memberSuspected", "memberFailed", "mixFound"]);
 
 /**
  * When events happened in a recording, and whether they were trouble. Nine bytes each, so that long
  * recordings fit.
  */
-export class EventMarks {
+export class EventTimes {
   private times = new Float64Array(256);
   private troubles = new Uint8Array(256);
   private count = 0;
 
   /** Adds an event; `atMs` must not be earlier than the one before. */
   add(atMs: number, kind: PoolEvent["kind"]): void {
-    if (this.count >= MARKS_MAX) return;
+    if (this.count >= EVENT_TIMES_MAX) return;
     if (this.count === this.times.length) this.grow();
     this.times[this.count] = atMs;
     this.troubles[this.count] = TROUBLE.has(kind) ? 1 : 0;

@@ -52,7 +52,7 @@ export class Player {
     this.latest = first.latest.copy();
     lines.moveTo(first.offset);
     this.readMs = this.atMs = first.atMs;
-    this.density = index.marks.density(index.fromMs, index.toMs, DENSITY_PARTS);
+    this.density = index.eventTimes.density(index.fromMs, index.toMs, DENSITY_PARTS);
   }
 
   get view(): PoolView {
@@ -65,7 +65,7 @@ export class Player {
   }
 
   playback(speed: number): Playback {
-    const { fromMs, toMs, isRedacted, report, marks } = this.index;
+    const { fromMs, toMs, isRedacted, report, eventTimes } = this.index;
     return {
       fromMs,
       toMs,
@@ -74,8 +74,8 @@ export class Player {
       isRedacted,
       report: this.reader.problem ?? report ?? "",
       events: this.latest.events,
-      hasEarlier: marks.before(this.atMs) !== undefined,
-      hasLater: marks.after(this.atMs) !== undefined,
+      hasEarlier: eventTimes.before(this.atMs) !== undefined,
+      hasLater: eventTimes.after(this.atMs) !== undefined,
       density: this.density.all,
       trouble: this.density.trouble,
     };
@@ -83,8 +83,8 @@ export class Player {
 
   /** Moves to the next event (1) or the one before (-1); stays if there is none. */
   step(by: 1 | -1): Move {
-    const { marks } = this.index;
-    return this.moveTo((by === 1 ? marks.after(this.atMs) : marks.before(this.atMs)) ?? this.atMs);
+    const { eventTimes } = this.index;
+    return this.moveTo((by === 1 ? eventTimes.after(this.atMs) : eventTimes.before(this.atMs)) ?? this.atMs);
   }
 
   moveTo(wantedMs: number): Move {
@@ -137,7 +137,7 @@ export class Player {
 
   private take(entry: RecordedUpdate): void {
     if (entry.kind === "events") {
-      this.latest.hear(this.readMs, entry.events);
+      this.latest.add(this.readMs, entry.events);
       this.events.push(...entry.events);
       if (this.events.length > 2 * EVENTS_MAX) this.events = this.events.slice(-EVENTS_MAX);
     } else if (entry.kind === "delta") {

@@ -65,9 +65,9 @@ export class Pseudonyms {
   ofAddress(text: string): string {
     const [, scheme = "", rest = text] = /^(https?:\/\/)?(.*)$/.exec(text) ?? [];
     const [hostPort = ""] = rest.split("/");
-    const place = parseHostPort(hostPort, 0);
-    if (!place.ok) return this.of(text);
-    const { host, port } = place.value;
+    const parsed = parseHostPort(hostPort, 0);
+    if (!parsed.ok) return this.of(text);
+    const { host, port } = parsed.value;
     const shown = this.of(host);
     const port0 = port === 0 ? "" : `:${port}`;
     return `${scheme}${shown.includes(":") ? `[${shown}]` : shown}${port0}`;

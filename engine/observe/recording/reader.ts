@@ -15,7 +15,7 @@ import {
   type HeaderLine,
 } from "./line.ts";
 import { decodeSentence, LineDecoder } from "./decode.ts";
-import { withWords, type RecordedUpdate } from "./updateSink.ts";
+import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
 
 const NO_RECORDING = msg`it isn't a Lanekeeper recording`;
 
@@ -84,7 +84,7 @@ export class RecordingReader {
     const sentences = new Map<Message, Message>(
       line.output.sentences?.map(decodeSentence).map((each) => [textOf(each, ENGLISH), each]),
     );
-    return sentences.size === 0 ? entry : withWords(entry, (text) => sentences.get(text) ?? text);
+    return sentences.size === 0 ? entry : mapMessages(entry, (text) => sentences.get(text) ?? text);
   }
 
   private decode(line: AnyLine): RecordedUpdate | undefined {

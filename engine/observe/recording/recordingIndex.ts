@@ -4,7 +4,7 @@
  */
 import { ViewFold } from "../../view/delta.ts";
 import type { PoolView } from "../../view/view.ts";
-import { EventMarks, LatestEvents, PastEvents } from "./pastEvents.ts";
+import { EventTimes, LatestEvents, PastEvents } from "./pastEvents.ts";
 import { RecordingReader } from "./reader.ts";
 import { SizeMeter } from "./history.ts";
 import { timeOf, type RecordedUpdate } from "./updateSink.ts";
@@ -34,7 +34,7 @@ export interface Checkpoint {
 const SPACING = 262_144;
 
 export class RecordingIndex {
-  readonly marks = new EventMarks();
+  readonly eventTimes = new EventTimes();
   readonly past = new PastEvents();
   readonly checkpoints: Checkpoint[] = [];
   fromMs = 0;
@@ -61,7 +61,7 @@ export class RecordingIndex {
       if (text === undefined) return false;
       const entry = this.reader.push(text);
       this.unkept += text.length;
-      if (entry !== undefined) this.hear(entry);
+      if (entry !== undefined) this.handle(entry);
       if (this.reader.problem !== undefined || this.reader.endReason !== undefined) return false;
     }
     return true;
@@ -83,7 +83,7 @@ export class RecordingIndex {
     return found;
   }
 
-  private hear(entry: RecordedUpdate): void {
+  private handle(entry: RecordedUpdate): void {
     if (entry.kind === "view") {
       this.fold = new ViewFold(entry.view);
       this.freshBytes = entry.view.strings.reduce((sum, text) => sum + 24 + 2 * text.length, 0);
@@ -93,8 +93,8 @@ export class RecordingIndex {
     this.toMs = Math.max(this.toMs, timeOf(entry) ?? 0);
     // Events that came with the first view only describe the initial state.
     if (entry.kind === "events" && this.toMs > this.fromMs) {
-      for (const { kind } of entry.events) this.marks.add(this.toMs, kind);
-      this.latest.hear(this.toMs, entry.events);
+      for (const { kind } of entry.events) this.eventTimes.add(this.toMs, kind);
+      this.latest.add(this.toMs, entry.events);
       this.past.add(this.toMs, entry.events);
     }
     if (this.checkpoints.length === 0 || this.unkept > this.spacing) this.keep(this.fold.view());

@@ -8,7 +8,7 @@ import type { WorkerReply } from "../../view/poolProtocol.ts";
 import type { Past } from "./pastEvents.ts";
 import type { RecordedUpdate } from "./updateSink.ts";
 
-export interface RecordingWish {
+export interface RecordingRequest {
   readonly path: string;
   /** Names, addresses and tags become pseudonyms. */
   readonly isRedacted: boolean;
@@ -20,9 +20,9 @@ export interface RecordingWish {
 
 export type RecordingCommand =
   /** Answered by `recording`, which is repeated now and then, and finally by `ended`. */
-  | { readonly kind: "record"; readonly wish: RecordingWish }
+  | { readonly kind: "record"; readonly request: RecordingRequest }
   /** The first entry is a view. */
-  | { readonly kind: "hear"; readonly entry: RecordedUpdate }
+  | { readonly kind: "update"; readonly entry: RecordedUpdate }
   | { readonly kind: "stop"; readonly reason: string }
   /** Answered by `reading`, then by `jump` and `playback`, or by `failed`. */
   | { readonly kind: "open"; readonly path: string; readonly updatesPerSecondMax: number }

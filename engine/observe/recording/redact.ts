@@ -11,7 +11,7 @@ import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { PoolInfo, PoolView, ReportedRaft } from "../../view/view.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
-import { withWords, type RecordedUpdate } from "./updateSink.ts";
+import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
 
 type Lists = Partial<Omit<ViewDelta, "rows" | "strings" | "tagSets" | "coordinates">>;
 
@@ -34,8 +34,8 @@ export class Redactor {
    * Only the arguments of sentences are redacted. They are done last, when the names in the rows are known.
    */
   entry(entry: RecordedUpdate): RecordedUpdate {
-    return withWords(this.data(entry), (words) =>
-      mapArguments(words, (fact) => redactFact(fact, this.names)),
+    return mapMessages(this.data(entry), (message) =>
+      mapArguments(message, (arg) => redactArgument(arg, this.names)),
     );
   }
 
@@ -139,8 +139,8 @@ export class Redactor {
  * An argument of one word is a name. One of several words is a foreign message, or a sentence from a
  * recording without `sentences`; there, only words on an allowlist are kept.
  */
-function redactFact(fact: string, names: Pseudonyms): string {
-  return redactText(fact, names, (word) => fact.includes(" ") && isCommon(word.toLowerCase()));
+function redactArgument(arg: string, names: Pseudonyms): string {
+  return redactText(arg, names, (word) => arg.includes(" ") && isCommon(word.toLowerCase()));
 }
 
 /** `mix/P/dc1/dc2`, `edge/lan/dc1/dc2`. */

@@ -17,7 +17,7 @@ export type RecordedUpdate =
 
 /** Anything that keeps updates: the history, or a recording. */
 export interface UpdateSink {
-  hear(entry: RecordedUpdate): void;
+  handle(entry: RecordedUpdate): void;
 }
 
 /**
@@ -30,7 +30,7 @@ export function timeOf(entry: RecordedUpdate): number | undefined {
 
 /** A source that also passes every snapshot, delta and event to its sinks. */
 export class WatchedSource implements PoolSource {
-  private readonly tapes = new Set<UpdateSink>();
+  private readonly sinks = new Set<UpdateSink>();
   readonly probe?: (probe: MemberProbe) => Promise<ProbeAnswer>;
 
   constructor(private readonly source: PoolSource) {
@@ -38,26 +38,26 @@ export class WatchedSource implements PoolSource {
   }
 
   /** Passes all further updates to `sink`; the returned function stops that. */
-  add(tape: UpdateSink): () => void {
-    this.tapes.add(tape);
-    return () => this.tapes.delete(tape);
+  add(sink: UpdateSink): () => void {
+    this.sinks.add(sink);
+    return () => this.sinks.delete(sink);
   }
 
   snapshot(): PoolView {
     const view = this.source.snapshot();
-    this.tell({ kind: "view", view });
+    this.publish({ kind: "view", view });
     return view;
   }
 
   takeDelta(): ViewDelta | undefined {
     const delta = this.source.takeDelta();
-    if (delta !== undefined) this.tell({ kind: "delta", delta });
+    if (delta !== undefined) this.publish({ kind: "delta", delta });
     return delta;
   }
 
   takeEvents(): readonly PoolEvent[] {
     const events = this.source.takeEvents();
-    if (events.length > 0) this.tell({ kind: "events", events });
+    if (events.length > 0) this.publish({ kind: "events", events });
     return events;
   }
 
@@ -69,8 +69,8 @@ export class WatchedSource implements PoolSource {
     return this.source.detach();
   }
 
-  private tell(entry: RecordedUpdate): void {
-    for (const tape of this.tapes) tape.hear(entry);
+  private publish(entry: RecordedUpdate): void {
+    for (const sink of this.sinks) sink.handle(entry);
   }
 }
 
@@ -79,7 +79,7 @@ function notAsked(): Promise<ProbeAnswer> {
 }
 
 /** A copy of the update with `change` applied to the messages of its findings, problems and events. */
-export function withWords(entry: RecordedUpdate, change: (words: Message) => Message): RecordedUpdate {
+export function mapMessages(entry: RecordedUpdate, change: (message: Message) => Message): RecordedUpdate {
   const problemOf = (problem: PoolProblem): PoolProblem => ({
     ...problem,
     message: change(problem.message),

@@ -20,7 +20,7 @@ import {
   type ViewLine,
 } from "./line.ts";
 import type { Redactor } from "./redact.ts";
-import { timeOf, withWords, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
+import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
 
 export interface WriterOptions {
@@ -62,7 +62,7 @@ export class RecordingWriter implements UpdateSink {
     });
   }
 
-  hear(entry: RecordedUpdate): void {
+  handle(entry: RecordedUpdate): void {
     if (this.hasEnded) return;
     this.lastMs = Math.max(this.lastMs, timeOf(entry) ?? 0);
     const { redactor, lengthMax } = this.options;
@@ -105,9 +105,9 @@ export class LineEncoder {
       entry.kind === "events" ? entry.events.map((event) => ({ ...entry, events: [event] })) : [entry];
     return entries.flatMap((each): AnyLine[] => {
       const sentences = new Map<string, Sentence>();
-      const plain = withWords(each, (words) => {
-        const text = textOf(words, ENGLISH);
-        if (typeof words !== "string") sentences.set(text, words);
+      const plain = mapMessages(each, (message) => {
+        const text = textOf(message, ENGLISH);
+        if (typeof message !== "string") sentences.set(text, message);
         return text;
       });
       const lines =

@@ -71,9 +71,9 @@ export function parseApiUrl(
       t`A name or password does not belong into the address: set CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH; the token is asked for by itself`,
     );
   const lower = isTlsAsked ? "https" : written;
-  const place = parseHostPort(authority, usual[lower]);
-  if (!place.ok) return place;
-  const { host, port } = place.value;
+  const parsed = parseHostPort(authority, usual[lower]);
+  if (!parsed.ok) return parsed;
+  const { host, port } = parsed.value;
   const shownHost = host.includes(":") ? `[${host}]` : host;
   return ok({ url: `${lower}://${shownHost}:${port}${path.replace(/\/+$/, "")}`, host, port });
 }

@@ -49,9 +49,9 @@ export function isSnapshot(text: string): boolean {
 
 /** Reads a snapshot or `peers.json`. The error never repeats the text. */
 export function readStartFile(path: string, text: string): Result<StartFile, string> {
-  const place = path.replaceAll("\\", "/");
-  const known = Object.entries(START_FILES).find(([name]) => `/${place}`.endsWith(`/${name}`));
-  const pool = known?.[1] ?? poolOf(place);
+  const parsed = path.replaceAll("\\", "/");
+  const known = Object.entries(START_FILES).find(([name]) => `/${parsed}`.endsWith(`/${name}`));
+  const pool = known?.[1] ?? poolOf(parsed);
   if (pool === "Raft peers") return readPeers(path, text);
   const isWide = pool === "WAN pool" || pool === "Nomad's pool";
   const listed = (rejoinAfterLeave: boolean): StartMember[] =>

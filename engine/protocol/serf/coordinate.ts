@@ -141,8 +141,8 @@ export class VivaldiClient {
   /** The last two round trips to each member, seconds, the older one first; it is NaN after a single ping. */
   private readonly lastTwo: number[] = [];
   /** Each member's index in `lastTwo`. An array per member would take four times the memory. */
-  private readonly places = new Map<string, number>();
-  private readonly freePlaces: number[] = [];
+  private readonly positions = new Map<string, number>();
+  private readonly freePositions: number[] = [];
 
   constructor(private readonly random: Random) {}
 
@@ -167,24 +167,24 @@ export class VivaldiClient {
 
   /** Forgets the samples of a member that is gone. */
   forget(node: string): void {
-    const at = this.places.get(node);
-    if (at !== undefined) this.freePlaces.push(at);
-    this.places.delete(node);
+    const at = this.positions.get(node);
+    if (at !== undefined) this.freePositions.push(at);
+    this.positions.delete(node);
   }
 
   /**
    * The median of the member's last three samples, the upper one of two. Source: client.go, latencyFilter.
    */
   private filtered(node: string, rtt: number): number {
-    const { lastTwo, places } = this;
-    const known = places.get(node);
-    if (known === undefined && places.size >= FILTERED_MEMBERS_MAX) return rtt;
-    const at = known ?? this.freePlaces.pop() ?? lastTwo.length;
+    const { lastTwo, positions } = this;
+    const known = positions.get(node);
+    if (known === undefined && positions.size >= FILTERED_MEMBERS_MAX) return rtt;
+    const at = known ?? this.freePositions.pop() ?? lastTwo.length;
     const [a = NaN, b = NaN] = known === undefined ? [] : [lastTwo[at], lastTwo[at + 1]];
     lastTwo[at] = b;
     lastTwo[at + 1] = rtt;
     if (known === undefined) {
-      places.set(node, at);
+      positions.set(node, at);
       return rtt;
     }
     return Number.isNaN(a) ? Math.max(b, rtt) : Math.max(Math.min(a, b), Math.min(Math.max(a, b), rtt));

@@ -28,8 +28,8 @@ export class LamportClock {
   }
 
   /** Moves ahead of a time that another member used. */
-  witness(heard: LamportTime): void {
-    if (heard >= this.current) this.current = Math.min(Number.MAX_SAFE_INTEGER, heard + 1);
+  witness(received: LamportTime): void {
+    if (received >= this.current) this.current = Math.min(Number.MAX_SAFE_INTEGER, received + 1);
   }
 }
 

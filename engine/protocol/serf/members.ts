@@ -46,7 +46,7 @@ export interface MemberEvent {
 /** The result of an intent. */
 export interface IntentOutcome {
   /** Whether the intent is new and must be passed on. */
-  readonly isNews: boolean;
+  readonly isNew: boolean;
   readonly events: readonly MemberEvent[];
 }
 
@@ -63,8 +63,8 @@ export interface ReapTimeouts {
 /** The number of each status in a row; 0 is a name that this table does not know. */
 const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
 
-const OLD_NEWS: IntentOutcome = { isNews: false, events: [] };
-const NEWS: IntentOutcome = { isNews: true, events: [] };
+const OLD_NEWS: IntentOutcome = { isNew: false, events: [] };
+const NEWS: IntentOutcome = { isNew: true, events: [] };
 
 /**
  * In columns by name number, like swim's table. A member that swim has removed stays here for a day or more.
@@ -153,7 +153,7 @@ export class SerfMembers {
     this.statusTime.set(id, time);
     const events = this.handleLeave(now, id);
     if (prune) events.push(...this.prune(now, id));
-    return { isNews: true, events };
+    return { isNew: true, events };
   }
 
   /** Earliest moment at which a pruned member loses its row. */
@@ -319,7 +319,7 @@ export function memberRecord({ name, ip, port, meta, status, versions }: SerfMem
 export interface RecentIntent {
   readonly kind: "join" | "leave";
   readonly time: LamportTime;
-  readonly heardAt: Instant;
+  readonly receivedAt: Instant;
 }
 
 /**
@@ -349,7 +349,7 @@ export class IntentBuffer {
     if (held !== undefined && time <= held.time) return false;
     // Deleting first keeps the map in order of arrival, so that the first entry is the oldest.
     this.intents.delete(node);
-    this.intents.set(node, { kind, time, heardAt: now });
+    this.intents.set(node, { kind, time, receivedAt: now });
     if (this.intents.size > RECENT_INTENTS_MAX) this.intents.delete(this.intents.keys().next().value ?? node);
     return true;
   }
@@ -361,8 +361,8 @@ export class IntentBuffer {
 
   /** Forgets intents that were received more than `timeoutMs` ago. */
   reap(now: Instant, timeoutMs: number): void {
-    for (const [node, { heardAt }] of this.intents) {
-      if (now - heardAt <= timeoutMs) return;
+    for (const [node, { receivedAt }] of this.intents) {
+      if (now - receivedAt <= timeoutMs) return;
       this.intents.delete(node);
     }
   }

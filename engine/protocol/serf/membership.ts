@@ -44,7 +44,7 @@ export class SerfMembership {
   /** Takes a join intent, from gossip or derived from a push/pull; returns whether it is new. */
   handleJoin(intent: JoinIntent): boolean {
     this.clock.witness(intent.time);
-    return this.members.joinIntent(this.context.now, intent).isNews;
+    return this.members.joinIntent(this.context.now, intent).isNew;
   }
 
   /** Returns whether to pass the intent on. If it is about us and we stay, we refute it. */
@@ -55,9 +55,9 @@ export class SerfMembership {
       this.announce();
       return false;
     }
-    const { isNews, events } = this.members.leaveIntent(this.context.now, intent);
+    const { isNew, events } = this.members.leaveIntent(this.context.now, intent);
     this.notify(...events);
-    return isNews;
+    return isNew;
   }
 
   /** Announces that we are here: after a join, and to refute an intent that says that we leave. */

@@ -2,7 +2,7 @@
  * The interface for deciding who may be in a pool, before any member is merged. The rules are in
  * `products/merge.ts`. Source: serf merge_delegate.go.
  */
-import type { HeardAlive, PushPullNode, Versions } from "../wire/messages.ts";
+import type { ReceivedAlive, PushPullNode, Versions } from "../wire/messages.ts";
 import { decodeTags, type Tags } from "./tags.ts";
 
 /** A member as the other side describes it. */
@@ -28,7 +28,7 @@ export interface MergeRefusal {
 /** Checks all members that would come in at once; undefined lets them in. */
 export type MergeGuard = (candidates: readonly Candidate[]) => MergeRefusal | undefined;
 
-export function candidateOf(node: PushPullNode | HeardAlive): Candidate {
+export function candidateOf(node: PushPullNode | ReceivedAlive): Candidate {
   const tags = decodeTags(node.meta);
   const { ip, port, versions } = node;
   const name = "kind" in node ? node.node : node.name;

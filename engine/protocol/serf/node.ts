@@ -49,7 +49,7 @@ export interface SerfOptions {
    * Makes a guarded join send our table before it checks the other side's, as Consul does; for our own test
    * clusters.
    */
-  readonly tellsFirst?: boolean;
+  readonly sendsFirst?: boolean;
   /**
    * Whether answers and relayed messages may go to an address, which the sender of a query chooses. If
    * absent, they may go anywhere, as upstream.
@@ -80,7 +80,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
   private isWithdrawn = false;
   private deniedDials = 0;
   /** Something was queued for gossip. Swim may have stopped its gossip rounds, so it needs another step. */
-  private hasNews = false;
+  private hasQueuedGossip = false;
   /** Inputs for swim that wait until its current step is over. */
   private readonly pending: Input<SwimCommand>[] = [];
   private current: { readonly now: Instant; readonly out: Outbox<SerfEvent> } | undefined;
@@ -152,7 +152,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     this.runPending();
     if (this.ownDeadline <= now) this.due();
     this.snapshotter?.due(now, this.membership.clock.time);
-    if (this.hasNews) this.pending.push({ kind: "deadline" });
+    if (this.hasQueuedGossip) this.pending.push({ kind: "deadline" });
     this.runPending();
     this.current = undefined;
     this.deadline = this.isStopped ? NEVER : Math.min(this.swim.deadline, this.ownDeadline);
@@ -204,7 +204,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
   spread(queue: GossipQueue, message: Uint8Array, onFinished?: () => void): void {
     if (queue === "intents" && this.options.joinGossip?.isMuted === true) return onFinished?.();
     this.queues.queue(queue, message, onFinished);
-    this.hasNews = true;
+    this.hasQueuedGossip = true;
   }
 
   get gossip(): GossipQueues {
@@ -325,7 +325,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
   }
 
   private get isGuarded(): boolean {
-    return this.options.guard !== undefined && this.options.tellsFirst !== true;
+    return this.options.guard !== undefined && this.options.sendsFirst !== true;
   }
 
   private commandSwim(...commands: readonly SwimCommand[]): undefined {
@@ -345,7 +345,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
 
   private stepSwim(input: Input<SwimCommand>): void {
     if (this.current === undefined) return;
-    this.hasNews = false;
+    this.hasQueuedGossip = false;
     this.swim.step(this.now, input, this.swimOutbox);
   }
 

@@ -6,7 +6,7 @@ import { unreachable } from "../../base/assert.ts";
 import { EMPTY_BYTES, sameBytes } from "../../base/bytes.ts";
 import type { SwimDelegate } from "../swim/delegate.ts";
 import type { Member } from "../swim/members.ts";
-import type { HeardAlive, PushPullNode } from "../wire/messages.ts";
+import type { ReceivedAlive, PushPullNode } from "../wire/messages.ts";
 import type { SerfConfig } from "./config.ts";
 import { decodeCoordinate, encodeCoordinate, type VivaldiClient } from "./coordinate.ts";
 import type { StepContext } from "./events.ts";
@@ -98,7 +98,7 @@ export class SerfDelegate implements SwimDelegate {
     return this.refusal(members, true);
   }
 
-  notifyAlive(alive: HeardAlive): string | undefined {
+  notifyAlive(alive: ReceivedAlive): string | undefined {
     // The guard doesn't apply to this node itself, which is in the pool already.
     return alive.node === this.node.options.name ? undefined : this.refusal([alive], false);
   }
@@ -114,12 +114,12 @@ export class SerfDelegate implements SwimDelegate {
 
   notifyPingComplete(member: Member, rttMs: number, payload: Uint8Array): void {
     if (this.node.options.config.disableCoordinates) return;
-    const heard = decodeCoordinate(payload);
-    if (!heard.ok) return this.dropped(heard.error.message);
-    if (heard.value === undefined) return;
-    const moved = this.node.vivaldi.update(member.name, heard.value, rttMs);
+    const received = decodeCoordinate(payload);
+    if (!received.ok) return this.dropped(received.error.message);
+    if (received.value === undefined) return;
+    const moved = this.node.vivaldi.update(member.name, received.value, rttMs);
     if (!moved.ok) return this.dropped(`the coordinate of ${member.name}: ${moved.error}`);
-    this.node.event({ kind: "coordinateHeard", name: member.name, coordinate: heard.value, rttMs });
+    this.node.event({ kind: "coordinateHeard", name: member.name, coordinate: received.value, rttMs });
   }
 
   /** Handles one message; returns the queue in which to pass it on, if any. */
@@ -171,7 +171,7 @@ export class SerfDelegate implements SwimDelegate {
       if (!gone.has(node)) this.node.membership.handleJoin({ node, time });
   }
 
-  private refusal(members: readonly (PushPullNode | HeardAlive)[], isJoin: boolean): string | undefined {
+  private refusal(members: readonly (PushPullNode | ReceivedAlive)[], isJoin: boolean): string | undefined {
     const refusal = this.node.options.guard?.(members.map(candidateOf));
     if (refusal !== undefined) this.node.event({ kind: "mergeRefused", refusal, isJoin });
     return refusal?.reason;

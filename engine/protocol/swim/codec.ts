@@ -17,7 +17,7 @@ import { sealStream, type StreamReader, type StreamSealing } from "../wire/strea
 
 export type SentMessage = PacketMessage & EncodableMessage;
 
-export interface HeardMessage {
+export interface ReceivedMessage {
   readonly message: PacketMessage;
   /** Its type byte. */
   readonly type: number;
@@ -26,14 +26,14 @@ export interface HeardMessage {
 }
 
 /** A message that is ready for a packet. */
-export interface Part extends HeardMessage {
+export interface Part extends ReceivedMessage {
   /** Type byte first. */
   readonly bytes: Uint8Array;
   readonly length: number;
 }
 
-export interface HeardPacket extends Pick<OpenedPacket, "problems" | "missingParts"> {
-  readonly heard: readonly HeardMessage[];
+export interface ReceivedPacket extends Pick<OpenedPacket, "problems" | "missingParts"> {
+  readonly received: readonly ReceivedMessage[];
 }
 
 /**
@@ -51,7 +51,7 @@ export interface SwimCodec {
   createDuplicateFilter?(): DuplicateFilter;
   encode(message: SentMessage): Part;
   seal(parts: readonly Part[], sealing: PacketSealing): Uint8Array;
-  open(packet: Uint8Array, security: PacketSecurity): Result<HeardPacket, WireError>;
+  open(packet: Uint8Array, security: PacketSecurity): Result<ReceivedPacket, WireError>;
   sealStream(message: StreamMessage, sealing: StreamSealing): Uint8Array;
   /** Gives the next bytes of a stream to its reader; undefined until the message is complete. */
   readStream(
@@ -72,8 +72,8 @@ export const WIRE_CODEC: SwimCodec = {
     const opened = openPacket(packet, security);
     if (!opened.ok) return opened;
     const { messages, problems, missingParts } = opened.value;
-    const heard = messages.map((message) => ({ message, type: MESSAGE_TYPE[message.kind], number: 0 }));
-    return ok({ heard, problems, missingParts });
+    const received = messages.map((message) => ({ message, type: MESSAGE_TYPE[message.kind], number: 0 }));
+    return ok({ received, problems, missingParts });
   },
   sealStream,
   readStream: (piece, reader) => reader.push(piece),

@@ -24,7 +24,7 @@ const NO_CELLS = new Uint8Array(0);
 interface Differences {
   readonly indices: number[];
   /** The position of each index in `indices`. */
-  readonly places: Map<number, number>;
+  readonly positions: Map<number, number>;
 }
 
 export class SharedColumn {
@@ -34,8 +34,8 @@ export class SharedColumn {
   private own: number[] = [];
 
   get(index: number): number {
-    const place = this.shared?.places.get(index);
-    return (place === undefined ? undefined : this.own[place]) ?? this.cells[index] ?? 0;
+    const position = this.shared?.positions.get(index);
+    return (position === undefined ? undefined : this.own[position]) ?? this.cells[index] ?? 0;
   }
 
   /** `value` is a whole number, 0 to 2⁵³ − 1. */
@@ -49,7 +49,7 @@ export class SharedColumn {
   copy(): SharedColumn {
     const copy = new SharedColumn();
     copy.cells = this.cells;
-    copy.shared = this.shared ??= { indices: [], places: new Map() };
+    copy.shared = this.shared ??= { indices: [], positions: new Map() };
     copy.own = this.own.slice();
     return copy;
   }
@@ -71,13 +71,13 @@ export class SharedColumn {
     );
   }
 
-  private differ({ indices, places }: Differences, index: number, value: number): void {
+  private differ({ indices, positions }: Differences, index: number, value: number): void {
     if (this.get(index) === value) return;
     const { own } = this;
-    const place = places.get(index) ?? indices.push(index) - 1;
-    places.set(index, place);
-    own[place] = value;
-    if (place * CELLS_A_DIFFERENCE <= this.cells.length) return;
+    const position = positions.get(index) ?? indices.push(index) - 1;
+    positions.set(index, position);
+    own[position] = value;
+    if (position * CELLS_A_DIFFERENCE <= this.cells.length) return;
     [this.cells, this.shared, this.own] = [this.cells.slice(), undefined, []];
     own.forEach((changed, at) => this.set(indices[at] ?? 0, changed));
   }

@@ -6,7 +6,7 @@
  */
 import type { Address } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
-import type { HeardAlive, PushPullNode } from "../wire/messages.ts";
+import type { ReceivedAlive, PushPullNode } from "../wire/messages.ts";
 import type { Member } from "./members.ts";
 
 export interface SwimDelegate {
@@ -33,9 +33,9 @@ export interface SwimDelegate {
   /** Why the members of the other side must not be merged into ours at a join; undefined if they may. */
   notifyMerge(members: readonly PushPullNode[]): string | undefined;
   /** Why an alive message must be ignored; undefined if it may be believed. */
-  notifyAlive(alive: HeardAlive): string | undefined;
+  notifyAlive(alive: ReceivedAlive): string | undefined;
   /** Two addresses claim one name; the table keeps the existing one. */
-  notifyConflict(existing: Member, other: HeardAlive): void;
+  notifyConflict(existing: Member, other: ReceivedAlive): void;
   /** Sent along in our acks to direct pings; Serf puts a coordinate here. */
   ackPayload(): Uint8Array;
   /** A direct ping was acknowledged in time. `payload` is the other side's `ackPayload`. */

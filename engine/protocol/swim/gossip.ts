@@ -55,7 +55,7 @@ export class Gossip implements Sleeper {
     }
     this.next = this.ticker.nextAfter(now);
     this.sendTo(
-      table.pick(this.config.gossipNodes, this.random, (id) => this.mayHear(now, id)),
+      table.pick(this.config.gossipNodes, this.random, (id) => this.mayReceiveGossip(now, id)),
       out,
     );
   }
@@ -78,7 +78,7 @@ export class Gossip implements Sleeper {
     return beat > now || this.random.below(2) === 0 ? beat : this.ticker.nextAfter(now);
   }
 
-  private mayHear(now: Instant, id: number): boolean {
+  private mayReceiveGossip(now: Instant, id: number): boolean {
     const { table } = this;
     if (table.name(id) === this.name) return false;
     const state = table.state(id);

@@ -76,8 +76,8 @@ export class Identities {
   }
 
   /** Counts one more row that has this identity; returns the identity's number. */
-  useIdentity(nameId: number, heard: Identity): number {
-    const id = this.known(nameId, heard) ?? this.add(nameId, heard);
+  useIdentity(nameId: number, received: Identity): number {
+    const id = this.known(nameId, received) ?? this.add(nameId, received);
     this.identityUses[id] = (this.identityUses[id] ?? 0) + 1;
     return id;
   }
@@ -98,9 +98,9 @@ export class Identities {
     this.freeIdentities.push(id);
   }
 
-  private known(nameId: number, heard: Identity): number | undefined {
+  private known(nameId: number, received: Identity): number | undefined {
     for (const variant of this.variants[nameId] ?? [])
-      if (isSame(this.identity(variant), heard)) return variant;
+      if (isSame(this.identity(variant), received)) return variant;
     return undefined;
   }
 

@@ -13,7 +13,7 @@ import { sameBytes } from "../../base/bytes.ts";
 import type { Outbox } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instant } from "../../base/time.ts";
-import type { Alive, Dead, HeardAlive, PushPullNode, Suspect, Versions } from "../wire/messages.ts";
+import type { Alive, Dead, ReceivedAlive, PushPullNode, Suspect, Versions } from "../wire/messages.ts";
 import type { Awareness } from "./awareness.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
 import type { DuplicateFilter, Part, SwimCodec } from "./codec.ts";
@@ -81,7 +81,7 @@ export class Membership implements Sleeper {
   }
 
   /** Returns whether the message is settled, so that receiving it again would change nothing. */
-  alive(now: Instant, alive: HeardAlive, out: Out): boolean {
+  alive(now: Instant, alive: ReceivedAlive, out: Out): boolean {
     const refusal = this.refusalOf(alive);
     if (refusal === undefined) {
       return this.handleAlive(now, alive, out, { isBootstrap: false, onFinished: undefined });
@@ -153,7 +153,7 @@ export class Membership implements Sleeper {
   }
 
   /** Why an alive message is ignored; undefined if it is not. */
-  private refusalOf(alive: HeardAlive): string | undefined {
+  private refusalOf(alive: ReceivedAlive): string | undefined {
     if (this.hasLeft && alive.node === this.name) return "we have left";
     const { versions } = alive;
     // Differs from memberlist, which accepts an alive message without versions. Passing it on would crash old
@@ -168,7 +168,7 @@ export class Membership implements Sleeper {
 
   private handleAlive(
     now: Instant,
-    alive: HeardAlive,
+    alive: ReceivedAlive,
     out: Out,
     own: { readonly isBootstrap: boolean; readonly onFinished: (() => void) | undefined },
   ): boolean {
@@ -193,7 +193,7 @@ export class Membership implements Sleeper {
     return !isOurs;
   }
 
-  private believe(now: Instant, id: number, alive: HeardAlive, out: Out, onFinished?: () => void): void {
+  private believe(now: Instant, id: number, alive: ReceivedAlive, out: Out, onFinished?: () => void): void {
     const { table } = this;
     const was = table.member(id);
     if (this.parts.joinGossip?.isMuted === true) onFinished?.();
@@ -215,7 +215,7 @@ export class Membership implements Sleeper {
    * An alive message about us that we did not send: an echo of ours, or from an earlier node with our name
    * and address.
    */
-  private denyAlive(id: number, alive: HeardAlive, out: Out): void {
+  private denyAlive(id: number, alive: ReceivedAlive, out: Out): void {
     const { meta, versions } = this.table.identity(id);
     const isEcho =
       alive.incarnation === this.table.incarnation(id) &&
@@ -231,7 +231,7 @@ export class Membership implements Sleeper {
     return state === "left" || (state === "dead" && isReclaimable);
   }
 
-  private conflict(id: number, alive: HeardAlive, out: Out): void {
+  private conflict(id: number, alive: ReceivedAlive, out: Out): void {
     const existing = this.table.member(id);
     this.parts.delegate.notifyConflict(existing, alive);
     out.event({ kind: "addressConflict", existing, other: { ip: alive.ip, port: alive.port } });
@@ -292,23 +292,23 @@ export function isAllowed({ cidrsAllowed }: SwimConfig, ip: string): boolean {
   return cidrsAllowed.some((range) => cidrContains(range, ip));
 }
 
-function hasMoved(table: MemberTable, id: number, alive: HeardAlive): boolean {
+function hasMoved(table: MemberTable, id: number, alive: ReceivedAlive): boolean {
   const { address } = table.identity(id);
   return address.port !== alive.port || address.ip !== alive.ip;
 }
 
-function identityOf({ node, ip, port, meta, versions }: HeardAlive): Identity {
+function identityOf({ node, ip, port, meta, versions }: ReceivedAlive): Identity {
   return { name: node, address: { ip, port }, meta, versions };
 }
 
 const NO_VERSIONS: Versions = [1, 5, 2, 0, 0, 0];
 
 /** An alive message as we write it: always with six version bytes. */
-function withVersions(alive: HeardAlive): Alive {
+function withVersions(alive: ReceivedAlive): Alive {
   return hasVersions(alive) ? alive : { ...alive, versions: NO_VERSIONS };
 }
 
-function hasVersions(alive: HeardAlive): alive is Alive {
+function hasVersions(alive: ReceivedAlive): alive is Alive {
   return alive.versions !== undefined;
 }
 

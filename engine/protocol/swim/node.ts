@@ -302,7 +302,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Out): void {
     const opened = this.codec.open(bytes, this.security);
     if (!opened.ok) return out.event({ kind: "packetDropped", from, reason: opened.error });
-    const { heard, problems, missingParts } = opened.value;
+    const { received, problems, missingParts } = opened.value;
     for (const reason of problems) out.event({ kind: "packetDropped", from, reason });
     if (missingParts > 0) {
       const reason = { kind: "truncatedCompound", message: `${missingParts} parts are cut off` } as const;
@@ -311,7 +311,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const { hasBacklog } = this.uplink;
     const { duplicates } = this.membership;
     const isIdle = this.handoff.size === 0 && !hasBacklog;
-    for (const { message, type, number } of heard) {
+    for (const { message, type, number } of received) {
       this.tally.countReceived(type);
       if (!isIdle || duplicates?.has(number) !== true) this.handleMessage(now, from, message, number, out);
     }

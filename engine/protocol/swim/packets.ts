@@ -9,7 +9,7 @@ import type { Outbox } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import { COMPOUND_PARTS_MAX, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
 import { ENCRYPTION_OVERHEAD_BYTES } from "../wire/encryption.ts";
-import type { Dead, HeardAlive, Suspect, User, Versions } from "../wire/messages.ts";
+import type { Dead, ReceivedAlive, Suspect, User, Versions } from "../wire/messages.ts";
 import type { MessageTally } from "../wire/tally.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
 import { partOf, type Part, type SentMessage, type SwimCodec } from "./codec.ts";
@@ -142,7 +142,7 @@ export function sealingOf(
 // first, and alive messages before all others. Source: memberlist net.go, handleCommand, getNextMessage.
 
 type Out = Outbox<SwimEvent>;
-type Gossiped = HeardAlive | Suspect | Dead | User;
+type Gossiped = ReceivedAlive | Suspect | Dead | User;
 
 interface Waiting {
   readonly from: Address;
@@ -210,7 +210,7 @@ export class Handoff {
     if (duplicates !== undefined && table.find(node) >= 0) duplicates.add(number);
   }
 
-  private alive(now: Instant, from: Address, alive: HeardAlive, number: number, out: Out): void {
+  private alive(now: Instant, from: Address, alive: ReceivedAlive, number: number, out: Out): void {
     if (!isAllowed(this.config, from.ip)) {
       const reason = { kind: "notAllowed", message: `${from.ip} is not allowed here` } as const;
       return out.event({ kind: "packetDropped", from, reason });

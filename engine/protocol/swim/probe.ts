@@ -50,7 +50,7 @@ class Round implements AckHandler, Conversation {
   stream: StreamId | undefined = undefined;
   hasAnsweredTcp = false;
   nacksExpected = 0;
-  nacksHeard = 0;
+  nacksReceived = 0;
 
   constructor(
     private readonly prober: Prober,
@@ -66,7 +66,7 @@ class Round implements AckHandler, Conversation {
   }
 
   nacked(): void {
-    this.nacksHeard += 1;
+    this.nacksReceived += 1;
   }
 
   opened(_now: Instant, stream: OpenStream, out: Out): void {
@@ -222,9 +222,9 @@ export class Prober implements Sleeper {
 
   private giveUp(now: Instant, round: Round, out: Out): void {
     if (round.hasAnsweredTcp) return this.finish(round, "tcpOnly", -1, out);
-    const { nacksExpected, nacksHeard, target } = round;
+    const { nacksExpected, nacksReceived, target } = round;
     // If nacks that we asked for are missing, the fault may be our own connection.
-    const delta = nacksExpected > 0 ? Math.max(0, nacksExpected - nacksHeard) : 1;
+    const delta = nacksExpected > 0 ? Math.max(0, nacksExpected - nacksReceived) : 1;
     const { name: node, incarnation } = target;
     this.parts.membership.suspect(now, { kind: "suspect", incarnation, node, from: this.self.node }, out);
     this.finish(round, "failed", delta, out);

@@ -184,7 +184,7 @@ export class Exchange {
   }
 
   /** Why the other side must not receive our state; undefined if it may. */
-  refusalToTell({ nodes }: PushPull): string | undefined {
+  refusalToReply({ nodes }: PushPull): string | undefined {
     return this.config.verifiesBeforeReply ? this.refusalOf(true, nodes) : undefined;
   }
 

@@ -44,7 +44,7 @@ export class Server implements Conversation {
   failed(_now: Instant, stream: OpenStream, problem: WireError | StreamEnd, out: Out): void {
     if (typeof problem === "string") return;
     out.event({ kind: "packetDropped", from: stream.peer, reason: problem });
-    const error = wordsFor(problem);
+    const error = errorReplyText(problem);
     if (error !== undefined) this.write(stream, { kind: "err", error }, out);
   }
 
@@ -53,7 +53,7 @@ export class Server implements Conversation {
    * not mean that we merged anything.
    */
   private pushPull(now: Instant, stream: OpenStream, state: PushPull, out: Out): void {
-    const untold = this.exchange.refusalToTell(state);
+    const untold = this.exchange.refusalToReply(state);
     if (untold === undefined) this.write(stream, this.exchange.localState(state.join), out);
     out.event(outcomeOf(stream.peer, state.join, untold ?? this.exchange.merge(now, state, out), false));
   }
@@ -63,7 +63,7 @@ export class Server implements Conversation {
  * Upstream's error texts for a wrapper that cannot be opened; other problems get no reply. Source: net.go,
  * readStream.
  */
-function wordsFor({ kind, layer, message }: WireError): string | undefined {
+function errorReplyText({ kind, layer, message }: WireError): string | undefined {
   if (layer !== "encryption" && layer !== "compress") return undefined;
   switch (kind) {
     case "notEncrypted":

@@ -133,10 +133,10 @@ export interface PushPull {
 /**
  * What a packet may hold once its wrappers are off. An alive whose Vsn is short has `versions: undefined`.
  */
-export type PacketMessage = Ping | IndirectPing | AckResp | NackResp | Suspect | HeardAlive | Dead | User;
+export type PacketMessage = Ping | IndirectPing | AckResp | NackResp | Suspect | ReceivedAlive | Dead | User;
 
 /** An alive message as received: unlike ours, it may lack versions. */
-export type HeardAlive = Omit<Alive, "versions"> & { readonly versions: Versions | undefined };
+export type ReceivedAlive = Omit<Alive, "versions"> & { readonly versions: Versions | undefined };
 
 /** What a stream may hold once its wrappers are off. */
 export type StreamMessage = Ping | AckResp | PushPull | User | ErrResp;

@@ -225,8 +225,8 @@ export function labelBytes(label: string): Uint8Array {
 }
 
 /** The error for a label that is not the pool's. */
-export function labelMismatch(heard: string, ours: string): WireError {
-  const theirs = heard === "" ? "no label" : `label "${heard}"`;
+export function labelMismatch(received: string, ours: string): WireError {
+  const theirs = received === "" ? "no label" : `label "${received}"`;
   const own = ours === "" ? "none" : `"${ours}"`;
   return {
     kind: "labelMismatch",

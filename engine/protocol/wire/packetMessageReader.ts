@@ -14,7 +14,7 @@ import {
   SUSPECT,
   type AckResp,
   type Dead,
-  type HeardAlive,
+  type ReceivedAlive,
   type IndirectPing,
   type NackResp,
   type Ping,
@@ -110,7 +110,7 @@ export function readDead(reader: MsgpackReader): Dead {
   return { kind: "dead", incarnation, node, from };
 }
 
-export function readAlive(reader: MsgpackReader): HeardAlive {
+export function readAlive(reader: MsgpackReader): ReceivedAlive {
   let incarnation = 0;
   let node = "";
   let ip = "";

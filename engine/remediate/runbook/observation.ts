@@ -5,7 +5,7 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
-import { saidOf } from "../../view/remediation.ts";
+import { reportedState } from "../../view/remediation.ts";
 import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
 import { addressesOf, secondNames, type CaseMember, type RunbookCase } from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
@@ -114,7 +114,7 @@ export function observeView(
     const { member, answeredAtMs, problem, partial } = reporter;
     const agent = member === undefined ? undefined : toCase.get(member);
     if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
-    const read = (id: number): MemberState | undefined => saidOf(view, reporter, toRow.get(id) ?? -1);
+    const read = (id: number): MemberState | undefined => reportedState(view, reporter, toRow.get(id) ?? -1);
     const atMs = answeredAtMs - aheadMs;
     return [{ agent, atMs, stateOf: read, ...(partial === undefined ? {} : { isPartial: true }) }];
   });
@@ -298,7 +298,9 @@ export function readLists(view: PoolView): SidedList[] {
   return view.reporters.flatMap((reporter) => {
     const { member, answeredAtMs, problem } = reporter;
     if (member === undefined || answeredAtMs === 0 || problem !== undefined) return [];
-    return [{ agent: member, atMs: answeredAtMs, stateOf: (id: number) => saidOf(view, reporter, id) }];
+    return [
+      { agent: member, atMs: answeredAtMs, stateOf: (id: number) => reportedState(view, reporter, id) },
+    ];
   });
 }
 

@@ -126,7 +126,7 @@ class JoinSimulation {
     const { name, address, tags, guard, seal, label } = member;
     const config = agentConfig(member.pool.product, member.pool.poolType, member.agent);
     const kept = barriers ? { config: configOf(member, all), guard, label, keyring: keyringOf(seal) } : {};
-    const serf = this.world.start({ name, address, tags, tellsFirst: true, config, ...kept });
+    const serf = this.world.start({ name, address, tags, sendsFirst: true, config, ...kept });
     return { member, serf };
   }
 

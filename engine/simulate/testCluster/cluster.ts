@@ -206,7 +206,7 @@ export class Cluster implements FaultGround {
         identities: this.identities,
         joinGossip: this.joinGossip,
         // As with real agents, a join that a guard refuses may already have told the other side about us.
-        tellsFirst: true,
+        sendsFirst: true,
         snapshot: poolType === "lan" ? agent.snapshot : undefined,
         host: agent,
         onEvent: (event) => this.handle(agent, poolType, running, event),

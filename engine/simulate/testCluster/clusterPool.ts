@@ -9,13 +9,13 @@ import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool, ownTable, PoolFeed } from "../../io/network/poolFeed.ts";
 import { WireTap } from "../../io/network/wireTap.ts";
 import { Observer } from "../../observe/client/observer.ts";
-import { vitalsOf, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import { NO_TRAFFIC, type PoolInfo, type OwnTraffic } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
-import type { WireAnswer, WireWish } from "../../view/wireMessages.ts";
+import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/tally.ts";
 import type { FaultNote } from "../../view/event.ts";
@@ -58,7 +58,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     super();
     this.observer = new Observer(info);
     this.feed = new PoolFeed(
-      this.observer.ledger,
+      this.observer.viewBuilder,
       () => this.traffic(),
       () => this.vitals(),
       { now: () => runtime.now, wallMs: () => runtime.wallMs },
@@ -75,7 +75,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   get info(): PoolInfo {
-    return this.observer.ledger.get("info");
+    return this.observer.viewBuilder.get("info");
   }
 
   /** Members that run, oldest first. */
@@ -138,7 +138,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   /** Notes on the timeline what was done to the cluster. */
   noteFault(note: FaultNote): void {
     const atMs = this.runtime.wallMs;
-    this.observer.ledger.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
+    this.observer.viewBuilder.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
     this.feed.notify();
   }
 
@@ -161,8 +161,8 @@ export class ClusterPool extends FedPool implements PoolSource {
     });
   }
 
-  wireMessages(wish: WireWish): WireAnswer {
-    return this.tap.answer(wish);
+  wireMessages(request: WireRequest): WireAnswer {
+    return this.tap.answer(request);
   }
 
   /** Stops observing. The cluster keeps running. */
@@ -270,7 +270,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       health.sum += healthScore;
       health.worst = Math.max(health.worst, healthScore);
     }
-    return vitalsOf(tally, this.observer.ledger.rtts, { health });
+    return buildVitals(tally, this.observer.viewBuilder.rtts, { health });
   }
 
   /** All members' packets together. A member has no budget: it answers whoever probes it. */

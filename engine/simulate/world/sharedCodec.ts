@@ -8,7 +8,7 @@ import {
   partOf,
   WIRE_CODEC,
   type DuplicateFilter,
-  type HeardPacket,
+  type ReceivedPacket,
   type Part,
   type SentMessage,
   type SwimCodec,
@@ -54,9 +54,9 @@ export class SharedCodec implements SwimCodec {
     return packet;
   }
 
-  open(packet: SharedPacket, security: PacketSecurity): Result<HeardPacket, WireError> {
+  open(packet: SharedPacket, security: PacketSecurity): Result<ReceivedPacket, WireError> {
     return packet.parts !== undefined && isPlain(security)
-      ? ok({ heard: packet.parts, problems: NO_PROBLEMS, missingParts: 0 })
+      ? ok({ received: packet.parts, problems: NO_PROBLEMS, missingParts: 0 })
       : WIRE_CODEC.open(packet, security);
   }
 

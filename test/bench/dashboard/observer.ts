@@ -41,8 +41,8 @@ function gossipRow(parseMs: number): void {
     const rows = decodePushPullColumns(message);
     if (!rows.ok) throw new Error("not decoded");
     observer.handleState((atMs += 5_000), REPORTER, rows.value, undefined);
-    observer.ledger.takeDelta(atMs);
-    observer.ledger.takeEvents();
+    observer.viewBuilder.takeDelta(atMs);
+    observer.viewBuilder.takeEvents();
   };
   fold(pushPull(new Set(), 1));
   // Encoded before measuring, so that this garbage does not count.
@@ -77,8 +77,8 @@ function apiRows(parseMs: number): void {
     const members = isSame ? undefined : readAgentMembers(body.toString("utf8"));
     if (members?.ok === false) throw new Error(members.error);
     observer.handleReading((atMs += 5_000), { ...aside, members: members?.value ?? undefined });
-    observer.ledger.takeDelta(atMs);
-    observer.ledger.takeEvents();
+    observer.viewBuilder.takeDelta(atMs);
+    observer.viewBuilder.takeEvents();
   };
   const bodies = Array.from({ length: ROUNDS }, (_, round) => Buffer.from(agentJson(some(round, 100))));
   let before = EMPTY_BODY;
@@ -133,8 +133,8 @@ function restRow(): void {
         node: nameOf(7 * tick + i),
         from: nameOf(tick + 1),
       });
-    observer.ledger.takeDelta(atMs);
-    observer.ledger.takeEvents();
+    observer.viewBuilder.takeDelta(atMs);
+    observer.viewBuilder.takeEvents();
   }
   const { user, system } = process.cpuUsage(started);
   messages.length = 0;
@@ -150,7 +150,7 @@ function restRow(): void {
     goal: "1 %, 12 MB",
     met: percent <= 0.01 && heapMb <= 12,
   });
-  if (observer.ledger.table.count !== MEMBERS) throw new Error("members are missing");
+  if (observer.viewBuilder.table.count !== MEMBERS) throw new Error("members are missing");
 }
 
 const EMPTY_BODY = Buffer.alloc(0);

@@ -18,7 +18,7 @@ const apart = { ...view, atMs: SAMPLE_MS + 60_000, findings: [] };
 
 function summary(views: readonly PoolView[], runbook?: RunbookView, isRedacted = false): string | undefined {
   const report = new IncidentReport(BEFORE_MS);
-  for (const each of views) report.hear({ kind: "view", view: each });
+  for (const each of views) report.handle({ kind: "view", view: each });
   const lines = [{ path: "west.hcl", line: 7, address: "", sentence: "joins east", isRemovable: true }];
   return report.files({ runbook, lines, isRedacted }, "pool.lkrec")[0]?.text;
 }

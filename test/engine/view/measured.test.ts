@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { stateCode, type PoolView } from "../../../engine/view/view.ts";
-import { unmeasuredBuilds } from "../../../engine/view/measured.ts";
+import { untestedBuilds } from "../../../engine/view/measured.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 /** The sample pool with other words in its tags. */
@@ -10,23 +10,23 @@ function poolOf(words: Readonly<Record<string, string>>): PoolView {
 }
 
 it("says nothing of builds that were measured", () => {
-  expect(unmeasuredBuilds(samplePool(500))).toEqual([]);
-  expect(unmeasuredBuilds(poolOf({ "1.8.7": "1.8.7:e883fe68" }))).toEqual([]);
+  expect(untestedBuilds(samplePool(500))).toEqual([]);
+  expect(untestedBuilds(poolOf({ "1.8.7": "1.8.7:e883fe68" }))).toEqual([]);
 });
 
 it("names a build that was not measured, without the part after the colon", () => {
-  expect(unmeasuredBuilds(poolOf({ "1.8.7": "1.20.1:abcdef" }))).toEqual(["Consul 1.20.1"]);
+  expect(untestedBuilds(poolOf({ "1.8.7": "1.20.1:abcdef" }))).toEqual(["Consul 1.20.1"]);
 });
 
 it("names a build of Nomad with its edition", () => {
-  expect(unmeasuredBuilds(poolOf({ consul: "nomad", node: "nomad", "1.8.7": "1.6.2+ent" }))).toEqual([
+  expect(untestedBuilds(poolOf({ consul: "nomad", node: "nomad", "1.8.7": "1.6.2+ent" }))).toEqual([
     "Nomad 1.6.2+ent",
   ]);
 });
 
 it("says nothing of members that tell no build, nor of those that the pool has forgotten", () => {
-  expect(unmeasuredBuilds(poolOf({ role: "kind" }))).toEqual([]);
+  expect(untestedBuilds(poolOf({ role: "kind" }))).toEqual([]);
   const gone = poolOf({ "1.8.7": "1.20.1" });
   gone.columns.state.fill(stateCode("reaped"));
-  expect(unmeasuredBuilds(gone)).toEqual([]);
+  expect(untestedBuilds(gone)).toEqual([]);
 });

@@ -32,7 +32,7 @@ it("says with which datacenter a pool is merged, and how certain that is", () =>
 
 it("takes a federation that began while it was watched for no merge, since it may be wanted", () => {
   const federated = statusOf(found({ kind: "federation", certainty: "possible" }));
-  expect(federated).toMatchObject({ mix: undefined, findings: 1 });
+  expect(federated).toMatchObject({ merge: undefined, findings: 1 });
 });
 
 it("says that a merge is over when only failed members of the other side are left", () => {
@@ -43,7 +43,7 @@ it("says that a merge is over when only failed members of the other side are lef
   expect(statusText(statusOf(cut), SAMPLE_MS)).toBe("was merged with dc2");
   // One Raft stays merged, whatever gossip lists.
   const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "raft" })) };
-  expect(statusOf(oneRaft).mix?.isOver).toBe(false);
+  expect(statusOf(oneRaft).merge?.isOver).toBe(false);
 });
 
 it("says for how long no member has answered, and not after one lost answer", () => {

@@ -119,10 +119,10 @@ it("passes on requests for messages, and answers the open ones when it ends", as
   const first = session.wireMessages({});
   const second = session.wireMessages({ after: 7 });
   expect(sent).toEqual([
-    { kind: "wireMessages", id: 1, wish: {} },
-    { kind: "wireMessages", id: 2, wish: { after: 7 } },
+    { kind: "wireMessages", id: 1, request: {} },
+    { kind: "wireMessages", id: 2, request: { after: 7 } },
   ]);
-  const answer = { kind: "told", latest: 7, leftOut: 0, messages: [] } as const;
+  const answer = { kind: "known", latest: 7, leftOut: 0, messages: [] } as const;
   session.hear({ kind: "wireMessages", id: 1, answer });
   session.ended(undefined);
   expect(await first).toBe(answer);

@@ -58,7 +58,7 @@ describe("a recording that runs", () => {
     const recording = new SessionRecording(session, WISH, start, () => undefined);
     session.hear({ kind: "events", events: [EVENT] });
     reply({ kind: "recording", length: 77 });
-    expect(sent.map((each) => (each.kind === "hear" ? each.entry.kind : each.kind))).toEqual([
+    expect(sent.map((each) => (each.kind === "update" ? each.entry.kind : each.kind))).toEqual([
       "record",
       "view",
       "events",
@@ -85,7 +85,7 @@ describe("a recording that runs", () => {
     reply({ kind: "failed", message: "again" });
     session.hear({ kind: "events", events: [EVENT] });
     expect(await recording.ended).toEqual({ length: 5, problem: "the disk is full" });
-    expect(sent.filter(({ kind }) => kind === "hear")).toHaveLength(1);
+    expect(sent.filter(({ kind }) => kind === "update")).toHaveLength(1);
   });
 });
 

@@ -55,7 +55,7 @@ it("shows below its pool that one is being recorded, and where to", () => {
     view: samplePool(5),
     problem: undefined,
     isAttached: true,
-    recording: { length: 1_234_567, wish: { path: "/tmp/b.lkrec", isRedacted: false } },
+    recording: { length: 1_234_567, request: { path: "/tmp/b.lkrec", isRedacted: false } },
   };
   const parent = poolRow(facts);
   expect(parent.contextValue).toBe("pool.attached.shadow.recording.production");

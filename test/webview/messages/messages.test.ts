@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { WireAnswer, WireMessage, WirePart, WireWish } from "../../../engine/view/wireMessages.ts";
+import type { WireAnswer, WireMessage, WirePart, WireRequest } from "../../../engine/view/wireMessages.ts";
 import {
   chosenLines,
   Endpoints,
@@ -111,11 +111,11 @@ it("copies what was decoded, with names beside addresses", () => {
 });
 
 it("continues after the last answer, pauses while the page is hidden, and stops when it is ended", async () => {
-  const asked: WireWish[] = [];
+  const asked: WireRequest[] = [];
   const heard: WireAnswer[] = [];
   const later: (() => void)[] = [];
   let isSeen = true;
-  const answer = { kind: "told", latest: 9, leftOut: 0, messages: [] } as const;
+  const answer = { kind: "known", latest: 9, leftOut: 0, messages: [] } as const;
   const end = listen(
     {
       ask: (wish) => {

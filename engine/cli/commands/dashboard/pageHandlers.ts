@@ -25,9 +25,9 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
       pool.agentMetrics?.() ??
       Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),
     keyring: () => pool.keyring?.() ?? Promise.resolve(NO_KEYRING),
-    wireMessages: (wish) =>
+    wireMessages: (request) =>
       Promise.resolve(
-        pool.wireMessages?.(wish) ?? {
+        pool.wireMessages?.(request) ?? {
           kind: "unknown",
           reason: "No packets of this pool pass through here.",
         },

@@ -2,7 +2,7 @@
 import { ok, type Result } from "../../../base/result.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { PoolSource } from "../../../observe/client/source.ts";
-import { PoolMirror, type PoolNews } from "../../../view/poolMirror.ts";
+import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import type { PoolInfo } from "../../../view/view.ts";
 import { answerRequest, encodePush } from "../../../../webview/channel.ts";
 import type { Handlers, Push } from "../../../../webview/protocol.ts";
@@ -38,7 +38,7 @@ export class PoolPages {
     if (!served.ok) return served;
     this.server = served.value;
     this.pool.takeEvents();
-    this.mirror.hear({ kind: "view", view: this.pool.snapshot() });
+    this.mirror.handle({ kind: "view", view: this.pool.snapshot() });
     this.pool.onChange(() => (this.timer ??= setTimeout(() => this.sendChanges(), UPDATE_MS)));
     return ok(served.value.url);
   }
@@ -60,8 +60,8 @@ export class PoolPages {
     this.pass({ kind: "events", events: this.pool.takeEvents() });
   }
 
-  private pass(heard: PoolNews): void {
-    const news = this.mirror.hear(heard);
+  private pass(heard: PoolUpdate): void {
+    const news = this.mirror.handle(heard);
     if (news !== undefined && news.kind !== "view") this.push(news);
   }
 
@@ -71,7 +71,7 @@ export class PoolPages {
     this.sendChanges();
     const now = this.pool.snapshot();
     const view = { ...now, info: { ...now.info, ...this.shown } };
-    this.mirror.hear({ kind: "view", view });
+    this.mirror.handle({ kind: "view", view });
     const { events, vitals } = this.mirror;
     this.push({ kind: "snapshot", view, log: events.log(), vitals, settings: SETTINGS });
   }

@@ -6,7 +6,7 @@ import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAccess.ts";
-import { apiPlace, type ApiFlags } from "../../../io/network/apiAccess.ts";
+import { resolveApiTarget, type ApiFlags } from "../../../io/network/apiAccess.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { hasAddress } from "../../../remediate/runbook/access.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
@@ -91,10 +91,10 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
   const environment = { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR };
   for (const field of ["http", "rpc"] as const) {
     const places = await Promise.all(
-      listOf(options[field]).map((at) => apiPlace({ [field]: at }, environment)),
+      listOf(options[field]).map((at) => resolveApiTarget({ [field]: at }, environment)),
     );
     const urls = places.flatMap((place) =>
-      place.ok && place.value !== undefined ? [place.value.place] : [],
+      place.ok && place.value !== undefined ? [place.value.address] : [],
     );
     if (urls.length > 0) access[field] = urls;
   }

@@ -34,7 +34,7 @@ import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import { casePlan } from "../../../remediate/runbook/runbookView.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { PoolType } from "../../../view/view.ts";
-import { attachGuest, untilSeen } from "../../../io/network/attach.ts";
+import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, updateRunbook, type RunbookContent } from "../../../io/files/runbookFolder.ts";
@@ -163,7 +163,7 @@ async function readLater(
   warn(
     `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
   );
-  await untilSeen(pools, () => Object.values(say()).every((side) => side !== undefined), longestMs);
+  await waitUntil(pools, () => Object.values(say()).every((side) => side !== undefined), longestMs);
 }
 
 async function record(

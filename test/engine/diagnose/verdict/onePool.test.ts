@@ -30,7 +30,7 @@ function listOf(self: string, ...members: ListedMember[]): NamedPool {
     raft: undefined,
     coordinates: [],
   });
-  return { name, view: observer.ledger.snapshot(1_000) };
+  return { name, view: observer.viewBuilder.snapshot(1_000) };
 }
 
 const [A, B] = [member("a", "10.1.0.4"), member("b", "10.2.0.4")];

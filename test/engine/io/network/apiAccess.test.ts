@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { apiPlace } from "../../../../engine/io/network/apiAccess.ts";
+import { resolveApiTarget } from "../../../../engine/io/network/apiAccess.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-access-"));
 const file = (name: string, text: string): string => {
@@ -14,7 +14,10 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it("asks no API unless a flag does, whatever the environment says", async () => {
-  expect(await apiPlace({}, { CONSUL_HTTP_ADDR: "10.0.0.1:8500" })).toEqual({ ok: true, value: undefined });
+  expect(await resolveApiTarget({}, { CONSUL_HTTP_ADDR: "10.0.0.1:8500" })).toEqual({
+    ok: true,
+    value: undefined,
+  });
 });
 
 it("takes all of Consul's variables with a bare --http", async () => {
@@ -25,10 +28,10 @@ it("takes all of Consul's variables with a bare --http", async () => {
     CONSUL_CACERT: file("ca.pem", "CA"),
     CONSUL_TLS_SERVER_NAME: "server.dc1.consul",
   };
-  expect(await apiPlace({ http: true }, environment)).toEqual({
+  expect(await resolveApiTarget({ http: true }, environment)).toEqual({
     ok: true,
     value: {
-      place: "https://consul.example:8501",
+      address: "https://consul.example:8501",
       kind: "consul",
       seed: { host: "consul.example", port: 8501 },
       api: {
@@ -43,12 +46,12 @@ it("takes all of Consul's variables with a bare --http", async () => {
 });
 
 it("lets a flag go before its variable", async () => {
-  const place = await apiPlace(
+  const place = await resolveApiTarget(
     { http: "http://10.0.0.1:8500", tokenFile: file("token", "from-file\n") },
     { CONSUL_HTTP_ADDR: "10.9.9.9:8500", CONSUL_HTTP_TOKEN: "from-environment" },
   );
   expect(place).toMatchObject({
-    value: { place: "http://10.0.0.1:8500", api: { token: bytes("from-file") } },
+    value: { address: "http://10.0.0.1:8500", api: { token: bytes("from-file") } },
   });
 });
 
@@ -64,13 +67,13 @@ it("keeps each product's token for itself where no variable says whose address i
     nomad: { token: bytes("for-nomad") },
   };
   for (const http of ["10.0.0.1:4646", "10.0.0.1:8500", "http://10.0.0.9:8500"]) {
-    const place = await apiPlace({ http }, environment);
+    const place = await resolveApiTarget({ http }, environment);
     expect(place, http).toMatchObject({ value: { api: { logins } } });
     expect(place, http).not.toHaveProperty("value.api.token");
   }
   // Where a variable names the same place with TLS, no token goes out in clear.
   for (const http of ["HTTPS://10.0.0.9:4646/", "http://10.0.0.9:4646", "10.0.0.9:4646"]) {
-    expect(await apiPlace({ http }, environment), http).toMatchObject({
+    expect(await resolveApiTarget({ http }, environment), http).toMatchObject({
       value: { api: { url: "https://10.0.0.9:4646", token: bytes("for-nomad") } },
     });
   }
@@ -82,19 +85,19 @@ it("shows the login of an address to that address only, and that goes before the
     CONSUL_HTTP_ADDR: "ro@c.example:8500",
     NOMAD_HTTP_AUTH: "other:one",
   };
-  const of = async (http: string): Promise<unknown> => apiPlace({ http }, environment);
+  const of = async (http: string): Promise<unknown> => resolveApiTarget({ http }, environment);
   const toNomad = { url: "https://n.example:4646", basicAuth: bytes("ops:p@ss") };
-  expect(await of("n.example:4646")).toMatchObject({ value: { place: toNomad.url, api: toNomad } });
+  expect(await of("n.example:4646")).toMatchObject({ value: { address: toNomad.url, api: toNomad } });
   expect(await of("http://c.example:8500")).toMatchObject({ value: { api: { basicAuth: bytes("ro:") } } });
   expect(await of("https://n.example:4647")).not.toHaveProperty("value.api.basicAuth");
   expect(await of("me:too@10.0.0.1:8500")).toMatchObject({
-    value: { place: "http://10.0.0.1:8500", api: { basicAuth: bytes("me:too") } },
+    value: { address: "http://10.0.0.1:8500", api: { basicAuth: bytes("me:too") } },
   });
 });
 
 it("asks a Consul, but no Nomad, for the members of CONSUL_PARTITION", async () => {
   const environment = { CONSUL_PARTITION: "team 1", NOMAD_ADDR: "http://n:4646" };
-  const of = async (http: string): Promise<unknown> => apiPlace({ http }, environment);
+  const of = async (http: string): Promise<unknown> => resolveApiTarget({ http }, environment);
   expect(await of("http://c:8500")).toMatchObject({ value: { api: { partition: "team 1" } } });
   expect(await of("http://n:4646")).not.toHaveProperty("value.api.partition");
 });
@@ -122,7 +125,9 @@ it.each([
     "http://n:4646",
   ],
 ])("reads %s, as the agents' own commands do", async (_, environment, url) => {
-  expect(await apiPlace({ http: true }, environment)).toMatchObject({ value: { api: { url, tls: {} } } });
+  expect(await resolveApiTarget({ http: true }, environment)).toMatchObject({
+    value: { api: { url, tls: {} } },
+  });
 });
 
 it("trusts all certificates of CONSUL_CAPATH, unless a file is named", async () => {
@@ -132,13 +137,13 @@ it("trusts all certificates of CONSUL_CAPATH, unless a file is named", async () 
   for (const name of ["one", "two"]) writeFileSync(path.join(authorities, `${name}.pem`), pem(name));
   writeFileSync(path.join(authorities, "README"), "not a certificate");
   const environment = { CONSUL_HTTP_ADDR: "https://a:8501", CONSUL_CAPATH: authorities };
-  expect(await apiPlace({ http: true }, environment)).toMatchObject({
+  expect(await resolveApiTarget({ http: true }, environment)).toMatchObject({
     value: { api: { tls: { ca: `${pem("one")}\n${pem("two")}` } } },
   });
-  expect(await apiPlace({ http: true, caFile: file("own.pem", "own") }, environment)).toMatchObject({
+  expect(await resolveApiTarget({ http: true, caFile: file("own.pem", "own") }, environment)).toMatchObject({
     value: { api: { tls: { ca: "own" } } },
   });
-  const empty = await apiPlace(
+  const empty = await resolveApiTarget(
     { http: true },
     { ...environment, CONSUL_CAPATH: path.join(authorities, "older") },
   );
@@ -147,13 +152,13 @@ it("trusts all certificates of CONSUL_CAPATH, unless a file is named", async () 
 
 it("takes the token from Consul's variable if its token file is empty", async () => {
   const environment = { CONSUL_HTTP_TOKEN_FILE: file("empty", "\n"), CONSUL_HTTP_TOKEN: "kept" };
-  expect(await apiPlace({ http: true }, environment)).toMatchObject({
+  expect(await resolveApiTarget({ http: true }, environment)).toMatchObject({
     value: { api: { token: bytes("kept") } },
   });
 });
 
 it("asks nobody in clear while CONSUL_HTTP_SSL says neither yes nor no", async () => {
-  const place = await apiPlace({ http: "http://10.0.0.1:8500" }, { CONSUL_HTTP_SSL: "yes" });
+  const place = await resolveApiTarget({ http: "http://10.0.0.1:8500" }, { CONSUL_HTTP_SSL: "yes" });
   expect(place.ok ? "" : place.error).toContain('CONSUL_HTTP_SSL is "yes"');
 });
 
@@ -166,19 +171,22 @@ it("takes all of Nomad's variables with a bare --http where Consul has no addres
     CONSUL_CACERT: file("consul.pem", "CA of Consul"),
   };
   const api = { url: "https://nomad.example:443", token: bytes("for-nomad"), tls: { ca: "CA of Nomad" } };
-  expect(await apiPlace({ http: true }, environment)).toMatchObject({ value: { api } });
+  expect(await resolveApiTarget({ http: true }, environment)).toMatchObject({ value: { api } });
   const both = { ...environment, CONSUL_HTTP_ADDR: "10.0.0.1:8500" };
-  expect(await apiPlace({ http: environment.NOMAD_ADDR }, both)).toMatchObject({ value: { api } });
-  const refused = await apiPlace({ http: true }, both);
+  expect(await resolveApiTarget({ http: environment.NOMAD_ADDR }, both)).toMatchObject({ value: { api } });
+  const refused = await resolveApiTarget({ http: true }, both);
   expect(refused.ok ? "" : refused.error).toContain('--http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"');
 });
 
 it("takes Serf's variables with a bare --rpc", async () => {
-  const place = await apiPlace({ rpc: true }, { SERF_RPC_ADDR: "10.0.0.1:7374", SERF_RPC_AUTH: "hush" });
+  const place = await resolveApiTarget(
+    { rpc: true },
+    { SERF_RPC_ADDR: "10.0.0.1:7374", SERF_RPC_AUTH: "hush" },
+  );
   expect(place).toEqual({
     ok: true,
     value: {
-      place: "10.0.0.1:7374",
+      address: "10.0.0.1:7374",
       kind: "serf",
       seed: { host: "10.0.0.1", port: 7374 },
       api: { kind: "serfRpc", authKey: bytes("hush") },
@@ -196,6 +204,6 @@ it.each([
     "tokenFile" in flags && flags.tokenFile === "binary"
       ? { ...flags, tokenFile: file("b", "a\u0001b") }
       : flags;
-  const place = await apiPlace(named, {});
+  const place = await resolveApiTarget(named, {});
   expect(place.ok ? "" : place.error).toContain(words);
 });

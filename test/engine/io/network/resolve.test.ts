@@ -53,7 +53,7 @@ it("is looked up again when nobody answers at its address for long, and leads to
   const ips = ["10.0.0.1"];
   const { name, moves } = named(ips);
   const fails = async (address: string): Promise<void> => {
-    for (let i = 0; i < 3; i += 1) await name.asked(address, problem("noListener"));
+    for (let i = 0; i < 3; i += 1) await name.recordResult(address, problem("noListener"));
   };
   await fails("10.0.0.1:7946");
   expect(moves).toEqual([]);
@@ -66,6 +66,7 @@ it("is looked up again when nobody answers at its address for long, and leads to
 
 it("is looked up at once when something else is at its address, and each of its addresses gets its turn", async () => {
   const { name, moves } = named(["10.0.0.1", "10.0.0.2", "10.0.0.3"]);
-  for (const ip of ["10.0.0.1", "10.0.0.2", "10.0.0.3"]) await name.asked(`${ip}:7946`, problem("notGossip"));
+  for (const ip of ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
+    await name.recordResult(`${ip}:7946`, problem("notGossip"));
   expect(moves).toEqual(["10.0.0.2", "10.0.0.3", "10.0.0.1"]);
 });

@@ -34,15 +34,15 @@ function note(bytes: Uint8Array | undefined, changed: Partial<WireNote> = {}): W
   return { ...usual, sizeBytes: bytes?.length ?? 0, bytes, ...changed };
 }
 
-function told(answer: WireAnswer): Extract<WireAnswer, { kind: "told" }> {
-  if (answer.kind !== "told") throw new Error(answer.reason);
+function told(answer: WireAnswer): Extract<WireAnswer, { kind: "known" }> {
+  if (answer.kind !== "known") throw new Error(answer.reason);
   return answer;
 }
 
 it("returns each message once, beginning with the first question", () => {
   const { tap, switches } = tapped();
   tap.handle(note(PING), SELF);
-  expect(told(tap.answer({}))).toEqual({ kind: "told", latest: 0, leftOut: 0, messages: [] });
+  expect(told(tap.answer({}))).toEqual({ kind: "known", latest: 0, leftOut: 0, messages: [] });
   expect(switches).toEqual([true]);
   tap.handle(note(PING), SELF);
   tap.handle(note(PING, { way: "in" }), undefined);
@@ -70,7 +70,7 @@ it("stops when nobody has asked for a while, and starts anew with the next quest
   pass(2_000);
   tap.handle(note(PING), SELF);
   expect(switches).toEqual([true, false]);
-  expect(told(tap.answer({ after: 1 }))).toEqual({ kind: "told", latest: 0, leftOut: 0, messages: [] });
+  expect(told(tap.answer({ after: 1 }))).toEqual({ kind: "known", latest: 0, leftOut: 0, messages: [] });
 });
 
 it("returns the newest messages of a flood, and the number of the others", () => {

@@ -4,7 +4,7 @@ import {
   consequencesOfJoining,
   laneOf,
   refusalToJoin,
-  type MemberWish,
+  type JoinIdentity,
 } from "../../../../engine/observe/client/admission.ts";
 import { OBSERVER_TAGS } from "../../../../engine/protocol/products/tags.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
@@ -28,58 +28,58 @@ const members: Row[] = [
   ["srv", "10.0.0.1", { ...server(), wan_join_port: "8302" }],
   ["web", "10.0.0.2", client()],
 ];
-const wish: MemberWish = { name: "observer", address: { ip: "10.0.0.9", port: 8301 } };
+const identity: JoinIdentity = { name: "observer", address: { ip: "10.0.0.9", port: 8301 } };
 
 describe("nobody joins", () => {
   it.each([
     [
       "a pool marked production",
       viewOf(members, { environment: "production" }),
-      wish,
+      identity,
       /marked as production/,
     ],
-    ["a WAN pool", viewOf(members, { poolType: "wan" }), wish, /only Consul servers join/],
-    ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), wish, /only servers join/],
+    ["a WAN pool", viewOf(members, { poolType: "wan" }), identity, /only Consul servers join/],
+    ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), identity, /only servers join/],
     [
       "a pool whose members are Nomad servers",
       viewOf([["n1.eu", "10.0.0.1", { role: "nomad", region: "eu" }]]),
-      wish,
+      identity,
       /only servers join/,
     ],
     [
       "under a name that the pool knows",
       viewOf(members),
-      { ...wish, name: "web" },
+      { ...identity, name: "web" },
       /knows a member web.*10\.0\.0\.2:8301/,
     ],
     [
       "under a name that upstream refuses",
       viewOf(members),
-      { ...wish, name: "my laptop" },
+      { ...identity, name: "my laptop" },
       /isn't a valid member name/,
     ],
     [
       "at a member's address",
       viewOf(members),
-      { ...wish, address: { ip: "10.0.0.2", port: 8301 } },
+      { ...identity, address: { ip: "10.0.0.2", port: 8301 } },
       /is the address of web/,
     ],
     [
       "a pool with two datacenters",
       viewOf([...members, ["x", "10.1.0.1", client("dc2")]]),
-      wish,
+      identity,
       /dc1 and dc2.*merged/,
     ],
     [
       "a LAN with members of the WAN in it",
       viewOf([...members, ["srv.dc1", "10.0.0.1", server()]]),
-      wish,
+      identity,
       /srv\.dc1 is a member of a WAN pool/,
     ],
     [
       "from an address that members cannot reach",
       viewOf(members),
-      { ...wish, address: { ip: "127.0.0.1", port: 8301 } },
+      { ...identity, address: { ip: "127.0.0.1", port: 8301 } },
       /cannot reach 127\.0\.0\.1:8301/,
     ],
   ])("%s", (_, view, asked, message) => {
@@ -91,21 +91,21 @@ describe("nobody joins", () => {
 });
 
 it("lets an observer into a pool of one datacenter, under a free name and address", () => {
-  expect(refusalToJoin(wish, viewOf(members))).toBeUndefined();
+  expect(refusalToJoin(identity, viewOf(members))).toBeUndefined();
 });
 
 it("may take the name again that an observer has left", () => {
   const gone: Row = ["observer", "10.0.0.8", Object.fromEntries(OBSERVER_TAGS)];
-  expect(refusalToJoin(wish, viewOf([...members, gone]))).toMatchObject({ kind: "refused" });
-  expect(refusalToJoin(wish, viewOf([...members, gone], {}, ["observer"]))).toBeUndefined();
+  expect(refusalToJoin(identity, viewOf([...members, gone]))).toMatchObject({ kind: "refused" });
+  expect(refusalToJoin(identity, viewOf([...members, gone], {}, ["observer"]))).toBeUndefined();
 });
 
 it("says before joining what a crash or a sleeping laptop leaves behind", () => {
-  const consul = consequencesOfJoining(wish, viewOf(members));
+  const consul = consequencesOfJoining(identity, viewOf(members));
   expect(consul).toMatch(/observer at 10\.0\.0\.9:8301 appears in the lists of all members \(2 alive now\)/);
   expect(consul).toMatch(/the pool lists observer as failed for 72 hours/);
   expect(consul).toMatch(/Consul doesn't add it to the catalog/);
-  expect(consequencesOfJoining(wish, viewOf(members, { kind: "serf" }))).toMatch(/for 24 hours/);
+  expect(consequencesOfJoining(identity, viewOf(members, { kind: "serf" }))).toMatch(/for 24 hours/);
 });
 
 it("joins under a role that Consul's leader does not register", () => {
@@ -151,5 +151,5 @@ function viewOf(rows: readonly Row[], info: Partial<PoolInfo> = {}, left: readon
   const columns = decodePushPullColumns(state);
   if (!columns.ok) throw new Error(columns.error.message);
   observer.handleState(1, "10.0.0.1:8301", columns.value, undefined);
-  return observer.ledger.snapshot(2);
+  return observer.viewBuilder.snapshot(2);
 }

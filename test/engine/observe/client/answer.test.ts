@@ -40,7 +40,7 @@ function reading(
 }
 
 function states(observer: Observer): Record<string, string> {
-  const view = observer.ledger.snapshot(0);
+  const view = observer.viewBuilder.snapshot(0);
   const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   return Object.fromEntries(rows.map(({ name, state }) => [name, state]));
 }
@@ -67,22 +67,22 @@ it("leaves a member as it was if it is missing from a partial list, and says tha
   observer.handleReading(1, reading([member("a"), member("b", "failed")]));
   observer.handleReading(2, reading([member("a")], { partial }));
   expect(states(observer)).toEqual({ a: "alive", b: "failed" });
-  const view = observer.ledger.snapshot(0);
+  const view = observer.viewBuilder.snapshot(0);
   expect(worded(view.reporters[0]?.partial)).toBe("ACLs hide some");
   expect(worded(view.problems)).toEqual(worded([partial]));
   observer.handleReading(3, reading([member("a"), member("b")]));
-  expect(observer.ledger.snapshot(0).problems).toEqual([]);
+  expect(observer.viewBuilder.snapshot(0).problems).toEqual([]);
 });
 
 it("changes only the time of the answer if it is the same as before", () => {
   const observer = new Observer(info);
   observer.handleReading(1, reading([member("a"), member("b", "failed")]));
-  observer.ledger.takeEvents();
+  observer.viewBuilder.takeEvents();
   observer.handleReading(7, reading(undefined));
-  const [reporter] = observer.ledger.snapshot(0).reporters;
+  const [reporter] = observer.viewBuilder.snapshot(0).reporters;
   expect(reporter).toMatchObject({ answeredAtMs: 7, member: 0 });
   expect(reporter?.states).toEqual(Uint8Array.of(1, 3));
-  expect(observer.ledger.takeEvents()).toEqual([]);
+  expect(observer.viewBuilder.takeEvents()).toEqual([]);
 });
 
 it("keeps Raft's peers and who named them as evidence, until they can't be read for long", () => {
@@ -90,36 +90,36 @@ it("keeps Raft's peers and who named them as evidence, until they can't be read 
   const peer = { id: "eb5f", node: "a", address: "10.0.0.1:8300", voter: true, leader: true };
   observer.handleReading(5, reading([member("a")], { raft: [peer] }));
   const held = [{ reporter: REPORTER, readAtMs: 5, peers: [peer] }];
-  expect(observer.ledger.snapshot(0).raft).toEqual(held);
+  expect(observer.viewBuilder.snapshot(0).raft).toEqual(held);
   observer.handleReading(60_000, reading(undefined));
-  expect(observer.ledger.snapshot(0).raft).toEqual(held);
+  expect(observer.viewBuilder.snapshot(0).raft).toEqual(held);
   observer.handleReading(660_000, reading(undefined));
-  expect(observer.ledger.snapshot(0).raft).toEqual([]);
+  expect(observer.viewBuilder.snapshot(0).raft).toEqual([]);
 });
 
 it("shows whether the pool is encrypted once the agent has said so", () => {
   const observer = new Observer(info);
   observer.handleReading(1, reading([member("a")]));
-  expect(observer.ledger.snapshot(0).info.encrypted).toBe(true);
+  expect(observer.viewBuilder.snapshot(0).info.encrypted).toBe(true);
 });
 
 it("shows a failure of the agent as the pool's problem, and forgets it with the next answer", () => {
   const observer = new Observer(info);
   observer.handleReading(1, reading([member("a")]));
   observer.reporterFailed(2, REPORTER, { kind: "timeout", message: "no answer", advice: "" });
-  expect(observer.ledger.snapshot(0).problems).toMatchObject([{ kind: "timeout" }]);
+  expect(observer.viewBuilder.snapshot(0).problems).toMatchObject([{ kind: "timeout" }]);
   observer.handleReading(2, reading(undefined));
-  expect(observer.ledger.snapshot(0).problems).toEqual([]);
+  expect(observer.viewBuilder.snapshot(0).problems).toEqual([]);
 });
 
 it("reports once that nobody answers and how old the view is, and once that somebody answers again", () => {
   const observer = new Observer(info);
   const problem = { kind: "noListener", message: "Nothing listens.", advice: "" } as const;
   const told = (): unknown[] =>
-    observer.ledger.takeEvents().map(({ atMs, kind, detail }) => [atMs, kind, detail]);
+    observer.viewBuilder.takeEvents().map(({ atMs, kind, detail }) => [atMs, kind, detail]);
   observer.reporterFailed(500, REPORTER, problem);
   observer.handleReading(1_000, reading([member("a")]));
-  observer.ledger.takeEvents();
+  observer.viewBuilder.takeEvents();
   observer.reporterFailed(6_000, REPORTER, problem);
   observer.reporterFailed(11_000, REPORTER, problem);
   const detail = `${REPORTER} no longer gives its list; what you see is from 1970-01-01 00:00:01Z. Nothing listens.`;

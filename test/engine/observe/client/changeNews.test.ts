@@ -29,7 +29,7 @@ function news(observer: Observer, atMs: number, members: Readonly<Record<string,
     raft: undefined,
     coordinates: [],
   });
-  return observer.ledger
+  return observer.viewBuilder
     .takeEvents()
     .map(({ kind, member, detail }) => `${kind} ${member}${detail === "" ? "" : `, ${textOf(detail)}`}`);
 }

@@ -39,7 +39,7 @@ class Pool {
 
   /** `a1 alive, …`. */
   get shown(): string {
-    const view = this.observer.ledger.snapshot(this.nowMs);
+    const view = this.observer.viewBuilder.snapshot(this.nowMs);
     return NAMES.map((_, id) => memberRow(view, id))
       .map(({ name, state }) => `${name} ${state}`)
       .join(", ");
@@ -47,7 +47,7 @@ class Pool {
 
   /** What one member's own list says about another member. */
   said(by: string, of: string): string {
-    const view = this.observer.ledger.snapshot(this.nowMs);
+    const view = this.observer.viewBuilder.snapshot(this.nowMs);
     const reporter = view.reporters.find(({ address }) => address === `${addressOf(by)}:7946`);
     return stateOf(reporter?.states[NAMES.indexOf(of)]);
   }

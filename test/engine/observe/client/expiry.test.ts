@@ -35,7 +35,7 @@ function answer(observer: Observer, atMs: number, from: string, ...nodes: PushPu
 
 /** The state of the first member that we heard of. */
 function stateOfFirst(observer: Observer): MemberState {
-  return memberRow(observer.ledger.snapshot(0), 0).state;
+  return memberRow(observer.viewBuilder.snapshot(0), 0).state;
 }
 
 it("a member that refutes a force-leave is alive again once it could have left", () => {
@@ -51,7 +51,7 @@ it("a member that refutes a force-leave is alive again once it could have left",
 
 it("a name is claimed twice only while the members that say so answer", () => {
   const observer = new Observer(INFO);
-  const kinds = (): string[] => observer.ledger.get("findings").map(({ kind }) => kind);
+  const kinds = (): string[] => observer.viewBuilder.get("findings").map(({ kind }) => kind);
   for (let atMs = 0; atMs <= 100_000; atMs += 10_000) {
     answer(observer, atMs, A, member("web", "10.1.0.9"));
     answer(observer, atMs + 5_000, B, member("web", "10.2.0.9"));
@@ -115,7 +115,7 @@ it("a member that was reaped and returns must be absent for as long again", () =
 it("a vantage that has long been gone is forgotten", () => {
   const observer = new Observer(INFO);
   const web = member("web", "10.1.0.9");
-  const asked = (): string[] => observer.ledger.get("reporters").map(({ address }) => address);
+  const asked = (): string[] => observer.viewBuilder.get("reporters").map(({ address }) => address);
   answer(observer, 0, A, web);
   answer(observer, 5_000, B, web);
   observer.reporterFailed(10_000, B, SILENT);
@@ -127,7 +127,7 @@ it("a vantage that has long been gone is forgotten", () => {
 
 it("a pool has not fallen silent while another member answers", () => {
   const observer = new Observer(INFO);
-  const kinds = (): string[] => observer.ledger.takeEvents().map(({ kind }) => kind);
+  const kinds = (): string[] => observer.viewBuilder.takeEvents().map(({ kind }) => kind);
   answer(observer, 0, A, member("web", "10.1.0.9"));
   answer(observer, 5_000, B, member("web", "10.1.0.9"));
   kinds();
@@ -142,9 +142,9 @@ it("a pool has not fallen silent while another member answers", () => {
 it("a large pool counts as silent before all of its members were asked", () => {
   const observer = new Observer(INFO);
   for (let i = 1; i <= 9; i += 1) answer(observer, i * 5_000, `10.1.0.${i}:7946`, member("web", "10.1.0.9"));
-  observer.ledger.takeEvents();
+  observer.viewBuilder.takeEvents();
   for (let i = 1; i <= 9; i += 1) observer.reporterFailed(45_000 + i * 5_000, `10.1.0.${i}:7946`, SILENT);
-  expect(worded(observer.ledger.takeEvents())).toMatchObject([
+  expect(worded(observer.viewBuilder.takeEvents())).toMatchObject([
     {
       atMs: 60_000,
       kind: "poolSilent",
@@ -157,7 +157,7 @@ it("a large pool counts as silent before all of its members were asked", () => {
 it("a member that does not list one that lists it becomes a finding after a while, though nothing changes", () => {
   const observer = new Observer(INFO);
   const [a, b] = [member("a", "10.1.0.1"), member("b", "10.1.0.2")];
-  const kinds = (): string[] => observer.ledger.get("findings").map(({ kind }) => kind);
+  const kinds = (): string[] => observer.viewBuilder.get("findings").map(({ kind }) => kind);
   const until = (endMs: number, fromMs: number): void => {
     for (let atMs = fromMs; atMs < endMs; atMs += 10_000) {
       answer(observer, atMs, A, a, b);

@@ -42,7 +42,7 @@ function mergesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): 
       coordinates: [],
     });
   });
-  return observer.ledger
+  return observer.viewBuilder
     .takeEvents()
     .flatMap(({ kind: event, member }) => (event === "mixFound" ? [member] : []));
 }

@@ -22,7 +22,7 @@ function recorder(): Outbox<unknown> & { sent: { to: Address; bytes: Uint8Array 
   };
 }
 
-const door = (): GuestTransport => new GuestTransport({ label: "" }, [seed], [range]);
+const transport = (): GuestTransport => new GuestTransport({ label: "" }, [seed], [range]);
 
 it.each([
   ["10.1.0.1:8301, the seed", seed, true],
@@ -34,11 +34,11 @@ it.each([
   ["broadcast", { ip: "255.255.255.255", port: 8301 }, false],
   ["no port", { ip: "10.1.9.9", port: 0 }, false],
 ])("%s passes: %o %s", (_, address, passes) => {
-  expect(door().admit(address) instanceof Endpoint).toBe(passes);
+  expect(transport().admit(address) instanceof Endpoint).toBe(passes);
 });
 
 it("follows a host name to any address but loopback and link-local", () => {
-  const followed = door();
+  const followed = transport();
   const admits = (ip: string): boolean => {
     followed.addSeed({ ip, port: 8301 });
     return followed.admit({ ip, port: 8301 }) instanceof Endpoint;
@@ -55,7 +55,7 @@ it("never asks link-local, multicast or loopback even when a range covers everyt
 
 it("asks for the state with an empty push/pull that is no join", () => {
   const out = recorder();
-  door().ask(1, out);
+  transport().ask(1, out);
   const reader = new StreamReader({ label: "", dialed: false });
   const [bytes] = out.written;
   expect(reader.push(bytes ?? new Uint8Array(0))).toEqual({
@@ -77,16 +77,16 @@ it("begins a stream to a ring's member with the byte for streams, and sends it n
   });
   const endpoint = ring.admit(seed);
   expect(
-    () => endpoint instanceof Endpoint && ring.say({ kind: "ping", seqNo: 1, node: "x" }, endpoint, out),
+    () => endpoint instanceof Endpoint && ring.send({ kind: "ping", seqNo: 1, node: "x" }, endpoint, out),
   ).toThrow("don't receive datagrams");
   expect(out.sent).toEqual([]);
 });
 
 it("says a ping with the exact name and nothing else", () => {
-  const own = door();
+  const own = transport();
   const endpoint = own.admit(seed);
   const out = recorder();
-  if (endpoint instanceof Endpoint) own.say({ kind: "ping", seqNo: 7, node: "web-1" }, endpoint, out);
+  if (endpoint instanceof Endpoint) own.send({ kind: "ping", seqNo: 7, node: "web-1" }, endpoint, out);
   const [packet] = out.sent;
   expect(packet?.to).toEqual(seed);
   const opened = openPacket(packet?.bytes ?? new Uint8Array(0), { label: "" });
@@ -97,11 +97,11 @@ it("says a ping with the exact name and nothing else", () => {
 });
 
 it("refuses an endpoint of another pool", () => {
-  const foreign = door().admit(seed);
+  const foreign = transport().admit(seed);
   const out = recorder();
-  const own = door();
+  const own = transport();
   expect(
-    () => foreign instanceof Endpoint && own.say({ kind: "ping", seqNo: 1, node: "x" }, foreign, out),
+    () => foreign instanceof Endpoint && own.send({ kind: "ping", seqNo: 1, node: "x" }, foreign, out),
   ).toThrow("belongs to");
   expect(() => foreign instanceof Endpoint && own.dial(foreign, out)).toThrow("belongs to");
   expect(out.sent).toEqual([]);

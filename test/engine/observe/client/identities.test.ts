@@ -57,16 +57,16 @@ function watched(): Observer {
   const observer = new Observer(INFO);
   hear(observer, 1_000, {});
   hear(observer, 6_000, {});
-  observer.ledger.takeDelta(6_000);
-  observer.ledger.takeEvents();
+  observer.viewBuilder.takeDelta(6_000);
+  observer.viewBuilder.takeEvents();
   return observer;
 }
 
 it("reports no row that has not changed", () => {
   const observer = watched();
   hear(observer, 11_000, {});
-  expect(observer.ledger.takeDelta(11_000)?.rows.ids).toHaveLength(0);
-  expect(observer.ledger.takeEvents()).toEqual([]);
+  expect(observer.viewBuilder.takeDelta(11_000)?.rows.ids).toHaveLength(0);
+  expect(observer.viewBuilder.takeEvents()).toEqual([]);
 });
 
 it.each([
@@ -76,7 +76,7 @@ it.each([
 ])("takes %j at once", (said, row) => {
   const observer = watched();
   hear(observer, 11_000, said);
-  expect(memberRow(observer.ledger.snapshot(11_000), 1)).toMatchObject(row);
+  expect(memberRow(observer.viewBuilder.snapshot(11_000), 1)).toMatchObject(row);
 });
 
 it.each(Array.from("datacenter", (_, at) => at))("notices another letter in a tag at %i", (at) => {
@@ -84,7 +84,7 @@ it.each(Array.from("datacenter", (_, at) => at))("notices another letter in a ta
   hear(observer, 11_000, { dc: "datacenter" });
   const dc = `${"datacenter".slice(0, at)}X${"datacenter".slice(at + 1)}`;
   hear(observer, 16_000, { dc });
-  expect(memberRow(observer.ledger.snapshot(16_000), 1).tags).toEqual({ dc });
+  expect(memberRow(observer.viewBuilder.snapshot(16_000), 1).tags).toEqual({ dc });
 });
 
 it("reads a row again after gossip has changed the member", () => {
@@ -101,13 +101,13 @@ it("reads a row again after gossip has changed the member", () => {
     meta: other.value,
     versions,
   });
-  expect(memberRow(observer.ledger.snapshot(7_000), 1).tags).toEqual({ dc: "dc9" });
+  expect(memberRow(observer.viewBuilder.snapshot(7_000), 1).tags).toEqual({ dc: "dc9" });
   hear(observer, 11_000, { incarnation: 3 });
-  expect(memberRow(observer.ledger.snapshot(11_000), 1).tags).toEqual({ dc: "dc1" });
+  expect(memberRow(observer.viewBuilder.snapshot(11_000), 1).tags).toEqual({ dc: "dc1" });
 });
 
 it("knows which member answers at the address that it asks", () => {
-  const { reporters } = watched().ledger.snapshot(7_000);
+  const { reporters } = watched().viewBuilder.snapshot(7_000);
   expect(reporters.map(({ member, address }) => [member, address])).toEqual([[0, REPORTER]]);
 });
 
@@ -126,7 +126,7 @@ it("if two members have the address that it asks, takes the one that is alive", 
   );
   if (!rows.ok) throw new Error("not decoded");
   observer.handleState(1_000, REPORTER, rows.value, undefined);
-  expect(observer.ledger.snapshot(1_000).reporters.map(({ member }) => member)).toEqual([0]);
+  expect(observer.viewBuilder.snapshot(1_000).reporters.map(({ member }) => member)).toEqual([0]);
 });
 
 it("remembers more members than fit into its first array", () => {
@@ -151,7 +151,7 @@ it("remembers more members than fit into its first array", () => {
   };
   for (const [round, dc] of ["dc1", "dc1", "dc2", "dc2", "dc3"].entries()) {
     hearMany(5_000 * round, dc);
-    const view = observer.ledger.snapshot(5_000 * round);
+    const view = observer.viewBuilder.snapshot(5_000 * round);
     expect(Array.from({ length: 500 }, (_, id) => memberRow(view, id).datacenter)).toEqual(
       new Array(500).fill(dc),
     );

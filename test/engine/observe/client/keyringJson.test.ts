@@ -17,7 +17,7 @@ it.each([
     JSON.stringify([wan, { Datacenter: "dc1", Keys, PrimaryKeys, NumNodes: 5 }]),
     "lan",
   );
-  expect(answer.kind === "told" && answer.keyrings.map(rotationOf)).toEqual([rotation]);
+  expect(answer.kind === "known" && answer.keyrings.map(rotationOf)).toEqual([rotation]);
   expect(JSON.stringify(answer)).not.toContain(OLD.slice(0, 8));
 });
 

@@ -60,16 +60,16 @@ it("tags that are new in every answer are forgotten again, and readers then ask 
       node(i, { incarnation: answer, meta: tags(`${answer}/${i}/${"x".repeat(400)}`) }),
     );
     tell(observer, answer * 5_000, "10.1.0.1:7946", nodes);
-    const delta = observer.ledger.takeDelta(answer * 5_000);
+    const delta = observer.viewBuilder.takeDelta(answer * 5_000);
     if (delta === undefined) continue;
     if (delta.revision !== revision + 1) {
       gaps += 1;
-      const view = observer.ledger.snapshot(answer * 5_000);
+      const view = observer.viewBuilder.snapshot(answer * 5_000);
       expect(view.strings.join("").length).toBeLessThan(300 * 450);
       expect(memberRow(view, 7)).toMatchObject({ name: "n7", tags: { v: `${answer}/7/${"x".repeat(400)}` } });
       ({ revision } = view);
     } else ({ revision } = delta);
-    longest = Math.max(longest, observer.ledger.table.strings.length);
+    longest = Math.max(longest, observer.viewBuilder.table.strings.length);
   }
   // One gap is the first delta, which has no snapshot before it.
   expect(gaps).toBeGreaterThan(3);
@@ -84,7 +84,7 @@ it("names and tags that no packet could carry are left out, and a problem says s
     node(3, { meta: new Uint8Array(100_000) }),
   ];
   tell(observer, 1_000, "10.1.0.1:7946", nodes);
-  const view = observer.ledger.snapshot(1_000);
+  const view = observer.viewBuilder.snapshot(1_000);
   expect(view.count).toBe(2);
   expect(view.strings.join("").length).toBeLessThan(100);
   expect(worded(view.problems[0]?.message)).toMatch(/^Names of more than 1,400 characters are left out/);
@@ -102,24 +102,24 @@ it("a packet in which everybody accuses everybody costs no more than one with a 
     const [node, from] = [`n${i % 2_000}`, `n${(i * 7 + 1) % 1_999}`];
     observer.handleGossip(2_000, "10.1.0.1:7946", { kind: "suspect", incarnation: 1, node, from });
   }
-  expect(observer.ledger.get("accusations")).toHaveLength(1_000);
+  expect(observer.viewBuilder.get("accusations")).toHaveLength(1_000);
 });
 
 it("what thousands of asked members said is not kept for ever", () => {
   const observer = new Observer(INFO);
   const nodes = Array.from({ length: 5_000 }, (_, i) => node(i));
   for (let i = 0; i < 110; i += 1) tell(observer, i * 5_000, `10.1.0.${i}:7946`, nodes);
-  const { reporters } = observer.ledger.snapshot(1_000_000);
+  const { reporters } = observer.viewBuilder.snapshot(1_000_000);
   expect(reporters.length).toBeLessThanOrEqual(101);
   expect(reporters.at(-1)?.address).toBe("10.1.0.109:7946");
 });
 
 it("in a flood, no more packets are opened than our questions could ever bring back", () => {
   const seed = { ip: "10.1.0.1", port: 7946 };
-  const door = new GuestTransport({ label: "" }, [seed], []);
+  const transport = new GuestTransport({ label: "" }, [seed], []);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const options = { seed, security: { label: "" }, budget: guestBudget(5_000), ...times };
-  const guest = new Guest(door, options, new SeededRandom(1));
+  const guest = new Guest(transport, options, new SeededRandom(1));
   let unasked = 0;
   const out = {
     send: () => undefined,
@@ -131,5 +131,5 @@ it("in a flood, no more packets are opened than our questions could ever bring b
   const bytes = encodeMessage({ kind: "ping", seqNo: 1, node: "you" });
   for (let i = 0; i < 10_000; i += 1) guest.step(i / 5, { kind: "datagram", from: seed, bytes }, out);
   expect(unasked).toBe(10_000);
-  expect(door.tally.received[0]).toBe(200);
+  expect(transport.tally.received[0]).toBe(200);
 });

@@ -36,9 +36,9 @@ function hear(observer: Observer, count: number): void {
 it("takes in members up to the limit, and says how many it leaves out", () => {
   const observer = new Observer(info, 300);
   hear(observer, 300);
-  expect(observer.ledger.snapshot(2_000)).toMatchObject({ count: 300, problems: [] });
+  expect(observer.viewBuilder.snapshot(2_000)).toMatchObject({ count: 300, problems: [] });
   hear(observer, 1_350);
-  const { count, problems } = observer.ledger.snapshot(3_000);
+  const { count, problems } = observer.viewBuilder.snapshot(3_000);
   expect(count).toBe(300);
   expect(worded(problems.map(({ message }) => message))).toEqual([
     "300 members are shown, and 1,050 more are left out.",
@@ -57,7 +57,7 @@ it("takes no new member from gossip either, and still updates those that it has"
   } as const;
   observer.handleGossip(2_000, SEED, { ...alive, node: "n9", ip: "10.0.0.9" });
   observer.handleGossip(2_000, SEED, { kind: "suspect", node: "n2", from: "n1", incarnation: 1 });
-  const { count, accusations } = observer.ledger.snapshot(3_000);
+  const { count, accusations } = observer.viewBuilder.snapshot(3_000);
   expect(count).toBe(3);
   expect(accusations).toMatchObject([{ accused: 2, accuser: 1 }]);
 });

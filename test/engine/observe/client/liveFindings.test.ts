@@ -60,12 +60,12 @@ const SAME_NAME = [
 it("names the foreign rows and draws the edge", () => {
   const observer = new Observer(INFO);
   observer.handleReading(0, reading(OWN));
-  expect(observer.ledger.get("findings")).toEqual([]);
+  expect(observer.viewBuilder.get("findings")).toEqual([]);
   observer.handleReading(1_000, reading([...OWN, agent("x", "10.2.0.1", { role: "node", dc: "dc2" })]));
-  expect(observer.ledger.get("findings")).toMatchObject([
+  expect(observer.viewBuilder.get("findings")).toMatchObject([
     { kind: "pools", certainty: "certain", members: [3], sinceMs: 1_000 },
   ]);
-  expect(observer.ledger.get("edges")).toEqual([
+  expect(observer.viewBuilder.get("edges")).toEqual([
     {
       id: "edge/lan/dc1/dc2",
       poolType: "lan",
@@ -77,7 +77,7 @@ it("names the foreign rows and draws the edge", () => {
       expected: false,
     },
   ]);
-  expect(worded(observer.ledger.takeEvents().filter(({ kind }) => kind === "mixFound"))).toEqual([
+  expect(worded(observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound"))).toEqual([
     {
       atMs: 1_000,
       kind: "mixFound",
@@ -96,8 +96,8 @@ it("ends the finding when the foreign members have left", () => {
   observer.handleReading(1_000, reading([...OWN, agent("x", "10.2.0.1", { role: "node", dc: "dc2" })]));
   const left = { ...agent("x", "10.2.0.1", { role: "node", dc: "dc2" }), status: "left" as const };
   observer.handleReading(5_000, reading([...OWN, left]));
-  expect(observer.ledger.get("findings")).toEqual([]);
-  expect(observer.ledger.get("edges")).toEqual([]);
+  expect(observer.viewBuilder.get("findings")).toEqual([]);
+  expect(observer.viewBuilder.get("edges")).toEqual([]);
 });
 
 it("uses Raft's own list to decide whether two sets of servers have become one", () => {
@@ -112,7 +112,7 @@ it("uses Raft's own list to decide whether two sets of servers have become one",
   const observer = new Observer(INFO);
   observer.handleReading(0, reading(OWN, peers(OWN)));
   observer.handleReading(30_000, reading([...OWN, ...SAME_NAME], peers(OWN)));
-  expect(worded(observer.ledger.get("findings"))).toMatchObject([
+  expect(worded(observer.viewBuilder.get("findings"))).toMatchObject([
     {
       kind: "raft",
       certainty: "likely",
@@ -121,7 +121,7 @@ it("uses Raft's own list to decide whether two sets of servers have become one",
     },
   ]);
   observer.handleReading(60_000, reading([...OWN, ...SAME_NAME], [...peers(OWN), ...peers(SAME_NAME)]));
-  expect(worded(observer.ledger.get("findings"))).toMatchObject([
+  expect(worded(observer.viewBuilder.get("findings"))).toMatchObject([
     { kind: "raft", sentence: expect.stringContaining("One Raft configuration names servers of both") },
   ]);
 });
@@ -130,9 +130,9 @@ it("reports nothing twice: a view that did not change brings no news", () => {
   const observer = new Observer(INFO);
   const mixed = reading([...OWN, agent("x", "10.2.0.1", { role: "node", dc: "dc2" })]);
   observer.handleReading(0, mixed);
-  observer.ledger.snapshot(0);
+  observer.viewBuilder.snapshot(0);
   observer.handleReading(5_000, mixed);
-  const delta = observer.ledger.takeDelta(5_000);
+  const delta = observer.viewBuilder.takeDelta(5_000);
   expect(delta?.findings).toBeUndefined();
   expect(delta?.edges).toBeUndefined();
 });
@@ -140,7 +140,8 @@ it("reports nothing twice: a view that did not change brings no news", () => {
 it("reports a mix again when it was undone and has come back", () => {
   const observer = new Observer(INFO);
   const mixed = [...OWN, agent("x", "10.2.0.1", { role: "node", dc: "dc2" })];
-  const told = (): number => observer.ledger.takeEvents().filter(({ kind }) => kind === "mixFound").length;
+  const told = (): number =>
+    observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound").length;
   const at = (minute: number, members: readonly ListedMember[]): number => {
     observer.handleReading(minute * 60_000, reading(members));
     return told();
@@ -155,7 +156,7 @@ it("does not mistake members that joined while nobody watched for a second pool"
     for (const atMs of [1_000, 30_000]) observer.handleReading(atMs, reading(OWN));
     const late = [server("s3", "10.2.0.1", "dc1"), agent("c2", "10.2.0.9", { role: "node", dc: "dc1" })];
     observer.handleReading(30_000 + pauseMs, reading([...OWN, ...late]));
-    return observer.ledger.get("findings").map(({ kind, certainty }) => [kind, certainty]);
+    return observer.viewBuilder.get("findings").map(({ kind, certainty }) => [kind, certainty]);
   };
   expect(told(5_000)).toEqual([["raft", "likely"]]);
   expect(told(8 * 3_600_000)).toEqual([]);

@@ -34,7 +34,7 @@ function answers(
   to.handleState(nowMs, `10.1.0.${from}:7946`, rows.value, undefined);
 }
 
-const kinds = (): string[] => observer.ledger.get("findings").map(({ kind }) => kind);
+const kinds = (): string[] => observer.viewBuilder.get("findings").map(({ kind }) => kind);
 
 it("is found once the suspicion is over, though no list names anybody new", () => {
   for (let atMs = 5_000; atMs <= 600_000; atMs += 5_000) {
@@ -55,6 +55,6 @@ it("is none while an agent that began anew has not joined again", () => {
     const isAlone = atMs > 300_000 && atMs <= 312_000;
     answers(atMs, 1, { 1: "alive", 2: "alive" }, restarted);
     answers(atMs + 100, 2, isAlone ? { 2: "alive" } : { 1: "alive", 2: "alive" }, restarted);
-    expect(restarted.ledger.get("findings")).toEqual([]);
+    expect(restarted.viewBuilder.get("findings")).toEqual([]);
   }
 });

@@ -20,14 +20,14 @@ function newViewBuilder(): ViewBuilder {
 function originOf(
   ...answers: readonly (readonly [number, number, Readonly<Record<string, number>>])[]
 ): string | undefined {
-  const ledger = newViewBuilder();
-  const origins = new Origins(ledger);
+  const viewBuilder = newViewBuilder();
+  const origins = new Origins(viewBuilder);
   for (const [second, time, newcomers] of [[0, 3, {}] as const, ...answers]) {
     const known = new Map(Object.entries({ a1: 1, a2: 2, a3: 3, ...newcomers }));
-    for (const name of known.keys()) ledger.table.idOf(name, second * 1_000);
+    for (const name of known.keys()) viewBuilder.table.idOf(name, second * 1_000);
     origins.handleAnswer(second * 1_000, "10.1.0.1:7946", { time, known, left: new Set() });
   }
-  return ORIGINS[ledger.table.columns.origin[ledger.table.idOf("b1", 0)] ?? 0];
+  return ORIGINS[viewBuilder.table.columns.origin[viewBuilder.table.idOf("b1", 0)] ?? 0];
 }
 
 it("the members of a pool whose clock became ours come from elsewhere", () => {
@@ -42,14 +42,15 @@ it("a member of which the first answer had not heard yet is not taken for one th
     [20, 3, { a2: 2, b0: 0, b1: 0 }],
     [25, 3, { a2: 2, b0: 0, b1: 1 }],
   ] as const;
-  const ledger = newViewBuilder();
-  const origins = new Origins(ledger);
+  const viewBuilder = newViewBuilder();
+  const origins = new Origins(viewBuilder);
   for (const [second, time, others] of answers) {
     const known = new Map(Object.entries({ a1: 0, ...others }));
-    for (const name of known.keys()) ledger.setBelief(ledger.table.idOf(name, second * 1_000), "alive", 1, 0);
+    for (const name of known.keys())
+      viewBuilder.setBelief(viewBuilder.table.idOf(name, second * 1_000), "alive", 1, 0);
     origins.handleAnswer(second * 1_000, `10.1.0.${second}:4648`, { time, known, left: new Set() });
   }
-  expect(ORIGINS[ledger.table.columns.origin[ledger.table.idOf("b1", 0)] ?? 0]).toBe("elsewhere");
+  expect(ORIGINS[viewBuilder.table.columns.origin[viewBuilder.table.idOf("b1", 0)] ?? 0]).toBe("elsewhere");
 });
 
 it("an agent that brings an old clock along, and who joins after it, are not called so", () => {

@@ -16,10 +16,10 @@ const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: { ip: `10.1.0.${
 const outside = { name: "far", address: { ip: "10.9.0.1", port: 8301 } };
 
 function watched(): FakeNetwork {
-  const door = new GuestTransport(security, [seed], [{ base: "10.1.0.0", prefixBits: 24 }]);
+  const transport = new GuestTransport(security, [seed], [{ base: "10.1.0.0", prefixBits: 24 }]);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
-    door,
+    transport,
     { seed, security, budget: guestBudget(5_000), ...times },
     new SeededRandom(7),
   );
@@ -102,10 +102,10 @@ it("asks no member more than once a second, however many questions wait", () => 
 });
 
 it("distinguishes an unasked packet from a late answer", () => {
-  const door = new GuestTransport(security, [seed], []);
+  const transport = new GuestTransport(security, [seed], []);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
-    door,
+    transport,
     { seed, security, budget: guestBudget(5_000), ...times },
     new SeededRandom(7),
   );

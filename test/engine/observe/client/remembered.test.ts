@@ -27,7 +27,7 @@ it("lists members that Serf still remembers and memberlist has forgotten, from t
   const serf = { time: 2, known, left: new Set(["gone"]) };
   for (const atMs of [0, 5_000]) {
     observer.handleState(atMs, A, rows.value, serf);
-    const view = observer.ledger.snapshot(atMs);
+    const view = observer.viewBuilder.snapshot(atMs);
     const states = Array.from({ length: view.count }, (_, id) => memberRow(view, id)).map(
       ({ name, state }) => `${name} ${state}`,
     );

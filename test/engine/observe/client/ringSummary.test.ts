@@ -49,7 +49,7 @@ function viewOf(...answers: readonly Answer[]): PoolView {
       undefined,
       store && summarizeRings(store, rows),
     );
-  return observer.ledger.snapshot(NOW);
+  return observer.viewBuilder.snapshot(NOW);
 }
 
 function found({ findings }: PoolView): string[] {

@@ -31,10 +31,10 @@ function asked(rounds: Rounds, fromMinute: number): string[] {
 }
 
 it("a member that answers from behind a cut is asked and found until it is silent", () => {
-  const door = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
-  const rounds = new Rounds(door, SEED, new SeededRandom(1));
+  const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const rounds = new Rounds(transport, SEED, new SeededRandom(1));
   rounds.learn(answer({ a: "alive", b: "alive" }));
-  const other = door.admit(OTHER);
+  const other = transport.admit(OTHER);
   if (typeof other === "string") throw new Error(other);
   rounds.answered(other);
   rounds.learn(answer({ a: "alive", b: "dead" }));
@@ -48,9 +48,9 @@ it("a member that answers from behind a cut is asked and found until it is silen
 });
 
 it("a member that left in order is not asked again while others answer", () => {
-  const door = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
-  const rounds = new Rounds(door, SEED, new SeededRandom(1));
-  const [seed, other] = [door.admit(SEED), door.admit(OTHER)];
+  const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+  const rounds = new Rounds(transport, SEED, new SeededRandom(1));
+  const [seed, other] = [transport.admit(SEED), transport.admit(OTHER)];
   if (typeof seed === "string" || typeof other === "string") throw new Error("not admitted");
   rounds.learn(answer({ a: "alive", b: "alive" }));
   rounds.answered(seed);

@@ -16,7 +16,7 @@ import { readOpenMetrics, type ReadSample } from "./readOpenMetrics.ts";
 
 function reading(view: PoolView, name = "dc1 LAN", id = name): PoolReading & { counters: PoolMeter } {
   const counters = new PoolMeter();
-  counters.hear({ kind: "view", view });
+  counters.handle({ kind: "view", view });
   return { name, id, view, counters };
 }
 
@@ -136,7 +136,7 @@ describe("a pool's meter", () => {
       event("memberJoined", "web-2", SAMPLE_MS + 120_000),
       event("memberJoined", "web-9", SAMPLE_MS + 120_000),
     ];
-    pool.counters.hear({ kind: "events", events });
+    pool.counters.handle({ kind: "events", events });
     const families = read([pool]);
     expect(value(families.get("lanekeeper_events")?.samples, { kind: "memberFailed" })).toBe(2);
     expect(value(families.get("lanekeeper_suspicions")?.samples)).toBe(1);
@@ -151,7 +151,7 @@ describe("a pool's meter", () => {
       columns: { ...view.columns, rttMs: Float32Array.from([0.25, 2, NaN, 300, NaN, NaN]) },
     });
     const told = (rttMs: number, revision: number) =>
-      pool.counters.hear({
+      pool.counters.handle({
         kind: "delta",
         delta: {
           revision,
@@ -199,7 +199,7 @@ describe("where metrics are served", () => {
 
   it("answers /metrics in OpenMetrics, and nothing else", async () => {
     const board = new PoolMetrics(false);
-    board.add("dc1 LAN").hear({ kind: "view", view: samplePool(5) });
+    board.add("dc1 LAN").handle({ kind: "view", view: samplePool(5) });
     const served = await board.serve({ host: `${LOOPBACK}.0.2`, port: 0, isOpen: false });
     if (!served.ok) throw new Error(served.error);
     try {

@@ -10,11 +10,11 @@ function isTrue(text: string): boolean {
   const [first] = entries;
   if (first?.kind !== "view") throw new Error("a tape begins with a view");
   const replay = new Replay(first.view, entries.slice(1));
-  assertion.value.hearView(replay.snapshot());
+  assertion.value.handleView(replay.snapshot());
   for (let at = replay.nextMs; at !== undefined; at = replay.nextMs) {
     replay.moveTo(Math.max(at, START_MS));
-    assertion.value.hearEvents(replay.takeEvents());
-    assertion.value.hearView(replay.snapshot());
+    assertion.value.handleEvents(replay.takeEvents());
+    assertion.value.handleView(replay.snapshot());
   }
   return assertion.value.isTrue;
 }

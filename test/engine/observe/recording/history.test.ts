@@ -6,7 +6,7 @@ import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts
 
 function filled(bytesMax: number): History {
   const history = new History(bytesMax);
-  for (const entry of sampleRecording().entries) history.hear(entry);
+  for (const entry of sampleRecording().entries) history.handle(entry);
   return history;
 }
 
@@ -27,7 +27,7 @@ describe("a history", () => {
     const history = filled(1e6);
     expect(states(history.viewAt(0))).toEqual(["alive", "alive", "alive"]);
     expect(history.span).toEqual({ fromMs: START_MS, toMs: START_MS + 20_000 });
-    expect(history.isCut).toBe(false);
+    expect(history.isTruncated).toBe(false);
   });
 
   it("does not take for news what was there when it began", () => {
@@ -39,17 +39,17 @@ describe("a history", () => {
   });
 
   it("lets the oldest go when its room is used up, and still shows the rest as it was", () => {
-    const tape = new SampleRecording();
+    const sink = new SampleRecording();
     const history = new History(600_000);
-    for (const entry of tape.entries) history.hear(entry);
+    for (const entry of sink.entries) history.handle(entry);
     for (let second = 1; second <= 3_000; second += 1) {
       const flap = second % 2 === 0 ? "alive" : "failed";
-      tape.list(second * 1_000, { "ledger-db-1": "alive", "ledger-db-2": flap, "ledger-web-7": "alive" });
-      tape.entries.length = 0;
-      tape.take(second * 1_000);
-      for (const entry of tape.entries) history.hear(entry);
+      sink.list(second * 1_000, { "ledger-db-1": "alive", "ledger-db-2": flap, "ledger-web-7": "alive" });
+      sink.entries.length = 0;
+      sink.take(second * 1_000);
+      for (const entry of sink.entries) history.handle(entry);
     }
-    expect(history.isCut).toBe(true);
+    expect(history.isTruncated).toBe(true);
     const fromMs = history.span?.fromMs ?? 0;
     expect(fromMs).toBeGreaterThan(START_MS);
     expect(states(history.viewAt(START_MS + 2_999_000))[1]).toBe("failed");

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
 import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
-import { EventMarks } from "../../../../engine/observe/recording/pastEvents.ts";
+import { EventTimes } from "../../../../engine/observe/recording/pastEvents.ts";
 import { Player } from "../../../../engine/observe/recording/player.ts";
 import { RecordingIndex, type LineSource } from "../../../../engine/observe/recording/recordingIndex.ts";
 import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
@@ -32,7 +32,7 @@ function linesOf(entries: readonly RecordedUpdate[]): string[] {
   const lines: string[] = [];
   const options = { tool: "test", startedAtMs: START_MS, redactor: undefined, lengthMax: 1e9 };
   const writer = new RecordingWriter((line) => lines.push(line), options);
-  for (const entry of entries) writer.hear(entry);
+  for (const entry of entries) writer.handle(entry);
   writer.end("stopped");
   return lines;
 }
@@ -49,13 +49,13 @@ function opened(
 
 /** A member that fails and comes back every second. */
 function flapping(seconds: number): RecordedUpdate[] {
-  const tape = new SampleRecording();
+  const sink = new SampleRecording();
   for (let second = 1; second <= seconds; second += 1) {
     const flap = second % 2 === 0 ? "alive" : "failed";
-    tape.list(second * 1_000, { "ledger-db-1": "alive", "ledger-db-2": flap, "ledger-web-7": "alive" });
-    tape.take(second * 1_000);
+    sink.list(second * 1_000, { "ledger-db-1": "alive", "ledger-db-2": flap, "ledger-web-7": "alive" });
+    sink.take(second * 1_000);
   }
-  return tape.entries;
+  return sink.entries;
 }
 
 const states = (view: PoolView): string[] =>
@@ -157,7 +157,7 @@ describe("a recording that is shown", () => {
 
 describe("marks of events", () => {
   it("find the moment before and after any other, and their number in each part", () => {
-    const marks = new EventMarks();
+    const marks = new EventTimes();
     for (let at = 1; at <= 1_000; at += 1)
       marks.add(10 * at, at % 10 === 0 ? "memberFailed" : "memberJoined");
     expect([marks.before(10), marks.after(10), marks.before(15), marks.after(15)]).toEqual([

@@ -23,7 +23,7 @@ function written(entries: readonly RecordedUpdate[], salt?: Uint8Array, lengthMa
     redactor,
     lengthMax,
   });
-  for (const entry of entries) writer.hear(entry);
+  for (const entry of entries) writer.handle(entry);
   writer.end("stopped");
   return lines;
 }
@@ -67,10 +67,10 @@ const rows = (view: PoolView | undefined): unknown[] =>
 
 describe("a recording", () => {
   it("gives back every view, change and event that was written", () => {
-    const { entries: tape } = sampleRecording();
-    const { reader, entries } = read(written(tape));
+    const { entries: sink } = sampleRecording();
+    const { reader, entries } = read(written(sink));
     expect(reader.report).toBeUndefined();
-    expect(rows(lastView(entries))).toEqual(rows(lastView(tape)));
+    expect(rows(lastView(entries))).toEqual(rows(lastView(sink)));
     const events = (from: readonly RecordedUpdate[]): unknown =>
       from
         .flatMap((entry) => (entry.kind === "events" ? entry.events : []))
@@ -79,16 +79,18 @@ describe("a recording", () => {
           // Its id has names in it.
           finding: undefined,
         }));
-    expect(events(entries)).toEqual(events(tape));
-    expect(lastView(entries)?.reporters).toEqual(lastView(tape)?.reporters);
-    expect(lastView(entries)?.findings).toEqual(lastView(tape)?.findings);
+    expect(events(entries)).toEqual(events(sink));
+    expect(lastView(entries)?.reporters).toEqual(lastView(sink)?.reporters);
+    expect(lastView(entries)?.findings).toEqual(lastView(sink)?.findings);
   });
 
   it("keeps unknown times unknown, although live times have fractions", () => {
     const observer = new Observer(INFO);
-    observer.ledger.table.idOf("a", START_MS);
-    observer.ledger.setBelief(0, "alive", 1, START_MS, 0);
-    const { entries } = read(written([{ kind: "view", view: observer.ledger.snapshot(START_MS + 0.37) }]));
+    observer.viewBuilder.table.idOf("a", START_MS);
+    observer.viewBuilder.setBelief(0, "alive", 1, START_MS, 0);
+    const { entries } = read(
+      written([{ kind: "view", view: observer.viewBuilder.snapshot(START_MS + 0.37) }]),
+    );
     expect(lastView(entries)?.columns.stateSinceMs[0]).toBe(0);
   });
 
@@ -195,10 +197,10 @@ describe("a redacted recording", () => {
   it("hides a name that is a common word, and keeps our words however rare, also when a file is redacted later", () => {
     const detail = msg`Quixotically, ${"network"} answers.`;
     const event = { atMs: START_MS, kind: "note", member: "", by: "", incarnation: 0, detail } as const;
-    const tape: RecordedUpdate[] = [{ kind: "events", events: [event] }];
-    const plain = written(tape);
+    const sink: RecordedUpdate[] = [{ kind: "events", events: [event] }];
+    const plain = written(sink);
     expect(plain[1]).toContain('"detail":"Quixotically, network answers."');
-    for (const entries of [tape, read(plain).entries]) {
+    for (const entries of [sink, read(plain).entries]) {
       const [, line] = written(entries, salt);
       expect(line).toMatch(/"detail":"Quixotically, x[0-9a-f]{8} answers."/);
       expect(line).not.toContain("network");
@@ -206,9 +208,9 @@ describe("a redacted recording", () => {
   });
 
   it("calls the same member the same throughout, and keeps its states", () => {
-    const { entries: tape } = sampleRecording();
-    const { entries } = read(written(tape, salt));
-    const [original, redacted] = [lastView(tape), lastView(entries)];
+    const { entries: sink } = sampleRecording();
+    const { entries } = read(written(sink, salt));
+    const [original, redacted] = [lastView(sink), lastView(entries)];
     expect(redacted?.columns.state).toEqual(original?.columns.state);
     const failed = entries.flatMap((entry) => (entry.kind === "events" ? entry.events : []));
     expect(failed[0]?.member).toBe(redacted === undefined ? "" : memberRow(redacted, 1).name);
@@ -230,15 +232,15 @@ describe("a redacted recording", () => {
       incarnation: 1,
       detail: "",
     } as const;
-    const tape: RecordedUpdate[] = [
+    const sink: RecordedUpdate[] = [
       { kind: "view", view },
       { kind: "events", events: [event] },
     ];
-    const { entries } = read(written(tape, salt));
+    const { entries } = read(written(sink, salt));
     const member = lastView(entries);
     const by = entries.flatMap((entry) => (entry.kind === "events" ? entry.events : []))[0]?.by;
     expect(by).toBe(member === undefined ? "" : memberRow(member, 0).address);
-    expect(written(tape, salt).join("\n")).not.toContain(ip);
+    expect(written(sink, salt).join("\n")).not.toContain(ip);
   });
 
   it("names nobody whatever members, datacenters and tags are called", () => {

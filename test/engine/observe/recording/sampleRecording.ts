@@ -38,10 +38,10 @@ export class SampleRecording {
   readonly entries: RecordedUpdate[] = [];
 
   constructor() {
-    this.observer.ledger.set("traffic", TRAFFIC);
+    this.observer.viewBuilder.set("traffic", TRAFFIC);
     this.list(0, { "ledger-db-1": "alive", "ledger-db-2": "alive", "ledger-web-7": "alive" });
-    this.entries.push({ kind: "view", view: this.observer.ledger.snapshot(START_MS) });
-    this.observer.ledger.takeEvents();
+    this.entries.push({ kind: "view", view: this.observer.viewBuilder.snapshot(START_MS) });
+    this.observer.viewBuilder.takeEvents();
   }
 
   list(afterMs: number, statuses: Readonly<Record<string, "alive" | "failed" | "left">>): void {
@@ -78,30 +78,30 @@ export class SampleRecording {
 
   /** Adds the latest changes to the tape. */
   take(afterMs: number): void {
-    const delta = this.observer.ledger.takeDelta(START_MS + afterMs);
+    const delta = this.observer.viewBuilder.takeDelta(START_MS + afterMs);
     if (delta !== undefined) this.entries.push({ kind: "delta", delta });
-    const events = this.observer.ledger.takeEvents();
+    const events = this.observer.viewBuilder.takeEvents();
     if (events.length > 0) this.entries.push({ kind: "events", events });
   }
 }
 
 export function sampleRecording(): SampleRecording {
-  const tape = new SampleRecording();
-  tape.list(5_000, { "ledger-db-1": "alive", "ledger-db-2": "failed", "ledger-web-7": "alive" });
-  tape.take(5_000);
-  tape.list(9_000, {
+  const sink = new SampleRecording();
+  sink.list(5_000, { "ledger-db-1": "alive", "ledger-db-2": "failed", "ledger-web-7": "alive" });
+  sink.take(5_000);
+  sink.list(9_000, {
     "ledger-db-1": "alive",
     "ledger-db-2": "alive",
     "ledger-web-7": "alive",
     intruder: "alive",
   });
-  tape.take(9_100);
-  tape.list(20_000, {
+  sink.take(9_100);
+  sink.list(20_000, {
     "ledger-db-1": "alive",
     "ledger-db-2": "left",
     "ledger-web-7": "alive",
     intruder: "alive",
   });
-  tape.take(20_000);
-  return tape;
+  sink.take(20_000);
+  return sink;
 }

@@ -50,13 +50,13 @@ describe.each([
 
   it(`is ${leaveIntent} after a newer leave intent`, () => {
     const members = tableWith(from);
-    expect(members.leaveIntent(1, { node: "a", time: 6, prune: false }).isNews).toBe(true);
+    expect(members.leaveIntent(1, { node: "a", time: 6, prune: false }).isNew).toBe(true);
     expect(members.find("a")).toMatchObject({ status: leaveIntent, statusTime: 6 });
   });
 
   it(`is ${joinIntent} after a newer join intent`, () => {
     const members = tableWith(from);
-    expect(members.joinIntent(1, { node: "a", time: 6 }).isNews).toBe(true);
+    expect(members.joinIntent(1, { node: "a", time: 6 }).isNew).toBe(true);
     expect(members.find("a")).toMatchObject({ status: joinIntent, statusTime: 6 });
   });
 
@@ -64,10 +64,10 @@ describe.each([
     const members = tableWith(from);
     const { statusTime = 0 } = members.find("a") ?? {};
     expect(members.leaveIntent(1, { node: "a", time: statusTime, prune: true })).toEqual({
-      isNews: false,
+      isNew: false,
       events: [],
     });
-    expect(members.joinIntent(1, { node: "a", time: statusTime }).isNews).toBe(false);
+    expect(members.joinIntent(1, { node: "a", time: statusTime }).isNew).toBe(false);
     expect(members.find("a")?.status).toBe(from);
   });
 
@@ -95,8 +95,8 @@ describe("intents about a member nobody has seen", () => {
   it("make it leaving once it is seen, if the newest says so", () => {
     const members = new SerfMembers(timeouts);
     members.joinIntent(0, { node: "a", time: 3 });
-    expect(members.leaveIntent(0, { node: "a", time: 4, prune: false }).isNews).toBe(true);
-    expect(members.leaveIntent(0, { node: "a", time: 4, prune: false }).isNews).toBe(false);
+    expect(members.leaveIntent(0, { node: "a", time: 4, prune: false }).isNew).toBe(true);
+    expect(members.leaveIntent(0, { node: "a", time: 4, prune: false }).isNew).toBe(false);
     members.joined(node("a"));
     expect(members.find("a")).toMatchObject({ status: "leaving", statusTime: 4 });
   });

@@ -145,7 +145,7 @@ it("knows by its name where a server of another region was, of which gossip has 
     raft: undefined,
     coordinates: [],
   });
-  const { members } = rosterOfView(observer.ledger.snapshot(1));
+  const { members } = rosterOfView(observer.viewBuilder.snapshot(1));
   expect(members.map(({ name, datacenter }) => [name, datacenter])).toEqual([
     ["a.b.global", "global"],
     ["c.d.eu", "eu"],

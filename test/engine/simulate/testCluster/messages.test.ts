@@ -25,7 +25,7 @@ it("hears a ping and its ack, both ways of a push/pull, and who is asked to ping
     for (let i = 0; i < seconds; i += 1) {
       runtime.runFor(1_000);
       const answer = pool?.wireMessages({ after });
-      if (answer?.kind !== "told") continue;
+      if (answer?.kind !== "known") continue;
       after = answer.latest;
       heard.push(...answer.messages);
     }
@@ -80,7 +80,7 @@ it("shows all that a guest sends to an encrypted pool, and the answers", async (
   let after = 0;
   const hasHeard = (type: string, from: string): boolean => {
     const answer = pool.wireMessages({ after });
-    if (answer.kind === "told") {
+    if (answer.kind === "known") {
       after = answer.latest;
       heard.push(...answer.messages);
     }
@@ -123,13 +123,13 @@ it("shows what our own member says and hears", async () => {
     const plan = await planMember(request, { name: "watcher", ip: `${LOOPBACK}.9.9` });
     const joined = plan.ok ? await attachMember(request, plan.value) : plan;
     if (!plan.ok || !joined.ok) throw new Error("not joined");
-    const ours = formatAddress(plan.value.wish.address);
+    const ours = formatAddress(plan.value.identity.address);
     const heard: WireMessage[] = [];
     let after = 0;
     joined.value.wireMessages({});
     await eventually("a ping each way", () => {
       const answer = joined.value.wireMessages({ after });
-      if (answer.kind === "told") {
+      if (answer.kind === "known") {
         after = answer.latest;
         heard.push(...answer.messages);
       }

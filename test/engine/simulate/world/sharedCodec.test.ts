@@ -20,7 +20,7 @@ function numbersOf(...rumours: readonly SentMessage[]): readonly number[] | unde
     ),
     plain,
   );
-  return opened.ok ? opened.value.heard.map(({ number }) => number) : undefined;
+  return opened.ok ? opened.value.received.map(({ number }) => number) : undefined;
 }
 
 it("counts one death once, whoever declares it, but every accuser and every further death", () => {
