@@ -1,4 +1,4 @@
-/** The one place that knows what is secret in foreign text: by the name that a value stands behind, and by its form. */
+/** Recognizes secrets in configs, logs and tags, by the name in front of a value and by its format. */
 
 export const HIDDEN = "•••";
 
@@ -8,13 +8,13 @@ const SECRET_WORD =
   "(?:api|access|private|auth|account|gossip|serf|master|shared|signing|routing|service|license)[_-]?key|(?:rpc|http|basic)[_-]?auth|(?<![a-z])auth(?![\\w-])|sas[_-]?url|(?:consul|nomad|vault)_license";
 const SECRET_NAME = String.raw`(?<name>(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]{1,100})`;
 
-/** Names with such a word whose value tells no secret: a file, a switch, a name, a count. */
+/** Name endings whose value is no secret despite a secret word: a file, a switch, a name, a count. */
 const OPEN_NAME =
   /(?:file|path|dir|name|names|ref|verify\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address)$/i;
 
 /**
- * Values behind such a name that are none: switches, short numbers, paths, and what a template or shell puts there. A
- * password may begin like one of these too, so all of it has to fit.
+ * Values that are no secrets even after a secret name: switches, short numbers, paths, and placeholders of
+ * templates or shells. The whole value has to match, since a password may begin the same way.
  */
 const OPEN_VALUES: readonly RegExp[] = [
   /^(?:true|false|null|none|nil|yes|no|on|off|\d{0,3}|•.*)$/is,
@@ -25,7 +25,7 @@ const OPEN_VALUES: readonly RegExp[] = [
   /^(?:[{[(]+|\{[\w-]+[:=].*)$/s,
 ];
 
-/** A name with such a word, what stands between it and the value, and the value; quotes belong to the value. */
+/** A secret name, its separator, and its value with any quotes. */
 const NAMED = new RegExp(
   String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>\\?["']?[ \t]{0,20}(?::=|=>|[=:])[ \t]{0,20}|(?<=(?<![\w.-])-[\w.-]{1,100})["']?,?[ \t]{1,20}|(?<=^[ \t]*[\w.-]{1,100})[ \t]{1,20}(?=["']))` +
@@ -33,7 +33,7 @@ const NAMED = new RegExp(
   "gim",
 );
 
-/** The same where the value has a line or an entry of its own: `name: API_TOKEN`, `value: …`, or `password: |`. */
+/** A secret whose value is on a line or in an entry of its own: `name: API_TOKEN` with `value: …`. */
 const APART = new RegExp(
   String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>["']?(?:,?\s{1,60}["']?value|[ \t]{0,20}\{[^{}]{0,400}?\bdefault)["']?[ \t]{0,20}[:=][ \t]{0,20}|["']?[ \t]{0,20}[:=][ \t]{0,20}(?:[|>][+-]?)?[ \t]{0,20}\n[ \t]{1,60}(?:-[ \t]{1,20})?(?![\w.-]{1,100}["']?[ \t]{0,20}[:=]))` +
@@ -44,17 +44,17 @@ const APART = new RegExp(
 const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
 /**
- * Gossip keys are standard base64 of 16, 24 or 32 bytes. 32 hex digits are a digest, and 32 characters without a capital a
- * part of a path: one key in 40 million has none.
+ * Gossip keys are standard base64 of 16, 24 or 32 bytes. 32 hex digits are taken for a digest, and 32
+ * characters without a capital letter for part of a path: only one key in 40 million looks like that.
  */
 export const GOSSIP_KEY =
   /(?<![A-Za-z0-9+/])(?:[A-Za-z0-9+/]{22}==|(?![0-9a-z/]{32}|[0-9A-F]{32})[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)(?![A-Za-z0-9+/=])/g;
 
-/** Secrets that their form alone gives away. */
+/** Secrets that are recognized by their format alone. */
 const FORMS: readonly RegExp[] = [
   /-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]{0,10000}?(?:-----END [A-Z ]{0,30}PRIVATE KEY-----|$)/g,
   GOSSIP_KEY,
-  // The same once more in base64, as a Secret of Kubernetes has it, with or without a line's end.
+  // A gossip key encoded in base64 again, as in a Kubernetes Secret, with or without a newline.
   /(?<![A-Za-z0-9+/])(?:[A-Za-z0-9+/]{58}0[K=]|[A-Za-z0-9+/]{32}Cg==)(?![A-Za-z0-9+/=])/g,
   /(?<![\w-])eyJ[\w-]{10,4000}\.[\w-]{10,4000}\.[\w-]{10,4000}/g,
   /(?<![\w.])(?:hv[sb]\.|s\.(?=\w{24}\b))[\w-]{20,300}/g,
@@ -63,7 +63,7 @@ const FORMS: readonly RegExp[] = [
   /(?<!\w)0[12]MV4UU43BK5\w{20,}/g,
   /(?<!\w)(?:AKIA|ASIA)[A-Z0-9]{16}(?!\w)/g,
   /(?<!\w)(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-)[\w-]{16,300}/g,
-  // Node ids are UUIDs too, and needed: a UUID is hidden only where a token can stand, or alone in its line.
+  // Node IDs are UUIDs too and must stay, so a UUID is hidden only after a token's name or alone on a line.
   new RegExp(
     String.raw`(?<=secret[ _-]?id\W{1,40}|(?:token|secret|agent|default|dns|master|recovery|replication|management|registration)\W{1,5})${UUID}(?![\w-])`,
     "gi",
@@ -78,9 +78,9 @@ const FORMS: readonly RegExp[] = [
 /** A quote as it is escaped in HTML, in a URL, or in JSON within JSON. */
 const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;|%22|\\u0022)`;
 
-/** Secrets that their place gives away: what stands before one, and what it may look like. */
+/** Secrets that are recognized by their context: pairs of the text before and the secret itself. */
 const PLACES: readonly RegExp[] = [
-  // In addresses. A password may have `@`, and a key of S3 `/`; a number behind the colon is a port.
+  // In URLs. A password may contain `@`, and an S3 key `/`; a number after the colon is a port.
   [String.raw`://[^\s/@:"'[]{0,200}:`, String.raw`(?:[^\s/"']{1,400}|(?!\d{1,5}/)[\w/+=%]{1,400})(?=@)`],
   ["://", String.raw`[\w-]{20,300}(?=@)`],
   [String.raw`\b\w{1,100}:`, String.raw`[^\s"']{1,400}(?=@(?:tcp|unix)\()`],
@@ -152,12 +152,12 @@ const PLACES: readonly RegExp[] = [
   ],
 ].map(([before, value]) => new RegExp(`(?<before>${before})(?<value>${value})`, "gim"));
 
-/** Consul's `acl { tokens { agent = "…" } }`: the names in it are ordinary words. */
+/** Consul's `acl { tokens { agent = "…" } }`, whose entries have names without a secret word. */
 const TOKENS_BLOCK =
   /(?<![\w.-])tokens["']?\s{0,20}[=:]?\s{0,20}\{(?:\$\{[^{}]{0,200}\}|\{\{[^{}]{0,200}\}\}|[^{}]){0,2000}/gi;
 const BLOCK_VALUE = /(?<=[=:]\s{0,20}["'])[^"'\n]{1,400}/g;
 
-/** A list behind such a name, one plain value a line. */
+/** A YAML list under a secret name. */
 const LIST = new RegExp(
   String.raw`(?<![\w.-])${SECRET_NAME}["']?[ \t]{0,20}:[ \t]{0,20}(?:\n[ \t]{0,60}-[ \t]{1,20}[^\s:][^\n:]{0,4000}){2,200}`,
   "gi",
@@ -219,20 +219,20 @@ function withoutValue(all: string, ...rest: readonly unknown[]): string {
   return isOpen(name, value) ? all : `${name}${between}${quotedLike(value)}`;
 }
 
-/** Whether the value behind this name is secret. */
+/** Whether a setting of this name holds a secret. */
 export function isSecretName(name: string): boolean {
   return HAS_SECRET_WORD.test(name) && !OPEN_NAME.test(name);
 }
 
 const HAS_SECRET_WORD = new RegExp(SECRET_WORD, "i");
 
-/** A member's tag, or a setting whose name and value are known apart. A pool has thousands, most of them short words. */
+/** Hides the value of a tag or setting. It is fast for short words, since a pool has thousands of tags. */
 export function hideIn(name: string, value: string): string {
   if (isSecretName(name)) return isOpenValue(value) ? value : HIDDEN;
   return OPEN_WORD.test(value) ? value : hideSecrets(value);
 }
 
-/** Too short for a secret that has no name in front; or a UUID, which is a node's id here. */
+/** A word too short to be recognized as a secret, or a UUID, which in a tag is a node ID. */
 const OPEN_WORD = new RegExp(String.raw`^(?:[\w.-]{0,19}|${UUID})$`, "i");
 
 function isOpen(name: string, value: string): boolean {
@@ -251,14 +251,14 @@ function quotedLike(value: string): string {
 }
 
 /**
- * Hides what stands as a secret in `sources` wherever else it is repeated, also cut short or without its name, and what
- * `hideSecrets` hides. For messages that quote a file.
+ * Returns `hideSecrets` extended by the secrets that `sources` contain, so that a message which quotes one
+ * without its name, or truncated, doesn't reveal it.
  */
 export function hideSecretsOf(sources: readonly string[]): (text: string) => string {
   return hiding(sources.flatMap(secretsIn));
 }
 
-/** The same for what `secretsIn` found. `hide` is `hideSecrets`, or remembers its answers. */
+/** Like `secretHiderFor`, for secrets that are already known. `hide` may be a memoized `hideSecrets`. */
 export function hiding(found: readonly string[], hide = hideSecrets): (text: string) => string {
   const secrets = [...new Set(found)];
   if (secrets.length === 0) return hide;
@@ -267,7 +267,7 @@ export function hiding(found: readonly string[], hide = hideSecrets): (text: str
   return (text) => hide(text.replace(repeated, HIDDEN));
 }
 
-/** A secret shorter than this is hidden only behind its name: its letters may be an ordinary word elsewhere. */
+/** A shorter secret is hidden only after its name, because elsewhere it may be an ordinary word. */
 const START_CHARS = 8;
 
 export function secretsIn(source: string): string[] {

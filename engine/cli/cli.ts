@@ -46,7 +46,7 @@ export async function lanekeeper(): Promise<void> {
   });
 }
 
-/** Wrong words end with 2, and so does what the system refuses. All else is a fault of this program, and shows where. */
+/** Wrong use and system errors exit with 2. Any other error is a bug, and is rethrown with its stack. */
 function codeOf(error: unknown): number {
   const { exitCode, syscall, path } = error as NodeJS.ErrnoException & { readonly exitCode?: number };
   if (exitCode !== undefined) return exitCode === 0 ? 0 : 2;
@@ -65,12 +65,12 @@ function neededCommands(name: string): (typeof COMMANDS)[string][] {
   return called === undefined || ABOUT_ALL.includes(name) ? Object.values(COMMANDS) : [called];
 }
 
-/** A second long name is the option's former one. */
+/** Leaves an option's second long name out of the help: it is a former name, kept as an alias. */
 function optionTerm({ flags }: Option): string {
   return flags.replace(/^(--[\w-]+), --[\w-]+/, "$1");
 }
 
-/** Commander's own, without "(default: false)" and "(default: [])", which every flag and list would have. */
+/** Commander's description, without "(default: false)" and "(default: [])" on every flag and list. */
 function optionDescription(option: Option): string {
   const { defaultValue } = option as { defaultValue: unknown };
   const isEmpty = defaultValue === false || (Array.isArray(defaultValue) && defaultValue.length === 0);

@@ -1,4 +1,4 @@
-/** The examples below each command's help. A test runs them through the parser, so that they stay correct. */
+/** The examples, exit codes and required rights below each command's help. A test checks the examples. */
 import type { Command } from "commander";
 
 /** Examples by the command's words, one line each. */
@@ -75,7 +75,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
 const BY_GOSSIP = "for a gossip address, the pool's gossip key if it has one";
 const BY_API = `${BY_GOSSIP}; for --http, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent and node; to see Raft, a management token); for --rpc, the agent's rpc_auth`;
 
-/** What a closed cluster asks of whoever runs a command. */
+/** The credentials that each command needs in a cluster with encryption and ACLs. */
 const RIGHTS: Readonly<Record<string, string>> = {
   observe: BY_API,
   dashboard: BY_API,

@@ -101,7 +101,7 @@ export function rosterOptions(command: Command, more?: string): Command {
   );
 }
 
-/** The same for a command that is used when a cut is in place. */
+/** Like `rosterOptions`, for commands that run while firewall rules separate the sides. */
 export function bothSidesOptions(command: Command): Command {
   return readingOptions(
     command.option(FROM, `${SOURCES}; when firewall rules separate the sides, give one member of each`),

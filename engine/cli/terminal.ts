@@ -1,4 +1,4 @@
-/** How commands address people, and how they end. */
+/** What commands share for the terminal: messages on standard error, colors, and stopping on Ctrl-C. */
 import type { Writable } from "node:stream";
 import { hideSecrets } from "../base/hideSecrets.ts";
 import { msg, t, textOf, type Message } from "../base/message.ts";
@@ -57,7 +57,7 @@ export async function untilStopped(
   return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
 }
 
-// Says why a pool cannot be seen, with the command line option that would help.
+// The option that solves each kind of problem.
 
 const OPTIONS: Readonly<Partial<Record<PoolProblem["kind"], string>>> = {
   keyNeeded: "--key-file",

@@ -8,9 +8,9 @@ import type { ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.t
 import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
 import { openParentPort } from "./parentPort.ts";
 
-/** Time between two status messages that nobody asked for, ms. */
+/** How often the status is checked for changes. */
 const STATUS_MS = 500;
-/** As often as a guest reads a pool, ms. */
+/** The interval at which a guest reads a real pool. */
 const RENEW_MS = 5_000;
 
 const port = openParentPort();

@@ -28,7 +28,7 @@ export class ExperimentThreads {
     this.idle = [...this.workers];
   }
 
-  /** Plays one run of a cell; runs begin in the order in which they were asked for. */
+  /** Runs one cell on the next free thread, first come, first served. */
   run(cell: GridCell, seed: number): Promise<CellSample> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ job: { cell, seed }, resolve, reject });

@@ -1,6 +1,7 @@
 /**
- * The linter of one editor: reads the workspace, keeps a session of it, and tells what changed. Texts of open documents
- * count instead of their files. A round waits as long as the last one took, so that typing piles up no work.
+ * The linter behind an editor: reads the workspace, keeps a session of it, and reports changed findings. Open
+ * documents take the place of their files. Each round of linting waits as long as the last one took, so that
+ * typing doesn't pile up work.
  */
 import path from "node:path";
 import { readFile } from "node:fs/promises";
@@ -230,7 +231,7 @@ export class LintService {
     this.reply({ kind: "hover", id, hover });
   }
 
-  /** Tries them only now, so that an edit costs nothing. */
+  /** Fixes are proven on request, so that an edit doesn't pay for them. */
   private fixes(
     id: number,
     name: string,
@@ -330,7 +331,7 @@ export class LintService {
   }
 }
 
-/** The edits of a fix may hold a key, and go only to who asks for them. */
+/** A fix may contain a gossip key, so fixes are sent only on request. */
 function withoutFixes(finding: LintFinding): LintFinding {
   const shown = { ...finding };
   delete shown.fix;
@@ -338,7 +339,7 @@ function withoutFixes(finding: LintFinding): LintFinding {
   return shown;
 }
 
-/** Follows the runbook of a journal on a simulated copy, and returns a page for an editor. Never throws on bad text. */
+/** Rehearses the runbook of a journal, and returns the result as a page. Never throws on a bad journal. */
 export function rehearsedRunbook(
   text: string,
   fleet: Fleet,

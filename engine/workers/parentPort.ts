@@ -1,4 +1,4 @@
-/** How a worker thread begins. */
+/** The setup that all worker threads share. */
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { ENGLISH, setBundle, type Bundle } from "../base/message.ts";
 

@@ -33,7 +33,7 @@ port.on("message", (command: WorkerCommand) => {
 });
 reply({ kind: "ready" });
 
-/** Questions are answered at once. Others run one by one: an attach that ended after a detach would leak the pool. */
+/** Queries are answered at once. Other commands are queued: an attach that outlived a detach would leak. */
 function isQuestion({ kind }: WorkerCommand): boolean {
   return ["probe", "agentMetrics", "keyring", "wireMessages", "snapshot"].includes(kind);
 }

@@ -1,4 +1,4 @@
-/** The thread of one recording: it writes one, shows one, or copies one without names. */
+/** The worker thread of one recording: it writes one, plays one, or makes a redacted copy. */
 import { unreachable } from "../base/assert.ts";
 import type { RecordingCommand, RecordingReply } from "../observe/recording/recordingProtocol.ts";
 import { openLines, redactRecording, startRecording, type RunningRecording } from "../io/files/recordings.ts";
@@ -61,7 +61,7 @@ function record(request: Extract<RecordingCommand, { kind: "record" }>["request"
   progress = setInterval(tell, PROGRESS_MS);
 }
 
-/** Ends the recording once: because the disk refused, a limit was reached, or somebody stopped it. */
+/** Reports the end of the recording, only once, and lets the thread end. */
 function end(problem: string | undefined): void {
   if (running === undefined) return;
   const length = running.length();

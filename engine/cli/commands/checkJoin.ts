@@ -1,6 +1,6 @@
 /**
- * `lanekeeper check-join FROM TO`: says before a join whether it would merge two clusters. Adds nobody.
- * Exit codes: 0 one cluster already, or a join that is meant; 1 can't tell; 2 wrong use; 3 two clusters.
+ * `lanekeeper check-join FROM TO`: checks whether a join would merge two clusters, without joining. Exit
+ * codes: 0 one cluster already, or an intended join; 1 unknown; 2 wrong use; 3 two clusters.
  */
 import { Option, type Command } from "commander";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
@@ -85,7 +85,7 @@ async function runCheckJoin(from: string, to: string, options: CheckJoinOptions)
   return EXIT_CODES[answer.verdict];
 }
 
-/** The join commands take an address without a port for one with their agent's own. */
+/** Adds the port that `consul join` and its relatives assume: the gossip port of the joining agent. */
 export function withPort(to: string, from: string): string {
   const [, scheme, place = from] = /^(\w+):\/\/([^/]+)/.exec(from) ?? [];
   const own = parseHostPort(place, UNKNOWN_PORT);
@@ -98,7 +98,7 @@ export function withPort(to: string, from: string): string {
 
 /** A port that no agent uses. */
 const UNKNOWN_PORT = 1;
-/** By the port of an API: Nomad's HTTP port, and Serf's RPC port. Consul's depends on the pool. */
+/** Gossip ports by API port, for Nomad's HTTP API and Serf's RPC. Consul's depends on the pool type. */
 const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
   [NOMAD_PORTS.http, NOMAD_PORTS.gossip],
   [7373, 7946],

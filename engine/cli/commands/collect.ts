@@ -1,10 +1,13 @@
 /**
- * `lanekeeper collect`: prints a script that gathers, on a host without Node, what `lanekeeper diagnose` can use. It writes
- * each command and its output as a terminal shows them, because `diagnose` tells hosts and lists apart by that.
+ * `lanekeeper collect`: prints a script that gathers input for `lanekeeper diagnose` on a host without Node.
+ * The script writes each command with a prompt above its output, which is how `diagnose` separates hosts and
+ * lists.
  */
 import type { Command } from "commander";
 
-/** Plain `sh`, also that of busybox; `timeout` and `sed -E` with its flag `I` are in GNU, busybox and the BSDs. */
+/**
+ * POSIX `sh`, tested with busybox too. GNU, busybox and the BSDs all have `timeout` and `sed -E` with `I`.
+ */
 export const COLLECT_SCRIPT = String.raw`#!/bin/sh
 # Gathers what "lanekeeper diagnose" can use on a host of Consul, Nomad, Serf, Loki, Tempo, Mimir or Alertmanager, in one
 # text file. It changes nothing, and hides keys and tokens. Each program finds its agent and its token by its own

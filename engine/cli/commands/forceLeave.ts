@@ -1,4 +1,7 @@
-/** `lanekeeper force-leave`: writes a script for each side. Exit codes: 0 written, 1 nobody may be, 2 wrong use. */
+/**
+ * `lanekeeper force-leave`: writes a script for each side. Exit codes: 0 written, 1 no member may be removed,
+ * 2 wrong use.
+ */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
 import { placed, type Roster } from "../../remediate/firewall/roster.ts";
@@ -132,7 +135,7 @@ async function readSource(options: ForceLeaveOptions): Promise<Result<RosterSour
   return ok({ ...source.value, roster: placed(source.value.roster, rosters) });
 }
 
-/** Says why a side is empty. To go on would be dangerous: after a mistyped name, everybody else would be forced out. */
+/** An empty side is refused: after a mistyped name, every other member would be force-left. */
 function emptyText(isOneSided: boolean, side: SideKey, name: string): string {
   if (!isOneSided) return `side "${name}" has no members; \`lanekeeper observe\` shows the datacenters`;
   return side === "b"
@@ -140,7 +143,7 @@ function emptyText(isOneSided: boolean, side: SideKey, name: string): string {
     : `all members match "${name}", so no member would be left to run the commands`;
 }
 
-/** Two sides by name; or the members that a filter finds, against everybody else. */
+/** The two named sides, or the members that match `--filter` against all others. */
 function sidesRule(
   roster: Roster,
   view: PoolView | undefined,

@@ -25,14 +25,14 @@ function sections(above: Command, words: string): string {
       const name = `${words} ${command.name()}`;
       if (command.commands.length > 0) return sections(command, name);
       let help = "";
-      // What stands below the help, such as examples, is only in the help as it is printed.
+      // Added text, such as examples, appears only in the printed help, not in `helpInformation()`.
       command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
       return `.SH ${roff(name.toUpperCase())}\n.nf\n${roff(help.trimEnd())}\n.fi\n`;
     })
     .join("");
 }
 
-/** A dot or an apostrophe at a line's start would be a command. */
+/** Escapes text for roff, where a dot or an apostrophe at the start of a line is a command. */
 function roff(text: string): string {
   return text
     .replaceAll("\\", "\\e")

@@ -1,7 +1,7 @@
 /**
- * `lanekeeper rehearse DIR…`: plays what the config files would do. Exit codes: 0 no pool reaches another, 1 pools
- * would merge, or only a barrier such as a name or a key would keep them apart, 2 wrong use or something could not be
- * read.
+ * `lanekeeper rehearse DIR…`: simulates a deployment of config files. Exit codes: 0 no pool contacts another;
+ * 1 pools would merge, or only a barrier such as a key would keep them apart; 2 wrong use or unreadable
+ * input.
  */
 import { jsonText } from "../../base/json.ts";
 import type { Writable } from "node:stream";

@@ -1,7 +1,6 @@
 /**
- * `lanekeeper replay FILE`: prints the events of a recording at its own speed or faster, and checks statements about
- * it. Exit codes: 0 shown, 1 a statement does not hold, 2 wrong use, an unreadable file, or statements about a
- * recording that is cut off.
+ * `lanekeeper replay FILE`: prints the events of a recording, and checks statements about it. Exit codes: 0
+ * shown, 1 a statement is false, 2 wrong use, an unreadable file, or statements about a truncated recording.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { jsonText } from "../../base/json.ts";
@@ -18,7 +17,7 @@ export interface ReplayOptions {
   /** A multiple of real time; "max" never waits. */
   readonly speed?: string;
   readonly assert: readonly string[];
-  /** Judges a recording that is cut off by what is left of it. */
+  /** Checks statements even if the recording is truncated. */
   readonly allowCut?: boolean;
   readonly output: "json" | "text";
 }
@@ -75,7 +74,7 @@ export async function runReplay(
   );
 }
 
-/** With statements and no `--speed`, nobody needs to watch, so they are checked at once. */
+/** Statements are checked at full speed unless `--speed` is given. */
 function speedOf({ speed, assert }: ReplayOptions): number | undefined {
   const text = speed ?? (assert.length > 0 ? "max" : "1");
   if (text === "max") return Infinity;
@@ -100,7 +99,7 @@ async function play(
   for (let nextMs = replay.nextMs; nextMs !== undefined; nextMs = replay.nextMs) {
     steps += 1;
     const waitMs = Math.max(0, nextMs - shownMs) / speed;
-    // At full speed too, look for Ctrl-C now and then.
+    // Yield now and then even at full speed, so that Ctrl-C is noticed.
     if (waitMs > 0 || steps % STEPS_AT_ONCE === 0)
       await pause(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
     if (stop.signal.aborted) return false;

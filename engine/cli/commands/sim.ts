@@ -39,7 +39,7 @@ const DATACENTERS_MAX = 50;
 const SEED_MAX = 0xffff_ffff;
 const RUNS_MAX = 1_000;
 
-/** Plays long experiments on this thread. */
+/** Runs an experiment on the calling thread. */
 const onTheSpot: CellRunner = (cell, seed) => Promise.resolve(runCell(cell, seed));
 
 export function addCommand(program: Command): void {

@@ -1,4 +1,4 @@
-/** Reads two lanes of agent configs as the two sides of a cut: `lanekeeper firewall --from DIR`. */
+/** `lanekeeper firewall --from DIR`: takes the two sides from two lanes of agent configs. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { listed, t } from "../../base/message.ts";
 import { rosterOfLanes } from "../../lint/laneIsolation.ts";
@@ -18,7 +18,7 @@ export interface ConfigOptions extends SideOptions {
   readonly product?: GossipProduct;
 }
 
-/** The error lists the lanes that there are. */
+/** If a side matches no lane, the error lists the existing lanes. */
 export async function readConfigRoster(
   options: ConfigOptions,
 ): Promise<Result<Pick<RosterSource, "roster" | "observerIps">, string>> {

@@ -17,7 +17,7 @@ import { problemWords } from "../terminal.ts";
 export type JoinAccess = Omit<PoolAccess, "http" | "rpc">;
 
 export interface SideProblem {
-  /** The words of the command are wrong, not the pool. */
+  /** The problem is in the command's arguments, not in the pool. */
   readonly isMisuse: boolean;
   readonly message: Message;
   readonly advice: Message;
@@ -47,14 +47,14 @@ export async function readJoinSide(
   }
 }
 
-/** What the environment has for the own cluster is not shown to another one. */
+/** Removes tokens and client certificates, so that those of one cluster are never sent to another. */
 export function withoutLogins(environment: Environment): Environment {
   return Object.fromEntries(
     Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$|CLIENT_(?:CERT|KEY)$/.test(name)),
   );
 }
 
-/** The key and the label may be those of the other side only: a pool that has none is asked without. */
+/** Retries without the key or the label, which the user may have given for the other side only. */
 async function attachAsItIs(
   request: AttachRequest,
 ): Promise<Result<{ readonly pool: PoolSource; readonly label: string }, PoolProblem>> {

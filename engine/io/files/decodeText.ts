@@ -1,6 +1,6 @@
 /**
- * Text as people save it: UTF-8, the UTF-16 that Windows PowerShell writes when output is redirected to a file, with or
- * without its mark, or the Windows-1252 of older editors.
+ * Text encodings: UTF-8, UTF-16 with or without a byte order mark (as Windows PowerShell writes redirected
+ * output), and the Windows-1252 of older editors.
  */
 import type { Readable } from "node:stream";
 export type Encoding = "utf-8" | "utf-16le" | "utf-16be" | "windows-1252";
@@ -34,7 +34,7 @@ export function encodingOf(beginning: Uint8Array): Encoding {
   if (first !== 0 && second === 0 && beginning[3] === 0) return "utf-16le";
   if (first === 0 && second !== 0 && beginning[2] === 0) return "utf-16be";
   const text = new TextDecoder().decode(beginning.subarray(0, 1_000_000), { stream: true });
-  // A text that has other characters, read well, is UTF-8 with damage.
+  // If some non-ASCII characters decode properly, the text is damaged UTF-8 and not another encoding.
   const isOther = text.includes("\ufffd") && !/[^\0-\x7f\ufffd]/.test(text);
   return isOther ? "windows-1252" : "utf-8";
 }
@@ -52,10 +52,7 @@ export function encodeText(text: string, encoding: Encoding): Buffer | undefined
   return bytes.includes(-1) ? undefined : Buffer.from(bytes);
 }
 
-/**
- * Reads standard input to its end.
- * Returns all bytes. Reading stops early after more than `bytesMax` of them; the caller has to check the length.
- */
+/** Reads a stream to its end, or until it has more than `bytesMax` bytes, which the caller must check. */
 export async function readStream(stdin: Readable, bytesMax = Infinity): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;

@@ -1,15 +1,15 @@
-/** A recording that somebody looks at: it is read once for its index, and then shows any moment, or plays. */
+/** Plays a recording: reads it once to build an index, then shows any moment or plays from it. */
 import { t } from "../../base/message.ts";
 import type { LineCursor } from "./lineCursor.ts";
 import { Player, type Move } from "../../observe/recording/player.ts";
 import { RecordingIndex } from "../../observe/recording/recordingIndex.ts";
 import type { RecordingReply } from "../../observe/recording/recordingProtocol.ts";
 
-/** Lines between two looks at the clock. */
+/** Lines that are read between two checks of the clock. */
 const LINES_AT_ONCE = 20;
 /** Longest time that reading may block the thread, ms. */
 const READ_MS = 50;
-/** Limit for the whole views in the index, bytes. */
+/** Memory limit for the full views that the index keeps. */
 const INDEX_BYTES_MAX = 64 * 1_048_576;
 
 export class PlayedRecording {
@@ -36,7 +36,7 @@ export class PlayedRecording {
     this.show((player) => player.step(by));
   }
 
-  /** Plays on from here; at the end, it begins again. */
+  /** Plays from the current position, or from the start if that is the end. */
   play(speed: number): void {
     const { player } = this;
     if (player === undefined) return;

@@ -16,13 +16,13 @@ import { VERSION } from "../../base/version.ts";
 const TOOL = `lanekeeper ${VERSION}`;
 /** Longest time that lines wait in memory, ms; if the process dies, no more than this is lost. */
 const FLUSH_EVERY_MS = 2_000;
-/** A little more than any recording that we write. */
+/** Larger than any recording that Lanekeeper writes. */
 const FILE_BYTES_MAX = 2 * RECORDING_LENGTH_MAX;
 
 export interface RunningRecording {
   readonly path: string;
   readonly redacted: boolean;
-  /** Writes what it hears; the first entry must be a view. */
+  /** Takes the updates to record. The first must be a view. */
   readonly tape: UpdateSink;
   /** Characters written so far. */
   readonly length: () => number;
@@ -30,7 +30,7 @@ export interface RunningRecording {
   stop(reason?: string): void;
 }
 
-/** Records a pool until it is stopped, a limit is reached or the disk refuses. `onEnd` hears of the last two. */
+/** Records a pool until it is stopped. `onEnd` is called if a limit or a failed write ends it before. */
 export function record(
   source: WatchedSource,
   path: string,
@@ -46,7 +46,7 @@ export function record(
   if (!begun.ok) return begun;
   const running = begun.value;
   const remove = source.add(running.tape);
-  // The tape must begin with a whole view.
+  // A recording must begin with a full view.
   source.snapshot();
   const stop = (): void => {
     remove();
@@ -55,7 +55,7 @@ export function record(
   return ok({ ...running, stop });
 }
 
-/** Opens the file and returns its tape. `onEnd` is called once with the reason if it ends without being stopped. */
+/** Creates the file. `onEnd` is called once, with the reason, if the recording ends without being stopped. */
 export function startRecording(
   { path, isRedacted, ...limits }: RecordingRequest,
   onEnd: (message: string) => void,
@@ -94,13 +94,13 @@ export function startRecording(
   return ok({ path, redacted: isRedacted, tape: writer, length: () => writer.length, stop });
 }
 
-/** An open recording; it is read only as far as somebody looks. */
+/** An open recording, which is read lazily. */
 export interface OpenRecording {
   readonly first: PoolView;
   /** The entries after the first view; they can be read only once. */
   readonly rest: Iterable<RecordedUpdate>;
   readonly redacted: boolean;
-  /** What is wrong with the part that was read so far, though it can be shown; undefined if nothing is. */
+  /** Describes any damage in the part that was read so far. */
   readonly report: () => string | undefined;
   readonly close: () => void;
 }
@@ -163,7 +163,7 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
     if (problem !== undefined) break;
   }
   if (copy === undefined) return fail(`${from}: ${reader.report ?? textOf(NO_VIEW)}`);
-  // Without an end line, the copy also reads as cut off.
+  // The copy of a truncated recording gets no end line, so that it is reported as truncated too.
   if (reader.report === undefined) copy.writer.end("redacted");
   copy.file.end();
   if (problem === undefined) return ok(reader.report);

@@ -15,7 +15,7 @@ function order(code: string): number {
   return Number(code.replace(/\D/g, ""));
 }
 
-/** From the bundle in `dist/`, and from this file. */
+/** Where the pages are, relative to the bundle in `dist/` and to this source file. */
 const FOLDERS = ["../engine/lint/rules/", "../../lint/rules/"];
 
 /** The rule with its page, if the page is installed. */

@@ -1,4 +1,4 @@
-/** Finds, among what a user names, the files that say whom an agent rejoins: a data folder, or snapshots one by one. */
+/** Picks from a command's arguments the files that make an agent rejoin: Serf snapshots and `peers.json`. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -12,12 +12,12 @@ import {
 import { reasonOf } from "./fileReason.ts";
 import { decodeText } from "./decodeText.ts";
 
-/** Serf compacts its file at twice 128 bytes a member, so larger ones are no snapshots. */
+/** Serf compacts a snapshot at 256 bytes per member, so a larger file is something else. */
 const FILE_BYTES_MAX = 64 * 1_048_576;
 
 export interface StartPlaces {
   readonly files: readonly StartFile[];
-  /** What else was named, for others to read. */
+  /** The remaining arguments. */
   readonly others: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export function readStartFiles(places: readonly string[]): Result<StartPlaces, s
   return ok({ files, others });
 }
 
-/** Undefined for a file that has nothing to do with a start. */
+/** Returns undefined for a file that agents don't read when they start. */
 function readOne(place: string): Result<StartFile | undefined, string> {
   try {
     const isPeers = path.basename(place) === "peers.json";
@@ -61,7 +61,7 @@ function readOne(place: string): Result<StartFile | undefined, string> {
   }
 }
 
-/** An agent that never had company has an empty snapshot. */
+/** Recognizes a snapshot by its name, because that of an agent without peers is empty. */
 function isKnown(place: string): boolean {
   return /(?:^|[\\/])(?:(?:local|remote|serf)\.snapshot|serf[\\/]snapshot)$/.test(place);
 }

@@ -63,7 +63,7 @@ export function rootOf(places: readonly string[]): string {
   return path.resolve(places.find(isFolder) ?? ".");
 }
 
-/** The folder and those above it, up to the one that holds its repository, or else up to the top. */
+/** The folder and its parents, up to the root of its repository or of the file system. */
 export function foldersAbove(folder: string): string[] {
   const above = path.dirname(folder);
   return above === folder || isRepository(folder) ? [folder] : [folder, ...foldersAbove(above)];
@@ -73,7 +73,7 @@ export function repositoryOf(folder: string): string | undefined {
   return foldersAbove(folder).find(isRepository);
 }
 
-/** A work tree has a file of that name. */
+/** In a linked work tree, `.git` is a file. */
 function isRepository(folder: string): boolean {
   return statOf(path.join(folder, ".git")) !== undefined;
 }
@@ -208,7 +208,7 @@ export function statOf(place: string): Stats | undefined {
   }
 }
 
-/** A byte order mark is left in place: offsets count it, and a fix keeps it. Undefined for what is no text. */
+/** Returns undefined for binary data. A byte order mark is kept, so that offsets and fixes preserve it. */
 export function decodedText(bytes: Buffer): string | undefined {
   if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
   const encoding = encodingOf(bytes);
@@ -217,7 +217,7 @@ export function decodedText(bytes: Buffer): string | undefined {
   return decoderFor(bytes, true).decode(bytes);
 }
 
-/** The text in the encoding of `like`; undefined if `like` is in none that we know, so that writing would damage it. */
+/** Encodes the text as `like` is encoded; undefined if that encoding is unknown or would lose bytes. */
 export function bytesOf(text: string, like: Buffer): Buffer | undefined {
   const encoding = encodingOf(like);
   const isSafe = encodeText(decodedText(like) ?? "", encoding)?.equals(like) === true;

@@ -41,7 +41,7 @@ function profileSetting({ product, settings }: Agent, base: SwimConfig): SwimCon
   return PROFILES[profile]?.() ?? base;
 }
 
-/** The settings that decide how fast news spread, with their names in the simulation. */
+/** The settings that determine the speed of gossip, with their names in `SwimConfig`. */
 const DURATIONS = new Map<string, keyof SwimConfig>([
   ["gossip_interval", "gossipIntervalMs"],
   ["probe_interval", "probeIntervalMs"],
@@ -87,7 +87,7 @@ export function writtenGossipSettings(agent: Agent): string[] {
 const NONCE_BYTES = 12;
 const MARK_BYTES = 16;
 
-/** Opens what was sealed with an equal key. */
+/** A stand-in for the cipher, so that no real key is used: it opens only what an equal key sealed. */
 const MARKS: Aead = {
   seal(key, plain) {
     const sealed = new Uint8Array(NONCE_BYTES + plain.length + MARK_BYTES);
@@ -110,7 +110,9 @@ export function keyringOf(seal: GossipSeal): Keyring | undefined {
     : undefined;
 }
 
-/** The same members, where an unknown key is the one that its pool has, or else the others: then it is no barrier. */
+/**
+ * Replaces each unknown key by a known one of the same pool, or else of another, so that it is no barrier.
+ */
 export function withKnownSeals(members: readonly SimulatedMember[]): readonly SimulatedMember[] {
   const known = members.filter(({ seal }) => seal.kind !== "any");
   return members.map((member) => {

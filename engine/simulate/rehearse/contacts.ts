@@ -22,7 +22,7 @@ import { SimulatedMembers, WAN_PORT } from "./members.ts";
 import type { PlannedContact, PlannedPool, RehearsalPlan, SimulatedMember, SkippedJoin } from "./plan.ts";
 import { apartWanPools, PlannedPools, PRODUCT_NAMES } from "./pools.ts";
 
-/** Ports that tell which product gossips at an address that no file describes. */
+/** The product that a port implies, for an address that no file describes. */
 const PRODUCT_OF_PORT: ReadonlyMap<number, GossipProduct> = new Map([
   [8301, "consul"],
   [8302, "consul"],
@@ -57,11 +57,11 @@ class Planner {
 
   plan(): RehearsalPlan {
     const all = this.fleet.agents;
-    // Those that name their pool go first, because the first agent that names a seed decides whose it is.
+    // Agents with a known pool go first, because the first agent that names a seed decides the seed's pool.
     const agents = [true, false].flatMap((isCertain) =>
       all.filter((agent) => this.pools.isCertain(agent) === isCertain),
     );
-    // LAN joins go first: they tell an unknown seed's datacenter. A WAN join only tells that it is another one.
+    // LAN joins go first: they imply an unknown seed's datacenter, while a WAN join only implies another one.
     for (const poolType of ["lan", "wan"] as const)
       for (const agent of agents)
         for (const join of agent.joins) if (join.list === poolType) this.follow(agent, join, poolType);
@@ -163,7 +163,9 @@ class Planner {
     return members;
   }
 
-  /** In two environments one address is one machine only where the clusters could be copies of each other. */
+  /**
+   * An address in two environments is the same machine only if the clusters could be copies of each other.
+   */
   private isSameSeed(join: Join, one: Agent, other: Agent): boolean {
     if (this.pools.of(one) === this.pools.of(other)) return true;
     const isShort = join.target.kind === "host" && join.target.isName && isShortName(join.target.host);
@@ -240,7 +242,9 @@ class Planner {
     }
   }
 
-  /** An agent that starts joins the members in its snapshot. One that isn't among the files may be another pool's. */
+  /**
+   * A starting agent joins the members in its snapshot. One that no file describes may be in another pool.
+   */
   private snapshots(): void {
     for (const { agent, strangers } of snapshotsOf(this.fleet))
       for (const { rejoin, agent: other } of strangers) {
@@ -256,7 +260,7 @@ class Planner {
     }
   }
 
-  /** A Nomad server that waits for others joins all that Consul knows under its service; one with a leader looks for nobody. */
+  /** A Nomad server without a leader joins all servers that are registered under its service in Consul. */
   private registrations(): void {
     const all = registrationsOf(this.fleet);
     for (const one of all.filter(({ agent }) => expectedServers(agent) !== 1)) {

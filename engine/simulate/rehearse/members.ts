@@ -163,7 +163,7 @@ export class SimulatedMembers {
   }
 }
 
-/** The allow list of the member's pool. An address that no file names is taken to be on it. */
+/** Applies the pool's allowed CIDRs. An address that no file names is assumed to be allowed. */
 function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): SimulatedMember["admits"] {
   const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.poolType}_allowed_cidrs`);
   if (list === undefined || !list.isComplete || list.entries.length === 0) return undefined;
@@ -186,7 +186,7 @@ function tagsOf({ settings }: Agent): Tags {
   });
 }
 
-/** Three such tags fit into the 512 bytes of a member, in any script. */
+/** Three tags of this length fit into a member's 512 bytes of metadata, even with multi-byte characters. */
 const TAG_CHARS_MAX = 48;
 
 type Shared = Pick<SimulatedMember, "agent" | "seal" | "label" | "bind">;

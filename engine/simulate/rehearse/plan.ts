@@ -1,4 +1,4 @@
-/** The terms of a rehearsal: pools, their members, and who would contact whom. */
+/** The input of a rehearsal: pools, their members, and who would contact whom. */
 import type { Address } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "../../lint/model/agent.ts";
 import type { GossipSeal } from "../../lint/model/gossip.ts";
@@ -23,7 +23,7 @@ export interface SimulatedMember {
   /** Undefined for a seed that no file describes. */
   readonly agent: Agent | undefined;
   readonly address: Address;
-  /** The address in the files, where a network segment has another one than its agent. */
+  /** The member's configured address, if its network segment has another one than its agent. */
   readonly bind: string | undefined;
   readonly tags: Tags;
   readonly guard: MergeGuard | undefined;

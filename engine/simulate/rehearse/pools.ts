@@ -1,4 +1,6 @@
-/** The gossip pool that each agent is meant to be in: its cluster's; for Nomad the one of all regions that join each other. */
+/**
+ * Assigns each agent to its intended gossip pool: its cluster's, or for Nomad that of all federated regions.
+ */
 import { series, t } from "../../base/message.ts";
 import { agentName, clusterOf, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import type { AgentCluster } from "../../lint/model/clusters.ts";
@@ -71,7 +73,9 @@ export class PlannedPools {
     for (const member of agents) this.byAgent.set(member, pool);
   }
 
-  /** The pool's product and the cluster's name and environment; its folder too where another pool has the same. */
+  /**
+   * A title of product, cluster name and environment, with the folder if that is needed to make it unique.
+   */
   private titleOf(agent: Agent): string {
     const { product, site, isDev } = agent;
     const name = (isDev ? undefined : clusterOf(agent)) ?? agentName(agent);
@@ -88,8 +92,8 @@ export class PlannedPools {
   }
 
   /**
-   * Nomad's servers of all regions that join each other share one pool on purpose, if they are of one environment and read
-   * each other's gossip; but two clusters of one region do not.
+   * The clusters that share a pool on purpose: Nomad regions that join each other, in one environment and
+   * with compatible keys. Two clusters of the same region never do.
    */
   private federation(agent: Agent): readonly AgentCluster[] {
     const { clusters } = this.fleet;
@@ -104,7 +108,7 @@ export class PlannedPools {
     return found;
   }
 
-  /** Which clusters of Nomad name each other's servers, or one seed. */
+  /** The Nomad clusters that list each other's servers, or share a seed. */
   private joinedRegions(): ReadonlyMap<AgentCluster, readonly AgentCluster[]> {
     if (this.regions !== undefined) return this.regions;
     const { agents, clusters, contacts } = this.fleet;
@@ -217,7 +221,7 @@ function linksOf(
     const [a, b] = [index.get(from), index.get(to)];
     if (a !== undefined && b !== undefined && !areStrangers(from, to, lanPools, fleet)) links.join(a, b);
   }
-  // The settings or a common primary datacenter may say that two LAN pools are joined by hand.
+  // Settings or a shared primary datacenter may show that two LAN pools are federated by hand.
   const leaders = [...first.values()];
   for (const one of leaders)
     for (const other of leaders)
@@ -225,7 +229,7 @@ function linksOf(
   return links;
 }
 
-/** Two environments aren't meant to be federated. Two clusters of one name can't be: Consul would take one for the other. */
+/** Two environments are not meant to be federated, and Consul would confuse two clusters of the same name. */
 function areStrangers(
   one: SimulatedMember,
   other: SimulatedMember,

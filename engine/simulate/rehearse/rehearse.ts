@@ -34,7 +34,9 @@ export interface SimulatedJoin {
   /** `merged`: some member has one of the other pool in its list. `held`: they met, and a barrier kept them apart. */
   readonly outcome: "merged" | "held";
   readonly result: JoinResult;
-  /** Whether it merges only if the two meet before anyone else of their pools is there, whom a guard would refuse. */
+  /**
+   * Whether the pools merge only if these two meet before the others start, whom a merge guard would refuse.
+   */
   readonly isEarly: boolean;
   /** If held: by what, and what would happen without any barrier. */
   readonly barriers: readonly Barrier[];
@@ -62,11 +64,14 @@ export interface Rehearsal {
   readonly assumptions: readonly string[];
 }
 
-/** Members of one pool that take part; more of the same kind only take time. */
+/** The most members simulated per pool; more of the same kind only cost time. */
 const POOL_MEMBERS_MAX = 24;
-/** Contacts that are simulated; a fleet with more has one mistake many times. */
+/** The most contacts that are simulated; a fleet with more repeats one mistake. */
 const CROSSINGS_MAX = 60;
-/** Of more contacts, only those are run again that were slow: by chance, gossip may have missed a member. */
+/**
+ * With more contacts than this, only slow ones are run again, since gossip may have missed a member by
+ * chance.
+ */
 const TIMED_MAX = 5;
 const SLOW_MS = 2_000;
 const SKIPPED_MAX = 200;
@@ -136,7 +141,9 @@ function sampleOf(
   });
 }
 
-/** What Consul and memberlist say when they refuse, so it stays English. JSON has the names. */
+/**
+ * The refusals of Consul and memberlist in their own, untranslated words, and the barrier that each shows.
+ */
 const REFUSALS: readonly (readonly [RegExp, Barrier])[] = [
   [/wrong datacenter/, "datacenter name"],
   [/wrong segment/, "segment"],

@@ -53,7 +53,7 @@ function words({ asIs, fixed }: RehearsedTwice, marks: Marks): string {
   return `${blocks.join("\n\n")}\n`;
 }
 
-/** The result in a sentence. What was not simulated may merge pools, so it is never left out of a good one. */
+/** The result in one sentence. A good result always mentions joins that were not simulated. */
 export function verdict({ merges, crossings, pools, skipped }: Rehearsal): string {
   const held = crossings.filter(({ outcome }) => outcome === "held").length;
   const [merge] = merges;
@@ -194,7 +194,7 @@ function section(title: string, items: readonly string[], { item }: Marks): stri
   return [`${title}:`, "", ...items.map(item)].join("\n");
 }
 
-/** Rounds up: which member gossip reaches next is chance, so a real merge never takes exactly as long. */
+/** Rounds up: gossip picks its targets at random, so more precision would mislead. */
 function seconds(ms: number | undefined): string {
   return ms === undefined ? "?" : ms <= 1_000 ? "1 s" : `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`;
 }

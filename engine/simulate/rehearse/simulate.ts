@@ -12,15 +12,18 @@ import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 /** Time for each pool to form before the first contact. */
 const FORM_MS = 6_000;
 const JOIN_EVERY_MS = 10;
-/** A join that has mixed nobody by then never will: the exchange takes one round trip, gossip a second or two. */
+/**
+ * A join that has merged nothing by then never will: the exchange takes one round trip, gossip a second or
+ * two.
+ */
 const WATCH_MS = 15_000;
-/** Members that gossip missed by chance hear the rest in a push/pull, every 30 s. */
+/** Time for members that gossip missed to catch up by push/pull, which happens every 30 s. */
 const REST_MS = 120_000;
 /** No round of gossip takes this long. */
 const MISSED_MS = 8_000;
 const LINK = plainLink({ kind: "constant", ms: 1 });
 const FIRST_SEED = 20;
-/** Whom gossip reaches next is chance, so there are several runs: as many as these members allow, over all of them. */
+/** Gossip is random, so a time is the median of several runs; fewer if there are many members. */
 const RUNS_MAX = 15;
 const RUN_MEMBERS = 150;
 
@@ -29,7 +32,7 @@ export interface JoinResult {
   readonly firstMs: number | undefined;
   /** ms until all members listed all. */
   readonly wholeMs: number | undefined;
-  /** The same in the slowest run, if gossip missed a member there and not in the middle one. */
+  /** `wholeMs` of the slowest run, if gossip missed a member there but not in the median run. */
   readonly slowestMs?: number;
   /** Members that list one of another pool at the end, and how many take part. */
   readonly mixed: number;
@@ -51,8 +54,8 @@ export function simulate(
 }
 
 /**
- * Simulates the contacts several times, and gives the run that took neither the shortest nor the longest. `shared`: how
- * many such questions share the time.
+ * Simulates the contacts several times, and returns the median run. `shared` simulations divide one time
+ * budget.
  */
 export function medianRun(
   members: readonly SimulatedMember[],
@@ -87,7 +90,7 @@ class JoinSimulation {
     this.world = new SerfWorld(new Network(random, LINK));
     this.running = withKnownSeals(members).map((member) => {
       const one = this.launch(member, members, barriers);
-      // Each agent gossips on a beat of its own. On one beat, news would travel at another speed.
+      // Stagger the agents' gossip ticks: in lockstep, updates would spread at an unrealistic speed.
       const { gossipIntervalMs } = one.serf.node.options.config.swim;
       this.world.runFor(1 + random.below(Math.ceil(Math.min(gossipIntervalMs, WATCH_MS))));
       return one;

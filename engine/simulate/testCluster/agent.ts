@@ -19,7 +19,7 @@ import { sizeOf, type AgentPlan } from "./topology.ts";
 export class ClusterAgent implements NetworkEnd {
   readonly nodes = new Map<PoolType, RunningNode>();
   state: AgentStatus["state"] = "killed";
-  /** What its next start finds on disk from an earlier run. */
+  /** The Serf snapshot that the agent finds on disk at its next start. */
   snapshot: SerfSnapshot | undefined;
 
   constructor(
@@ -47,17 +47,15 @@ export class ClusterAgent implements NetworkEnd {
   }
 }
 
-// What an agent's nodes are, by its plan: a Serf node in its LAN pool, and for a Consul server one in the WAN pool.
 
 /** The Consul version that our members announce; real agents of any 1.x accept it. */
 const BUILD = "1.8.7:";
 
-/** The node of `plan` in one plane; undefined if it has none there. */
+/** The options of the agent's node in a pool type. Only Consul servers have a WAN node. */
 export function nodeOptions(plan: AgentPlan, poolType: PoolType, spec: ClusterSpec): Options | undefined {
   return poolType === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
 }
 
-/** A node's name in one plane. */
 function nameIn(plan: AgentPlan, poolType: PoolType): string {
   return poolType === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
 }

@@ -1,7 +1,6 @@
 /**
- * A cluster of agents on a runtime: it starts them, brings them together in their pools, watches, disturbs and stops
- * them. The same class serves sockets and virtual time; `socketRuntime.ts` and `simulatedCluster.ts` bring the runtime and
- * the clock.
+ * A test cluster: starts its agents, joins them into pools, injects faults, and stops them. The runtime and
+ * the clock come from `localCluster.ts` (sockets) or `simulatedCluster.ts` (simulated time).
  */
 import { assert } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -43,7 +42,7 @@ const WAN = "wan";
 export class Cluster implements FaultGround {
   readonly agents: ClusterAgent[];
   readonly pools = new Map<string, ClusterPool>();
-  /** Shared by all nodes, because their tables mostly say the same of the same members. */
+  /** Shared by all nodes to save memory: their tables mostly hold the same names, addresses and tags. */
   private readonly identities = new Identities();
   private readonly joinGossip: JoinGossip = { isMuted: true };
   readonly faults: Faults;
@@ -101,7 +100,7 @@ export class Cluster implements FaultGround {
     for (const gathering of this.gatherings) gathering.begin();
   }
 
-  /** Listens to the events of every node; the returned function ends that. */
+  /** Subscribes to the events of every node, and returns a function that unsubscribes. */
   onEvent(listener: ClusterListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -111,7 +110,7 @@ export class Cluster implements FaultGround {
     return this.agents.find((each) => each.name === name);
   }
 
-  /** Starts a fault, which lasts until it is undone or its time is over. The error says what the request has wrong. */
+  /** Starts a fault, which lasts until it is undone or expires. */
   inject(request: FaultRequest): Result<ActiveFault, string> {
     return this.faults.inject(request);
   }
@@ -121,7 +120,7 @@ export class Cluster implements FaultGround {
     for (const agent of this.agents) for (const running of agent.nodes.values()) running.stop();
   }
 
-  // What faults do to agents.
+  // The operations that faults use.
 
   kill(agent: ClusterAgent): void {
     this.halt(agent, t`was killed`);
@@ -228,7 +227,7 @@ export class Cluster implements FaultGround {
   private joinPool(agent: ClusterAgent, poolType: PoolType, running: RunningNode): void {
     const others = this.pools.get(this.poolKey(agent, poolType))?.running ?? [];
     const addresses = others.filter((other) => other !== running).map(({ node }) => node.address);
-    // One answer is enough, but a paused or cut-off member gives none, so try three.
+    // One answer is enough, but a paused or partitioned member gives none, so try three.
     running.command({ kind: "join", join: 0, addresses: addresses.slice(0, 3), ignoreOld: true });
   }
 

@@ -1,6 +1,6 @@
 /**
- * One pool of a cluster as a `PoolSource`: what its members believe, each read from its own table as a guest would read
- * its answer. In large pools only the first ones are vantages.
+ * One pool of a test cluster as a `PoolSource`. Each member's table is read as a guest would read its
+ * push/pull answer. In a large pool only the first members report.
  */
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
@@ -21,14 +21,14 @@ import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/t
 import type { FaultNote } from "../../view/event.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 
-/** Members whose own view is kept beside the others', and rows of all these views together. */
+/** Limits for the number of reporting members, and for the rows of all their tables together. */
 const REPORTERS_MAX = 48;
 const REPORTER_ROWS_MAX = 20_000;
-/** A ping whose helper is paused never ends by itself, ms of the runtime. */
+/** The timeout of an indirect ping in runtime ms; with a paused helper it would never end. */
 const PING_MS_MAX = 5_000;
-/** Changes within this time, ms of the runtime, are read at once. */
+/** Changes within this many runtime ms are read together. */
 const READ_WITHIN_MS = 100;
-/** More for each member, since reading takes as long as the table. */
+/** Added for each member, since larger tables take longer to read. */
 const READ_WITHIN_MS_A_MEMBER = 0.1;
 /** Table rows that one reading takes; the rest follows in the next. */
 const ROWS_AT_ONCE = 4_000;
@@ -39,14 +39,14 @@ export class ClusterPool extends FedPool implements PoolSource {
   private readonly members = new Map<string, RunningNode>();
   private readonly tap: WireTap;
   private isTapped = false;
-  /** What members said and heard that run no more. */
+  /** The message counts of members that have stopped. */
   private readonly gone = new MessageTally();
   private readonly goneTraffic = noTraffic();
-  /** What waits for the end of a ping, by its helper and its member. */
+  /** The callbacks of pending pings, by helper and target. */
   private readonly pings = new Map<string, (answer: ProbeAnswer) => void>();
   private readonly stale = new Set<RunningNode>();
   private isReadPlanned = false;
-  /** While members come together there is nothing to see yet, and much to read. */
+  /** Tables are not read while the pool forms: they change all the time, and nobody watches yet. */
   private isSettling = true;
 
   constructor(
@@ -89,7 +89,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     this.readSoon(member);
   }
 
-  /** It runs no more, and what it believed last is no view any more. */
+  /** Drops a stopped member as a reporter. */
   stopped(member: RunningNode, why: string): void {
     this.stale.delete(member);
     if (!this.members.delete(reporterOf(member))) return;
@@ -104,7 +104,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     this.feed.notify();
   }
 
-  /** The members have come together: from now on what they believe is read. */
+  /** Starts reading the members' tables, once the pool has formed. */
   settled(): void {
     this.isSettling = false;
     for (const member of this.members.values()) this.readSoon(member);
@@ -135,7 +135,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     }
   }
 
-  /** Notes on the timeline what was done to the cluster. */
+  /** Adds a fault to the pool's timeline. */
   noteFault(note: FaultNote): void {
     const atMs = this.runtime.wallMs;
     this.observer.viewBuilder.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
@@ -171,12 +171,12 @@ export class ClusterPool extends FedPool implements PoolSource {
     return Promise.resolve();
   }
 
-  /** Reads the members of a small pool although nothing changed: a runbook counts only lists that are recent. */
+  /** Reads a small pool again even without a change, because a runbook accepts only recent lists. */
   renew(): void {
     if (this.members.size <= REPORTERS_MAX) for (const member of this.members.values()) this.readSoon(member);
   }
 
-  /** Reads what is stale now, whatever its time. */
+  /** Reads the tables that have changed, without waiting for the timer. */
   read(): void {
     let rows = 0;
     for (const member of this.stale) {
@@ -196,8 +196,8 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   /**
-   * What one member says to another is heard by both, and told once: a packet by its sender, both ways of a stream by who
-   * opened it, since only that end knows the address of the other.
+   * Both ends see each message, but it is recorded once: a packet at its sender, and both directions of a
+   * stream at the end that dialed, which alone knows the other's address.
    */
   private isTold({ way, protocol, peer, isDialed }: WireNote): boolean {
     return protocol === "tcp" ? isDialed : way === "out" || !this.members.has(formatAddress(peer));
@@ -258,7 +258,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     return table.rows.count;
   }
 
-  /** All members' messages together, and how healthy those feel that run. */
+  /** The message counts of all members, and the health scores of the running ones. */
   private vitals(): Vitals {
     const tally = new MessageTally();
     tally.add(this.gone);
@@ -273,7 +273,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     return buildVitals(tally, this.observer.viewBuilder.rtts, { health });
   }
 
-  /** All members' packets together. A member has no budget: it answers whoever probes it. */
+  /** The traffic of all members. Unlike a guest, a member has no budget. */
   private traffic(): OwnTraffic {
     const total = { ...this.goneTraffic };
     for (const { traffic } of this.members.values()) addTraffic(total, traffic);

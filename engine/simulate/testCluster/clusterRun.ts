@@ -1,4 +1,4 @@
-/** A running cluster, on sockets or in virtual time. It obeys the command line or the editor. */
+/** A running test cluster, which executes commands from the command line or the editor. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { unreachable } from "../../base/assert.ts";
@@ -53,7 +53,7 @@ interface Engine {
 export class ClusterRun {
   private state: ClusterStatus["state"] = "running";
   private scenario: ScenarioStatus | undefined;
-  /** What the scenario waits for, at most until that virtual time. */
+  /** The condition that the scenario waits for, and its deadline in simulated time. */
   private awaited: { isSo: () => boolean; until: number; ended: Promise<boolean> | undefined } | undefined;
   private keyFolder: string | undefined;
   private listener: () => void = () => undefined;
@@ -114,7 +114,7 @@ export class ClusterRun {
   /** Sends one ping between two members; without a helper, another member is asked to send it. */
   probe(poolKey: string, probe: MemberProbe): Promise<ProbeAnswer> {
     const { pacer, cluster } = this.engine;
-    // The other side of a cut is in another pool of the cluster.
+    // After pools were separated, the helper may be in another pool of the cluster.
     const pools = [...cluster.pools.values()].sort(
       (a, b) => Number(b.key === poolKey) - Number(a.key === poolKey),
     );

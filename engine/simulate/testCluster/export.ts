@@ -21,9 +21,8 @@ export function exportCluster(spec: ClusterSpec, format: ExportFormat): Result<s
   }
 }
 
-// The arguments and the header that every export of real agents needs.
 
-/** Readers can choose another tag; for Serf, which has no official image, they must name their own. */
+/** Default images. Serf has no official one, so users must name their own. */
 const IMAGES = { consul: "hashicorp/consul:1.22", serf: "example.org/serf:0.10" } as const;
 /** Where the configuration file with the key is mounted. */
 const KEY_FOLDER = "/etc/lanekeeper-key";
@@ -48,8 +47,8 @@ function agentWords(plan: AgentPlan, spec: ClusterSpec, topology: Topology, host
 type HostName = (plan: AgentPlan) => string;
 
 /**
- * Through whom an agent joins its datacenter. Clients use servers. A server uses clients too where there are few servers:
- * a lone one that was replaced finds its pool again.
+ * The agents through which one joins its datacenter. Clients use servers. Where servers are few they use
+ * clients too, so that a replaced single server finds its pool again.
  */
 function seedsOf({ name, datacenter, role }: AgentPlan, { agents }: Topology): AgentPlan[] {
   const near = agents.filter((plan) => plan.datacenter === datacenter);
@@ -79,7 +78,7 @@ function serfWords({ datacenter }: AgentPlan): string[] {
   return ["-tag", `dc=${datacenter}`];
 }
 
-/** What the reader of an exported file is told, one sentence or command each. */
+/** The content of an exported file's header, one sentence or command per entry. */
 interface Advice {
   /** Which parts were tried, besides the command lines. */
   readonly tried: string;
@@ -215,8 +214,8 @@ function setOf(plan: AgentPlan, replicas: number, spec: ClusterSpec, topology: T
     metadata,
     spec: { clusterIP: "None", publishNotReadyAddresses: true, selector: { app: name }, ports },
   };
-  // All pods of a set have the same arguments, so some also join themselves. An agent that reached nobody else is content
-  // with that and stops trying: each such pod has to start when the one before it answers.
+  // All pods of a set have the same arguments, so some join themselves. An agent counts that as success and
+  // stops retrying, so such a pod must start only after the one before it answers.
   const joinsItself = seedsOf({ ...plan, name: OWN_NAME }, topology).some((seed) => setName(seed) === name);
   const set = {
     apiVersion: "apps/v1",
@@ -247,7 +246,8 @@ function podSpec(plan: AgentPlan, spec: ClusterSpec, topology: Topology): unknow
       { name: "POD_IP", valueFrom: field("status.podIP") },
     ],
     readinessProbe: { exec: { command: [spec.product, "members"] }, periodSeconds: 5 },
-    // The pod that replaces it has its name but another address: while the old one counts as failed, it is shut out.
+    // Leave first: the replacement has the same name at another address, and is refused while the old member
+    // is failed.
     lifecycle: { preStop: { exec: { command: [spec.product, "leave"] } } },
     ...(spec.isEncrypted ? { volumeMounts: [{ name: "key", mountPath: KEY_FOLDER, readOnly: true }] } : {}),
   };

@@ -14,7 +14,7 @@ import type { FaultNote } from "../../view/event.ts";
 import type { ClusterAgent } from "./agent.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** What faults act on; the cluster. */
+/** The operations of the cluster that faults use. */
 export interface FaultGround {
   readonly runtime: Runtime;
   readonly agents: readonly ClusterAgent[];
@@ -155,7 +155,7 @@ export class Faults {
     for (const agent of agents) this.ground.restart(agent);
   }
 
-  /** Pauses and resumes the members in turn, as if they got too little processor time. */
+  /** Pauses and resumes the members repeatedly, as if they were starved of CPU. */
   private slow(agents: readonly ClusterAgent[], stoppedMs: number, runningMs: number): Undo {
     const { ground } = this;
     let forget: () => void = () => undefined;

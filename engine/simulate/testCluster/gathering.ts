@@ -1,11 +1,10 @@
 /**
- * Brings the members of one pool together without waiting for a late push/pull. Each member joins through one that
- * already knows all who joined before, and those that still lack somebody then exchange states with it once more. All
- * messages are standard ones; a mass join of memberlist leaves the rest to gossip and chance. Meanwhile nobody gossips
- * about joins (`swim/membership.ts`).
+ * Forms a pool quickly, with standard messages only. After a mass join, memberlist leaves the rest to gossip
+ * and periodic push/pulls. Here each member joins through one that knows all earlier members, and those with
+ * incomplete tables then exchange state with it again. Joins are not gossiped meanwhile.
  *
- * An exchange carries whole tables. In a large pool, √n members therefore first gather √n others each. Then one member
- * knows all after few and short exchanges, and every other member needs a single long one.
+ * An exchange carries whole tables, so a large pool first forms √n groups of √n members. One member then
+ * learns of all in a few short exchanges, and each other member needs a single long one.
  */
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { RunningNode } from "./runtime.ts";
@@ -20,7 +19,7 @@ const GROUPS_FROM = 64;
 /** The part of a member that a gathering uses. */
 export type Gatherable = Pick<RunningNode, "node" | "command">;
 
-/** One member that is to join through another. */
+/** A pending join of one member through another. */
 interface Meeting {
   readonly member: Gatherable;
   readonly through: Gatherable;
@@ -28,7 +27,7 @@ interface Meeting {
 
 export class Gathering {
   private waiting: Meeting[];
-  /** Joins that follow before the first check for members that lack somebody. */
+  /** Batches of joins to run before the first check for incomplete tables. */
   private readonly prepared: Meeting[][];
   private readonly underWay = new Set<Gatherable>();
   private round = 1;
@@ -51,7 +50,6 @@ export class Gathering {
     this.next();
   }
 
-  /** Tells the gathering about an event of one of its members. */
   handle(member: Gatherable, event: SerfEvent): void {
     if (event.kind !== "joinFinished" || !this.underWay.delete(member)) return;
     this.next();
@@ -81,7 +79,8 @@ export class Gathering {
       return this.onDone(lacking.length === 0);
     }
     this.round += 1;
-    // The first member lacks somebody only after a failed join. If only it does, it is not clear whose: retry all.
+    // The first member's table is incomplete only after a failed join. If no other is, that join is unknown:
+    // retry all.
     const again = lacking.filter((member) => member !== this.first);
     const next = again.length > 0 ? again : this.others;
     this.waiting = next.map((member) => ({ member, through: this.first }));

@@ -5,7 +5,7 @@ export const SPEED = { min: 0.1, max: 1_000 } as const;
 /** Time between two slices, and how long one may compute, ms. */
 const BEAT_MS = 20;
 const SLICE_MS = 18;
-/** Events between two looks at the wall clock. */
+/** Events that run between two checks of the wall clock. */
 const LOOK_EVERY = 64;
 
 interface Goal {
@@ -41,7 +41,7 @@ export class Pacer {
     return this.rate;
   }
 
-  /** The speed that was really reached lately; with too many members it is less than the one asked for. */
+  /** The recently measured speed, which a large cluster may keep below the requested one. */
   get reachedSpeed(): number {
     return Number(this.measured.speed.toPrecision(2));
   }
@@ -107,7 +107,7 @@ export class Pacer {
     if (this.world.now < this.dueAt) this.dueAt = this.world.now;
   }
 
-  /** Measures only time that passes at the speed asked for, not a pause or `runUntil`. */
+  /** Measures only time that runs at the requested speed, not pauses or `runUntil`. */
   private measure(wallAt: number, isSteady: boolean): void {
     const { at, wallAt: since, speed } = this.measured;
     const { now } = this.world;

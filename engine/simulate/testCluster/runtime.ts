@@ -1,6 +1,6 @@
 /**
- * Where the members of a cluster run: on sockets (`socketRuntime.ts`) or in virtual time (`simulator/serfWorld.ts`). Faults and
- * commands work the same on both.
+ * What the members of a test cluster run on: sockets (`socketRuntime.ts`) or simulated time
+ * (`world/serfWorld.ts`). Faults and commands work the same on both.
  */
 import type { Random } from "../../base/random.ts";
 import type { Instant } from "../../base/time.ts";
@@ -14,18 +14,18 @@ export interface Runtime {
   readonly now: Instant;
   /** The runtime's clock in ms since 1970. */
   readonly wallMs: number;
-  /** Cuts and disturbances between agents, by name. On sockets, all of its links are perfect. */
+  /** Partitions and disturbances between agents, by name. On sockets, links add no latency or loss. */
   readonly network: Network;
   readonly random: Random;
-  /** Calls `action` once `ms` have passed; the returned function prevents it. */
+  /** Calls `action` after `ms`, and returns a function that cancels it. */
   after(ms: number, action: () => void): () => void;
   start(options: NodeOptions): RunningNode;
 }
 
 export interface NodeOptions extends SerfOptions {
-  /** The agent, which faults of the network name. */
+  /** The agent's name and zone, by which network faults select it. */
   readonly host: NetworkEnd;
-  /** Commands that it gives in return run after the step, never inside. */
+  /** Commands given in this callback run after the node's current step, never inside it. */
   readonly onEvent: (event: SerfEvent) => void;
 }
 
@@ -39,7 +39,7 @@ export interface RunningNode {
   setClockRate(rate: number): void;
   /** Listens to what the node sends and receives; undefined ends that. */
   listen(listener: WireListener | undefined): void;
-  /** Stops the node and frees its sockets at once, without a goodbye. */
+  /** Stops the node without leaving the pool, and frees its sockets. */
   stop(): void;
   readonly traffic: NodeTraffic;
 }

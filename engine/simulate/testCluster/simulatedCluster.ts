@@ -10,7 +10,7 @@ import type { ClusterSpec } from "../../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
 import { planTopology, sizeOf } from "./topology.ts";
 
-/** Longest time that the members of a simulated cluster take to come together, virtual ms. */
+/** The longest time that forming the pools may take, in simulated ms. */
 const GATHER_MS_MAX = 60_000;
 
 /** In clusters from this size on, members start spread over one protocol period, so that they do not probe at once. */
@@ -26,7 +26,7 @@ export interface SimulatedCluster {
   readonly runtime: SerfWorld;
 }
 
-/** Makes a cluster whose members have come together. `startedMs` is the first time on its clock, ms since 1970. */
+/** Creates a cluster and forms its pools. Its clock begins at `startedMs`, in ms since 1970. */
 export function simulateCluster(spec: ClusterSpec, startedMs: number): Result<SimulatedCluster, string> {
   const topology = planTopology(spec);
   if (!topology.ok) return topology;

@@ -55,7 +55,7 @@ class SocketRuntime implements Runtime {
     return node;
   }
 
-  /** The member at an address; real agents are strangers, and go by their IP address. */
+  /** The member at an address. Real agents that joined from outside are named by their IP address. */
   endAt(address: Address): { readonly end: NetworkEnd; readonly isStranger: boolean } {
     const end = this.ends.get(formatAddress(address));
     return end === undefined
@@ -72,10 +72,10 @@ class SocketRuntime implements Runtime {
 
 class SocketNode implements RunningNode {
   readonly node: SerfNode;
-  /** Resolves when the node listens, or with the system's words for why it cannot. */
+  /** Resolves when the node listens, or with the system's error message. */
   readonly listening: Promise<string | undefined>;
   private readonly pausable: Pausable<SerfCommand, SerfEvent>;
-  /** Between the member and its gate, so that it also hears packets that a fault then drops. */
+  /** Sits between the member and its gate, so that it also sees packets that a fault then drops. */
   private readonly wire: TracedMachine<SerfCommand, SerfEvent>;
   private readonly driver: Driver<SerfCommand, SerfEvent>;
 
@@ -118,13 +118,13 @@ class SocketNode implements RunningNode {
 }
 
 /**
- * Applies network faults to a member that runs on sockets, with the same `simulator/network.ts` as in virtual time.
- * Streams are checked when they are dialed: a cut in either direction keeps them from opening, because TCP needs both.
- * Packets from real agents are checked when they arrive.
+ * Applies network faults to a member on sockets, with the same `Network` as in simulated time. A stream is
+ * checked when it is dialed, and a partition in either direction blocks it, because TCP needs both. Packets
+ * from real agents are checked when they arrive.
  */
 class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   private out: Outbox<E> | undefined;
-  /** Counts streams that a cut kept from opening. Their ids are negative, because the host never heard of them. */
+  /** Counts the streams that a partition blocked. They get negative IDs, which the driver never uses. */
   private deadStreams = 0;
   private readonly dialedTo = new Map<StreamId, NetworkEnd>();
 
@@ -138,7 +138,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     return this.inner.deadline;
   }
 
-  /** On sockets a driver uses one outbox all its life, so that delayed packets can still go into it. */
+  /** A driver keeps one outbox for its whole life, so delayed packets can still be sent through it. */
   step(now: Instant, input: Input<C>, out: Outbox<E>): void {
     this.out = out;
     if (input.kind === "datagram" && !this.runtime.network.isUndisturbed && this.isKeptOut(input.from))
@@ -169,7 +169,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   write(stream: StreamId, bytes: Uint8Array): void {
     const to = this.dialedTo.get(stream);
     if (to === undefined || this.runtime.network.isUndisturbed) return this.out?.write(stream, bytes);
-    // TCP sends lost pieces again: loss only delays a stream, and a cut silences it.
+    // TCP retransmits, so loss only delays a stream, while a partition silences it.
     const delayMs = this.runtime.network.streamDelayMs(this.self, to);
     if (delayMs !== undefined) this.after(delayMs, () => this.out?.write(stream, bytes));
   }
@@ -205,7 +205,6 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   }
 }
 
-// A cluster on this machine's loopback, over real UDP and TCP: each member has its own address with standard ports.
 
 export interface LocalCluster {
   readonly cluster: Cluster;
@@ -220,7 +219,7 @@ export interface LocalCluster {
 export interface LocalOptions {
   /** Used instead of a new key. */
   readonly key?: Secret;
-  /** Used instead of finding out what this machine allows. */
+  /** Overrides the detection of which loopback addresses this machine has. */
   readonly placing?: Placing;
 }
 

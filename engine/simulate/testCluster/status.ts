@@ -1,7 +1,4 @@
-/**
- * The status of a cluster in plain data, the commands by which real agents join it, and conditions that a run can wait
- * for.
- */
+/** The status of a test cluster as plain data, and the commands by which real agents join it. */
 import { formatAddress } from "../../base/address.ts";
 import { base64FromBytes } from "../../base/bytes.ts";
 import type { Secret } from "../../base/secret.ts";
@@ -97,7 +94,6 @@ export function attachCommands(
   ];
 }
 
-// Conditions that a run can wait for; each reads every member's own table.
 
 /** Whether some member suspects another. */
 export function isSomebodySuspect(cluster: Cluster): boolean {
@@ -130,10 +126,12 @@ export function agreement(cluster: Cluster): boolean {
   return true;
 }
 
-/** Virtual ms between two checks, for each member: the more members, the longer a check takes. */
+/** Simulated ms between two checks, per member: a check takes longer in a larger cluster. */
 const LOOK_EVERY_MS_A_MEMBER = 0.1;
 
-/** A condition that is checked again only after some member had news, and less often in large clusters. */
+/**
+ * Wraps a condition so that it is checked only after a membership change, and less often in large clusters.
+ */
 export function watched(
   cluster: Cluster,
   isSo: (cluster: Cluster) => boolean,

@@ -20,7 +20,7 @@ import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
 
 /** The port of a plain Serf agent. Source: serf cmd/serf/command/agent/config.go. */
 export const SERF_PORT = 7946;
-/** Most agents in one cluster. On sockets, each node needs one for UDP and one for TCP. */
+/** The most agents in one cluster. On sockets, each node needs a UDP and a TCP socket. */
 export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
   sockets: 1_000,
   simulated: 10_000,
@@ -62,7 +62,7 @@ export function planTopology(spec: ClusterSpec, placing: Placing = "addresses"):
   const agents: AgentPlan[] = [];
   let host = 0;
   for (const datacenter of spec.datacenters) {
-    // Each datacenter begins at a new third number, so that its range has a name: 127.77.2.0/24.
+    // Each datacenter begins at a new third octet, so that it has a range of its own: 127.77.2.0/24.
     host = Math.ceil((host + 1) / 256) * 256;
     for (const { name, role } of agentsOf(datacenter)) {
       host = nextUsable(host + 1);
@@ -164,10 +164,7 @@ function nodeId(name: string): string {
   return [...parts, hex.slice(20)].join("-");
 }
 
-/**
- * The datacenters of a cluster, as people write them.
- * Reads `dc1=3+12,dc2=3+12`: servers + clients of each datacenter.
- */
+/** Parses `dc1=3+12,dc2=3+12`: the servers and clients of each datacenter. */
 export function parseDatacenters(text: string): Result<DatacenterSpec[], string> {
   const datacenters: DatacenterSpec[] = [];
   for (const part of text.split(",")) {

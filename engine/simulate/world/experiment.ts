@@ -14,7 +14,7 @@ import type { WorldNode } from "./worldNode.ts";
 /** One cell of the grid; durations in ms. */
 export interface GridCell {
   readonly config: string;
-  /** `merge`: two pools are joined. `cut`: nothing passes any more between two sides of one. The last `C` are one side. */
+  /** `merge` joins two pools, and `cut` partitions one. In both, the last `C` members are one side. */
   readonly mode: "kill" | "threshold" | "interval" | "merge" | "cut";
   readonly n: number;
   readonly C: number;
@@ -33,11 +33,11 @@ export interface GridCell {
 /** The result of one run; times in seconds from the moment of the anomaly. */
 export interface CellSample extends GridCell {
   /**
-   * For each anomalous member that was declared dead: when the first healthy member declared it. Of two sides, for each
-   * member: when the first of the other side declared it, or after a merge listed it. Sorted.
+   * For each anomalous member, when a healthy member first declared it dead. With two sides: for each member,
+   * when the other side first declared it dead, or after a merge first listed it. Sorted.
    */
   readonly first: readonly number[];
-  /** The same for the last one. */
+  /** Like `first`, for the last member to do so. */
   readonly full: readonly number[];
   /** Healthy members declared dead, by anyone and by healthy members only. */
   readonly fp: number;
@@ -164,7 +164,7 @@ class Declarations {
     this.all.push({ by: node.name, whom: event.member.name, atS: (now - this.start) / 1_000 });
   }
 
-  /** Each side about the other; what one of them says about its own is false. */
+  /** Times at which each side declared the other dead. Declarations within a side are false positives. */
   sides(others: ReadonlySet<string>, { n, C }: GridCell): Outcome {
     const across = this.all.filter(({ by, whom }) => others.has(by) !== others.has(whom));
     const wrong = this.kind === "memberJoined" ? 0 : this.all.length - across.length;
@@ -179,7 +179,7 @@ class Declarations {
   }
 }
 
-/** For each member, when it was first declared, and when by all who should. Sorted, as the declarations are. */
+/** For each member, when the first and when the last of the expected members declared it. Sorted. */
 function timesOf(
   all: Declarations["all"],
   wanted: (whom: string) => number,

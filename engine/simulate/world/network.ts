@@ -1,6 +1,6 @@
 /**
- * What a world's network does to a packet: delay it, lose it, double it, hold it back or cut it off. Links connect
- * zones (datacenters, racks). Cuts are between any members, and one-way unless made both ways.
+ * The simulated network, which delays, loses, duplicates, reorders and blocks packets. Links connect zones
+ * such as datacenters. Partitions are between any members, and each blocks one direction.
  */
 import type { Random } from "../../base/random.ts";
 
@@ -28,13 +28,13 @@ export function plainLink(latency: Latency, loss = 0): NetworkLink {
 
 export const PERFECT_LINK = plainLink({ kind: "constant", ms: 0 });
 
-/** An end of the network. */
+/** A host on the network. */
 export interface NetworkEnd {
   readonly name: string;
   readonly zone: string;
 }
 
-/** What became of a packet: when its copies arrive, or why none does. */
+/** When the copies of a packet arrive, or why it is lost. */
 export type Fate =
   | { readonly kind: "arrives"; readonly afterMs: number; readonly copyAfterMs: number | undefined }
   | { readonly kind: "lost"; readonly why: "cut" | "loss" };
@@ -60,7 +60,7 @@ interface Disturbed extends Cut {
   readonly by: Disturbance;
 }
 
-/** A stream sends lost pieces again: after this long, then twice as long, and so on. */
+/** TCP's first retransmission timeout, which doubles with each attempt. */
 const RETRANSMIT_MS = 200;
 const RETRANSMITS_MAX = 8;
 const AT_ONCE: Fate = { kind: "arrives", afterMs: 0, copyAfterMs: undefined };
@@ -81,7 +81,7 @@ export class Network {
     this.links.set(`${other}\0${zone}`, link);
   }
 
-  /** Cuts packets and streams from some members to others, not back. Returns a function that undoes it. */
+  /** Blocks packets and streams in one direction. Returns a function that undoes it. */
   cut(from: Iterable<string>, to: Iterable<string>): () => void {
     const cut = { from: new Set(from), to: new Set(to) };
     this.cuts.add(cut);
@@ -95,12 +95,12 @@ export class Network {
     return () => this.disturbances.delete(disturbed);
   }
 
-  /** True while there are no cuts and no disturbances: only links matter. */
+  /** True while there are no partitions and no disturbances. */
   get isUndisturbed(): boolean {
     return this.cuts.size === 0 && this.disturbances.size === 0;
   }
 
-  /** Undoes all cuts. */
+  /** Removes all partitions. */
   heal(): void {
     this.cuts.clear();
   }
@@ -129,10 +129,10 @@ export class Network {
     return { kind: "arrives", afterMs, copyAfterMs: isDoubled ? draw(link.latency, this.random) : undefined };
   }
 
-  /** ms until a failed attempt to connect (counted from 0) is repeated; undefined: it is not. */
+  /** The delay before a failed connection attempt (counted from 0) is repeated; undefined for no retry. */
   readonly retryDialMs: (attempt: number) => number | undefined = () => undefined;
 
-  /** A filter by ports: whether what `from` writes into a stream may pass. `isReply`: `to` has dialed the stream. */
+  /** A stateful firewall: whether `from` may write to a stream. `isReply` means that `to` dialed it. */
   readonly admitsStream: (from: NetworkEnd, to: NetworkEnd, isReply: boolean) => boolean = () => true;
 
   /** ms until a piece of a stream arrives, retransmissions included; undefined if it never does. */
@@ -178,7 +178,7 @@ export class Network {
   }
 }
 
-/** One latency of the distribution, in ms. */
+/** Draws a latency from the distribution, in ms. */
 function draw(latency: Latency, random: Random): number {
   switch (latency.kind) {
     case "constant":

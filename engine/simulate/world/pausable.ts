@@ -1,4 +1,4 @@
-/** What a host can do to a process: stop it, and give it a slow clock. The same on sockets and in virtual time. */
+/** Wraps a machine so that it can be paused or given a slow clock, on sockets and in simulated time. */
 import type { Input, Machine, Outbox } from "../../base/machine.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 

@@ -1,10 +1,9 @@
 /**
- * The queue of a world: the earliest item first, and among items of one instant the one that was planned first.
- * A heap with four children a node on typed arrays; items planned for the current instant bypass the heap.
+ * The event queue of a simulation: earliest first, and first in, first out within one instant. It is a 4-ary
+ * heap on typed arrays, which events for the current instant bypass.
  */
 import type { Instant } from "../../base/time.ts";
 
-/** Something that happens in a world at a planned instant. */
 export interface Happening {
   happen(): void;
 }

@@ -17,7 +17,7 @@ import type { WorldNode } from "./worldNode.ts";
 export interface ProcessOptions extends Omit<SerfOptions, "random"> {
   /** By default each start takes a seed from the world. */
   readonly random?: Random;
-  /** What cuts and links know it by; by default its own name, without a zone. */
+  /** Its name and zone on the network; by default its own name, without a zone. */
   readonly host?: NetworkEnd;
   /** Whether it writes a snapshot, which it finds again after a restart. */
   readonly keepsSnapshot?: boolean;
@@ -50,7 +50,7 @@ export class SerfWorld extends World<SerfCommand, SerfEvent> {
   }
 }
 
-/** One start of a process. */
+/** The state of a process from one start to its stop. */
 interface Life {
   readonly node: SerfNode;
   readonly pausable: Pausable<SerfCommand, SerfEvent>;
@@ -92,7 +92,7 @@ export class SerfProcess {
     return [...this.node.members.all()].filter(({ status }) => status === "alive").map(({ name }) => name);
   }
 
-  /** Runs when the world goes on, at the same instant, because a machine may be in the middle of a step now. */
+  /** Queues the command for the current instant, because the machine may be in the middle of a step. */
   command(command: SerfCommand): void {
     const { worldNode } = this;
     this.world.at(this.world.now, () => worldNode.command(command));
@@ -117,7 +117,7 @@ export class SerfProcess {
     this.life.wire.listen(listener);
   }
 
-  /** Stops it without a goodbye, and frees its address. */
+  /** Stops the process without leaving the pool, and frees its address. */
   stop(): void {
     this.world.remove(this.worldNode);
   }

@@ -101,7 +101,10 @@ export class SwimPool {
   }
 }
 
-/** Stands for a world's node, which is made after its machine. A literal with getters would be a slow object in V8. */
+/**
+ * Forwards to a world's node, which is created after its machine. A class, since V8 is slow with getters in
+ * literals.
+ */
 class NodeUplink implements Uplink {
   node = OPEN_UPLINK;
 

@@ -1,6 +1,6 @@
 /**
- * Many machines, one network, and one clock that jumps from one event to the next. The machines are the same ones that
- * run on sockets, and cannot tell the difference. Same machines, same seed, same run.
+ * A discrete-event simulation of many machines on one network. The machines are the same ones that run on
+ * sockets. The same machines and seed give the same run.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
@@ -80,7 +80,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     this.plan(at, { happen: action });
   }
 
-  /** Calls `action` once `ms` have passed; the returned function prevents it. */
+  /** Calls `action` after `ms`, and returns a function that cancels it. */
   after(ms: number, action: () => void): () => void {
     let isWanted = true;
     this.at(this.now + ms, () => isWanted && action());
@@ -181,7 +181,6 @@ class Packet<C, E> implements Happening {
   }
 }
 
-// A byte stream between two nodes of a world, in order, and lossless while both ends run and no cut holds.
 
 /** One end: its node, its stream number there, and when the last piece sent to it arrives. */
 export interface ConnectionEnd<C, E> {
@@ -199,13 +198,13 @@ class Connection<C, E> {
     private readonly network: Network,
     dialing: ConnectionEnd<C, E>,
     accepting: ConnectionEnd<C, E>,
-    /** Called for each end that will hear nothing more. */
+    /** Called for each end that will receive nothing more. */
     private readonly forget: (end: ConnectionEnd<C, E>) => void,
   ) {
     this.ends = [dialing, accepting];
   }
 
-  /** Tells both ends that the stream is open; the dialing end hears it one way later. */
+  /** Opens the stream at both ends; the dialing end learns of it one latency later. */
   open(attempt = 0): void {
     if (this.state === "givenUp") return;
     const [dialing, accepting] = this.ends;

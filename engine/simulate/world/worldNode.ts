@@ -1,7 +1,6 @@
 /**
- * One machine in a world: its outbox, its alarm, and the faults that it can have. The code of a blocked node runs on,
- * but its packets wait in front of the network, and packets to it wait in front of the node, as in Lifeguard's
- * experiments.
+ * One machine in a simulation, with its outbox, its timer and its faults. A blocked node keeps running, but
+ * packets from and to it are queued, as in Lifeguard's experiments.
  */
 import type { Address } from "../../base/address.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
@@ -24,7 +23,7 @@ export interface NodeWorld<C, E> {
   notify(node: WorldNode<C, E>, event: E): void;
 }
 
-/** Inputs that may wait in front of a blocked node; further ones are lost. */
+/** The most inputs that are queued for a blocked node; further ones are lost. */
 const INBOX_MAX = 20_000;
 /**
  * How much of its backlog a node reads before others get their turn. With this number, the false positives of
@@ -39,7 +38,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
   /** Its packets and those to it are lost and nobody can dial it, but it can dial others. */
   isMuted = false;
   readonly traffic = noTraffic();
-  /** Gets its events before the witnesses do. */
+  /** Receives the node's events before the world's listeners do. */
   onEvent: ((event: E) => void) | undefined;
   private alarmAt: Instant = Infinity;
   private nextStream: StreamId = 1;
@@ -90,7 +89,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     this.isBlocked = true;
   }
 
-  /** Sends what waited, lets the node's loops go on, and delivers what had arrived, a part at a time. */
+  /** Sends the queued packets, resumes the node's loops, and delivers its backlog in batches. */
   unblock(): void {
     this.isBlocked = false;
     for (const send of this.outbox.splice(0)) send();
@@ -128,7 +127,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     return id;
   }
 
-  /** The alarm rings. The machine may have moved its deadline since it was set. */
+  /** Fires the timer. The machine may have moved its deadline since the timer was set. */
   happen(): void {
     if (this.alarmAt <= this.world.now) this.alarmAt = Infinity;
     if (!this.isRunning) return;
@@ -171,7 +170,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     this.setAlarm();
   }
 
-  /** One alarm is enough: when it rings, a later deadline is set again. */
+  /** One timer is enough: when it fires, it is set again for a later deadline. */
   private setAlarm(): void {
     const { deadline } = this.machine;
     if (deadline >= this.alarmAt) return;

@@ -11,7 +11,7 @@ import { newerFormat } from "../../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { ClusterAnswer, ClusterCommand } from "../../../view/cluster.ts";
 
-/** Of the answers; one without it is of version 1. */
+/** The format version of answers. An answer without one has version 1. */
 const VERSION = 1;
 
 /** Where the cluster with this name listens; on Windows a named pipe. */

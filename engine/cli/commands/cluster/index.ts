@@ -202,7 +202,6 @@ async function tell(name: string, command: ClusterCommand): Promise<number> {
   return 0;
 }
 
-// Turns the arguments of `cluster fault` into a fault.
 
 const FAULT_KINDS = [
   "kill",

@@ -90,7 +90,7 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   return 0;
 }
 
-/** What runs, and what to do with it: each command works as it is printed. */
+/** Prints what is running, and commands to try that work as printed. */
 function introduce(run: ClusterRun, tookMs: number): void {
   const { name, agents, notes, runs } = run.status;
   const how = runs === "sockets" ? "on loopback" : "in simulated time";
@@ -114,7 +114,7 @@ function introduce(run: ClusterRun, tookMs: number): void {
   warn("Press Ctrl-C to stop.");
 }
 
-/** Every pool has each fault on its timeline, so only one pool prints them here. */
+/** Prints a pool's events. Every pool reports every fault, so only one of them prints faults. */
 function follow(pool: ClusterPool, tellsFaults: boolean, output: StartOptions["output"]): void {
   pool.takeEvents();
   pool.onChange(() => {

@@ -97,7 +97,7 @@ function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest
     : `--a ${quoteIfNeeded(edge.from)} --b ${quoteIfNeeded(edge.to)}`;
 }
 
-/** A side in which nobody is selected stands for all the other members. */
+/** A side without selected members stands for all other members. */
 function selectedSides(view: PoolView, { a, b }: SidesRequest): string {
   const { members } = rosterOfView(view);
   const selector = (own: readonly MemberId[], other: readonly MemberId[]): string => {
@@ -108,7 +108,7 @@ function selectedSides(view: PoolView, { a, b }: SidesRequest): string {
   return `--a ${selector(a, b)} --b ${selector(b, a)}`;
 }
 
-/** Exactly these members, whose namesakes have to stay. Undefined if a filter can't say it: it has no way to write a `"`. */
+/** A filter for exactly these names; undefined if it would be too long, or a name contains `"`. */
 function namesFilter(view: PoolView, members: readonly MemberId[]): string | undefined {
   const names = members.filter((id) => id < view.count).map((id) => memberRow(view, id).name);
   const filter = names.map((name) => `"=${name}"`).join(" | ");

@@ -127,9 +127,8 @@ function ended(server: Server): Promise<void> {
   });
 }
 
-// The dashboard's HTML for a plain browser, with a strict policy: nothing inline, and nothing from other sites.
 
-/** The toolkit marks its own style elements with this; the policy allows no others. */
+/** The UI toolkit puts this nonce on its style elements; the policy allows no other inline styles. */
 const NONCE = crypto.randomUUID();
 
 const PAGE_HEADERS = {

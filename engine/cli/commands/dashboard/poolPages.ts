@@ -1,4 +1,4 @@
-/** Shows a watched pool on browser pages: a page that asks gets the whole view, and then changes a few times a second. */
+/** Feeds a watched pool to browser pages: a snapshot on request, then deltas a few times a second. */
 import { ok, type Result } from "../../../base/result.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { PoolSource } from "../../../observe/client/source.ts";
@@ -18,10 +18,7 @@ export class PoolPages {
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
-  /**
-   * `shown`: the kind of pool that it turned out to be, and its name on the page. `words`: how other commands
-   * reach it.
-   */
+  /** `shown` is the pool's name and detected kind; `words` are the arguments by which commands reach it. */
   constructor(
     private readonly pool: PoolSource,
     private readonly shown: Pick<PoolInfo, "name" | "kind">,

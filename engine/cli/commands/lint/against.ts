@@ -1,4 +1,4 @@
-/** `lint --against HOST:PORT`: looks at a live pool once, as a guest, and compares the files with it. */
+/** `lint --against HOST:PORT`: reads a live pool once, as a guest, and compares the files with it. */
 import { keyFingerprint } from "../../../base/secret.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { LintFinding } from "../../../lint/finding.ts";

@@ -1,4 +1,4 @@
-/** Fixes on the command line: which ones hold, and `lint --fix` in memory and on disk. */
+/** Chooses the lint fixes that can be proven, and applies them in memory for `lint --fix`. */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { reasonOf } from "../../../io/files/fileReason.ts";
@@ -11,7 +11,7 @@ import { sessionOf, type FleetSession } from "../../../lint/session.ts";
 import { bytesOf, discover, decodedText, repositoryOf } from "../../../io/files/workspaceFiles.ts";
 import type { LintRun } from "./prepareRun.ts";
 
-/** The run with all files of their repository, or of their folder if there is none; the same run if none was named alone. */
+/** If files were named one by one, adds the rest of their repository, or else of their folder. */
 function surrounded(run: LintRun): LintRun {
   const { workspace, isIgnored } = run;
   const { root, texts, named } = workspace;
@@ -62,7 +62,7 @@ export interface AppliedFix {
   readonly title: string;
 }
 
-/** Changes only the files of the run, though others decide about it. */
+/** Changes only the files of the run, although fixes are proven against the surrounding files too. */
 export function fixAll(run: LintRun): FixedWorkspace {
   const { texts } = run.workspace;
   const alone = fixedAmong(run, texts);
@@ -82,7 +82,7 @@ function fixedAmong(
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     session.update();
     const { all, fresh } = judge(session, [], { refine, baseline });
-    // A line that was fixed has another fingerprint, so what the baseline accepted is told by its sentence later on.
+    // A fix changes its line's fingerprint, so later rounds match baseline findings by their message.
     accepted ??= new Set(all.filter((finding) => !fresh.includes(finding)).map(sentenceOf));
     const known = accepted;
     const safe = fresh.filter(
@@ -111,15 +111,15 @@ function sentenceOf({ path, rule, message }: LintFinding): string {
 }
 
 export interface WrittenFixes {
-  /** The new texts of the files that have them now. */
+  /** The new texts of the files that were written. */
   readonly texts: ReadonlyMap<string, string>;
-  /** What happened, one a line, for people. */
+  /** The report for the user. */
   readonly lines: readonly string[];
   /** Whether a file that should have been written could not be. */
   readonly hasFailed: boolean;
 }
 
-/** Writes each file on its own: one that may not be written keeps none of the others from it. */
+/** Writes each file separately, so that a read-only file doesn't stop the others from being fixed. */
 export async function writeFixes(
   { texts, applied }: FixedWorkspace,
   root: string,

@@ -74,7 +74,7 @@ async function fixed(
   const { fixAll, writeFixes } = await import("./fixes.ts");
   const fixes = fixAll(run);
   if (dryRun === true) {
-    // A program that reads the report finds nothing else on standard output.
+    // A machine-readable report must be alone on standard output.
     (format === "stylish" ? stdout : stderr).write(differences(fixes, workspace.texts));
     return { run, hasFailed: false };
   }

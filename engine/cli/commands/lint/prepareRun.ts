@@ -164,10 +164,12 @@ function nearestConfig(root: string): string | undefined {
     .find((file) => statOf(file)?.isFile());
 }
 
-/** Each name has its own round trip; more at once only fill a resolver's queue. */
+/** How many DNS lookups run at once; more would only fill the resolver's queue. */
 const NAMES_AT_ONCE = 8;
 
-/** What DNS answers for each name that no file explains: all its addresses, IPv4 first, or none. */
+/**
+ * Resolves the host names that no config file describes. Each gets all its addresses, IPv4 first, or none.
+ */
 async function resolveNames(
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,

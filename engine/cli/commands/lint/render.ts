@@ -1,4 +1,4 @@
-/** Picks the report format, and names files so that a click finds them, whichever folders were linted. */
+/** Renders a lint report in the chosen format, with paths that its reader can open. */
 import type { Writable } from "node:stream";
 import path from "node:path";
 import { unreachable } from "../../../base/assert.ts";
@@ -46,7 +46,6 @@ export function render(found: Found, format: Format, stdout: Writable): string {
   }
 }
 
-/** The finding with the paths that its reader knows. */
 function placed(finding: LintFinding, shownPath: (path: string) => string): LintFinding {
   const inside = <T extends { readonly path: string }>(each: T): T => ({
     ...each,
@@ -63,8 +62,8 @@ function placed(finding: LintFinding, shownPath: (path: string) => string): Lint
 }
 
 /**
- * A report is printed into build logs and kept by services: nothing that a file says becomes a command or a colour there,
- * and a fix that would insert a key is left to the editor.
+ * Makes a finding safe for build logs: escapes control characters from the files, and drops fixes that are
+ * unproven or would print a key.
  */
 function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFinding {
   const { fix, choices, ...rest } = finding;
@@ -85,7 +84,7 @@ function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFi
   };
 }
 
-/** A terminal opens paths from its own folder on, and a service that shows the code those of the repository. */
+/** Paths are relative to the working folder in a terminal, and to the repository for code hosts. */
 export function shownFrom(folder: string, format: Format): (name: string) => string {
   if (format === "json" || format === "junit") return (name) => name;
   const place =

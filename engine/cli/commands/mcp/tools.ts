@@ -38,7 +38,7 @@ export interface Tool {
   readonly name: string;
   readonly title: string;
   readonly description: string;
-  /** The arguments by name, each with what it is; all are needed. */
+  /** The tool's parameters, all of which are required. */
   readonly takes: Readonly<Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>>;
   readonly run: (given: Given, pools: AllowedPools) => Promise<ToolAnswer>;
 }
@@ -102,7 +102,7 @@ export const TOOLS: readonly Tool[] = [
   },
 ];
 
-/** Answers a call with arguments of any form. */
+/** Validates the arguments, and runs the tool. */
 export async function callTool(name: string, given: unknown, pools: AllowedPools): Promise<ToolAnswer> {
   const tool = TOOLS.find((each) => each.name === name);
   if (tool === undefined) return refusal(`There is no tool ${name}.`);

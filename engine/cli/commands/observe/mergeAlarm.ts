@@ -7,19 +7,19 @@ import { onePool, type NamedPool, type OnePoolFinding } from "../../../diagnose/
 import type { PoolView } from "../../../view/view.ts";
 import { namedFinding } from "../../poolOutput.ts";
 
-/** A merge that was gone for this long, ms, is a new one when it comes back. */
+/** A merge that comes back after this long is reported again. */
 const UNDONE_MS = 60_000;
 
 interface Told {
   readonly isCertain: boolean;
-  /** Since when it is no longer seen; undefined while it is. */
+  /** When the merge was first missing from a view; undefined while it is seen. */
   readonly goneAtMs?: number;
 }
 
 export class MergeAlarm {
   private readonly told = new Map<string, Told>();
 
-  /** `report` is called with a sentence when the receiver did not take a message. */
+  /** `report` is called with the reason when a call of the webhook fails. */
   constructor(
     private readonly url: URL,
     private readonly pool: string,
@@ -27,7 +27,7 @@ export class MergeAlarm {
     private readonly post: typeof postJson = postJson,
   ) {}
 
-  /** Looks at the latest view. What is only possible raises no alarm. */
+  /** Calls the webhook for new merges in the view, unless they are only "possible". */
   look(view: PoolView, nowMs: number): void {
     const merges = view.findings.filter((finding) => isMerge(finding) && finding.certainty !== "possible");
     const seen = new Set(merges.map(({ id }) => id));
@@ -51,7 +51,7 @@ export class MergeAlarm {
   }
 }
 
-/** Reads the address. The error doesn't repeat it. */
+/** The error doesn't quote the URL, which may contain a secret. */
 export function parseWebhook(text: string): Result<URL, string> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   return url?.protocol === "https:" || url?.protocol === "http:"
@@ -59,13 +59,12 @@ export function parseWebhook(text: string): Result<URL, string> {
     : fail("--webhook needs an address that begins with https:// or http://");
 }
 
-// Compares the pools that one command watches with each other.
 
 export class NamedPools {
   private readonly pools = new Map<string, NamedPool>();
   private readonly told = new Set<string>();
 
-  /** Takes a pool as it is now; returns new findings about it and the others. */
+  /** Stores the pool's latest view, and returns the findings about it that were not returned before. */
   take(pool: NamedPool): OnePoolFinding[] {
     const others = [...this.pools.values()].filter(({ name }) => name !== pool.name);
     this.pools.set(pool.name, pool);

@@ -27,7 +27,7 @@ import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
-/** Problems that may go away by themselves; a wrong key stays wrong. */
+/** Problems that may go away by themselves, unlike a wrong key. */
 const SILENT: readonly PoolProblem["kind"][] = [
   "unresolved",
   "noListener",
@@ -66,12 +66,12 @@ export interface Watch {
   readonly alarm?: MergeAlarm | undefined;
 }
 
-/** Exit code with `--once` when a mix was seen; 1 already means that the pool was not seen. */
+/** The exit code of `--once` for merged pools. */
 const MIXED = 3;
 
 /**
- * Exit code: 0 seen, 1 not seen, 2 wrong use; with `--once`, 3 when a mix was seen. With `--once` it ends by itself,
- * otherwise when `stopped` resolves.
+ * Returns 0 if the pool was read, 1 if not, 2 for wrong use, and with `--once` 3 for merged pools. Without
+ * `--once` it runs until `stopped` resolves.
  */
 export async function observeOnePool(
   place: string | undefined,
@@ -114,7 +114,7 @@ export async function observeOnePool(
   }
 }
 
-/** Metrics must also show that a pool is down, and an alarm must not end with it: asks again until the pool answers or we are stopped. */
+/** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */
 async function attachAtLast(
   request: AttachRequest,
   stopped: Promise<void>,
@@ -176,7 +176,7 @@ function notJoining(message: string, advice: string): PoolProblem {
   return { kind: "refused", message, advice };
 }
 
-/** Prints a line for each change until told to stop. */
+/** Prints a line for each change until the command is stopped. */
 async function follow(
   pool: PoolSource,
   options: ObserveOptions,
@@ -206,7 +206,7 @@ async function follow(
     ({ revision } = view);
     watch.alarm?.look(view, Date.now());
     const wayOut = options.output === "text" ? wayOutOf(view, watch) : "";
-    // Within seconds more members are known to have come. In a ring, the member to ask changes with each restart.
+    // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
     const news = isRingView(view) ? wayOut.replace(/--from \S+/, "") : wayOut;
     if (wayOut !== "" && news !== toldWayOut) print(wayOut);
     toldWayOut = news;
@@ -236,7 +236,7 @@ function compare(view: PoolView, { output }: ObserveOptions, { title, named }: W
   return findings.length > 0;
 }
 
-/** The answer follows the table, because a terminal shows the end of a long text. */
+/** The verdict comes after the table, because a terminal shows the end of a long text. */
 function firstText(view: PoolView, watch: Watch): string {
   const terminal = terminalOf(process.stdout);
   const wayOut = wayOutOf(view, watch);
@@ -254,7 +254,6 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-// `lanekeeper observe A B …`: observes each pool, and serves `--metrics` for all of them.
 
 /** Returns the worst exit code of all pools. */
 export async function runObserve(

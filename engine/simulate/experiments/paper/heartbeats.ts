@@ -68,7 +68,7 @@ export class HeartbeatNode implements Machine<never, Declared> {
     }
   }
 
-  /** Declares a member dead, and tells all others in the styles where they cannot notice it themselves. */
+  /** Declares a member dead, and broadcasts that in the styles where others don't watch it themselves. */
   private declare(member: number, out: Outbox<Declared>): void {
     const { style, self, n, addressOf } = this.options;
     this.declared.add(member);

@@ -6,7 +6,7 @@
 import type { GridCell, CellSample } from "../../world/experiment.ts";
 import { mean, printed, rounded, type Table } from "./table.ts";
 
-/** Does one run of a cell, on another thread or on this one. */
+/** Runs one cell, on this thread or another. */
 export type CellRunner = (cell: GridCell, seed: number) => Promise<CellSample>;
 
 /** α, β and S as in the paper: without LHA-Suspicion β is 1, without LHA-Probe S is 1. */
@@ -25,7 +25,7 @@ const AWAKE_MS = [16, 64, 4_096];
 /** Size of the paper's pool, to which its C refers. */
 const MEMBERS = 128;
 
-/** A setting, and the runs of each configuration in it. */
+/** One point of the grid, with the samples of each configuration. */
 interface Cells {
   readonly C: number;
   readonly D: number;

@@ -5,7 +5,6 @@ import { SwimPool } from "../../world/swimPool.ts";
 import { groupOf, PERIOD_MS, type Protocol } from "./protocols.ts";
 import { mean } from "./table.ts";
 
-// Measures what one protocol costs and how well it detects failures, in a group of one size.
 
 export interface Load {
   /** Sent by a member in a period, on average. */
@@ -52,7 +51,7 @@ export function detectionOf(protocol: Protocol, n: number, seed: number): number
   return first === undefined ? Infinity : (first.at - killedAt) / 1_000;
 }
 
-/** The part of living members that somebody declared dead within `periods`, with a part `loss` of all packets lost. */
+/** The share of living members that are declared dead within `periods`, at a packet loss of `loss`. */
 export function falselyDeclared(
   protocol: Protocol,
   n: number,
@@ -64,9 +63,10 @@ export function falselyDeclared(
   return new Set(group.declarations.map(({ whom }) => whom)).size / n;
 }
 
-// Seconds from the first member that declares a death to the last that hears of it. Source: SWIM §4.1, Fig. 3b.
 
-/** Members probe, gossip and suspect as on a LAN. */
+/**
+ * Seconds from the first to the last member declaring a death, with LAN defaults. Source: SWIM §4.1, Fig. 3b.
+ */
 export function disseminationOf(n: number, seed: number): number {
   const pool = new SwimPool(lan({ pushPullIntervalMs: 0 }), seed);
   pool.addConverged(Array.from({ length: n }, (_, member) => `n${member}`));
@@ -87,7 +87,7 @@ export interface LogFit {
   /** y = constant + slope · log10 n. */
   readonly constant: number;
   readonly slope: number;
-  /** Part of the variance that the line explains. */
+  /** The share of the variance that the line explains. */
   readonly r2: number;
 }
 
@@ -114,13 +114,13 @@ export function expectedDrawn(n: number): number {
 }
 
 /**
- * The same when each other member goes through its list, which is shuffled again for each pass: the sum over m ≥ 0 of
- * the chance that nobody has probed the given member after m periods.
+ * The expected periods with shuffled round-robin lists: the sum over m ≥ 0 of the probability that nobody has
+ * probed the given member after m periods.
  */
 export function expectedInTurn(n: number): number {
   const others = n - 1;
   let sum = 0;
-  /** The chance that one particular other member has not probed it. */
+  /** The probability that one particular other member has not probed it. */
   let left = 1;
   for (let m = 0; m < 2 * others; m += 1) {
     sum += left ** others;
@@ -129,7 +129,7 @@ export function expectedInTurn(n: number): number {
   return sum;
 }
 
-/** The chance that more than `periods` lie between a member's place in one pass and its place in the next. */
+/** The probability that a member's turns in two successive passes are more than `periods` apart. */
 function gapOver(periods: number, length: number): number {
   if (periods <= length) return 1 - (periods * (periods + 1)) / 2 / length ** 2;
   return ((2 * length - 1 - periods) * (2 * length - periods)) / 2 / length ** 2;

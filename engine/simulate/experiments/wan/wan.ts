@@ -165,7 +165,7 @@ function deathsIn(pool: SwimPool, heard: Map<string, number[]>): { firstS: numbe
   return { firstS: meanS((times) => times[0]), lastS: meanS((times) => times[living - 1]) };
 }
 
-/** The part of all pairs of members that lie in different regions. */
+/** The share of all pairs of members that are in different regions. */
 function farPart(n: number, zoneOf: (member: number) => string): number {
   const sizes = new Map<string, number>();
   for (let member = 0; member < n; member += 1)

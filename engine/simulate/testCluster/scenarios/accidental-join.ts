@@ -1,8 +1,11 @@
-/** One join makes one pool of two LAN pools; then the runbook for kind `pools` takes them apart again. */
+/** One join merges two LAN pools; then the runbook's steps separate them again. */
 import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 
-/** Time from the last `failed` to the first force-leave: before, part of the gossip is wasted on dead members. */
+/**
+ * The wait between the last `failed` and the first force-leave. Until then, gossip still goes to dead
+ * members.
+ */
 const QUIET_MS = 30_000;
 
 export const accidentalJoin: ClusterScenario = {

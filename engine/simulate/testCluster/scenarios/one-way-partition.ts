@@ -1,4 +1,4 @@
-/** A member hears the others, but they do not hear it, so it cannot refute what they say about it. */
+/** A member receives packets but its own are lost, so it cannot refute the suspicions about it. */
 import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 

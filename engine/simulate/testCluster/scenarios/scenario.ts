@@ -1,7 +1,6 @@
 /**
- * A guided scenario: a cluster, what happens to it step by step, what must follow, and a verdict. It is a generator
- * that yields what it waits for, so that the same file runs at once in virtual time, and slowly enough to watch in the
- * editor.
+ * A guided scenario: a cluster, steps with expectations, and a verdict. Its script is a generator that yields
+ * the conditions it waits for, so that it can run instantly in tests and at a watchable speed in the editor.
  */
 import { assert } from "../../../base/assert.ts";
 import { faultText, type ClusterSpec, type DatacenterSpec, type Fault } from "../../../view/cluster.ts";
@@ -26,7 +25,7 @@ export interface ClusterScenario {
   script(run: ScenarioRun): ScenarioSteps;
 }
 
-/** What a scenario works with: the cluster, what its members believe, and the transcript with its expectations. */
+/** The API of a scenario's script: the cluster, its members' tables, and the transcript. */
 export class ScenarioRun {
   readonly lines: string[] = [];
   step = 0;
@@ -67,7 +66,7 @@ export class ScenarioRun {
     };
   }
 
-  /** Waits until the condition holds, and notes in the transcript whether it came to hold. */
+  /** Waits for a condition, and writes to the transcript whether it was met. */
   *until(words: string, isSo: () => boolean, maxMs: number): ScenarioSteps {
     yield { isSo, maxMs };
     this.expect(words, isSo());
@@ -82,7 +81,7 @@ export class ScenarioRun {
     this.log(`${isSo ? "✓" : "✗"} ${words}`);
   }
 
-  /** The status of one agent in another's LAN table; undefined if it never heard of it. */
+  /** The status of one agent in another's LAN table; undefined if it isn't listed there. */
   sees(viewer: string, whom: string): SerfStatus | undefined {
     return this.agent(viewer).nodes.get("lan")?.node.members.find(whom)?.status;
   }
@@ -115,7 +114,7 @@ export class ScenarioRun {
   }
 }
 
-/** What a scenario waits for: `isSo` is asked until it is true, or until `maxMs` of the runtime's time are over. */
+/** A condition that a script waits for, for at most `maxMs` of runtime. */
 export interface ScenarioWait {
   readonly isSo: () => boolean;
   readonly maxMs: number;
