@@ -57,8 +57,7 @@ export async function untilStopped(
   return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
 }
 
-// The option that solves each kind of problem.
-
+/** The option that solves each kind of problem. */
 const OPTIONS: Readonly<Partial<Record<PoolProblem["kind"], string>>> = {
   keyNeeded: "--key-file",
   labelMismatch: "--label",

@@ -6,7 +6,7 @@ import { execFileSync, fork } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { getHeapSpaceStatistics } from "node:v8";
-import { startLocalCluster, type LocalCluster } from "../../engine/simulate/testCluster/socketRuntime.ts";
+import { startLocalCluster, type LocalCluster } from "../../engine/simulate/testCluster/localCluster.ts";
 import { simulateCluster } from "../../engine/simulate/testCluster/simulatedCluster.ts";
 import type { ClusterSpec } from "../../engine/view/cluster.ts";
 import { findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";

@@ -8,22 +8,13 @@ import type { Secret } from "../../base/secret.ts";
 import { msg, t, textOf } from "../../base/message.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import type { Cluster } from "./cluster.ts";
-import { startLocalCluster } from "./socketRuntime.ts";
+import { startLocalCluster } from "./localCluster.ts";
 import { Pacer } from "./pacer.ts";
 import { verdictText, ScenarioRun, type ClusterScenario } from "./scenarios/scenario.ts";
 import { COORDINATES_MAX } from "./agent.ts";
 import { simulateCluster } from "./simulatedCluster.ts";
-import {
-  agreement,
-  attachCommands,
-  isGoneKnown,
-  isSomebodySuspect,
-  keyFileText,
-  placingNotes,
-  statusOf,
-  watched,
-  type AttachCommand,
-} from "./status.ts";
+import { attachCommands, keyFileText, placingNotes, statusOf, type AttachCommand } from "./status.ts";
+import { agreement, isGoneKnown, isSomebodySuspect, watched } from "./conditions.ts";
 import { sizeOf } from "./topology.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";

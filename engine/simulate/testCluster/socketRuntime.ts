@@ -1,11 +1,6 @@
 /** A runtime of real sockets: one driver for each node, wall-clock time, and faults applied at each node's gate. */
-import { randomBytes } from "node:crypto";
-import { createServer } from "node:net";
 import { formatAddress, type Address } from "../../base/address.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
-import { fail, ok, type Result } from "../../base/result.ts";
-import { Secret } from "../../base/secret.ts";
-import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { now, systemRandom, wallMs } from "../../io/clock.ts";
 import { Driver } from "../../io/network/driver.ts";
@@ -13,14 +8,11 @@ import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import { SerfNode } from "../../protocol/serf/node.ts";
 import { Network, type Fate, type NetworkEnd } from "../world/network.ts";
 import { Pausable } from "../world/pausable.ts";
-import type { ClusterSpec } from "../../view/cluster.ts";
 import type { NodeTraffic } from "../../protocol/wire/tally.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
-import { Cluster } from "./cluster.ts";
 import type { NodeOptions, RunningNode, Runtime } from "./runtime.ts";
-import { planTopology, type Placing, type Topology } from "./topology.ts";
 
-class SocketRuntime implements Runtime {
+export class SocketRuntime implements Runtime {
   readonly random = systemRandom;
   readonly network = new Network(systemRandom);
   /** Resolves when all nodes that were started so far listen, or with the reason why one cannot. */
@@ -203,62 +195,4 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     if (ms <= 0) action();
     else this.runtime.after(ms, action);
   }
-}
-
-
-export interface LocalCluster {
-  readonly cluster: Cluster;
-  readonly placing: Placing;
-  /** Whether every member knew everybody when `start` resolved. */
-  readonly isComplete: boolean;
-  /** The gossip key of an encrypted cluster. */
-  readonly key: Secret | undefined;
-  end(): void;
-}
-
-export interface LocalOptions {
-  /** Used instead of a new key. */
-  readonly key?: Secret;
-  /** Overrides the detection of which loopback addresses this machine has. */
-  readonly placing?: Placing;
-}
-
-/** Starts all members and resolves when every pool has come together. The error names an address that is taken. */
-export async function startLocalCluster(
-  spec: ClusterSpec,
-  options: LocalOptions = {},
-): Promise<Result<LocalCluster, string>> {
-  const standard = planTopology(spec, "addresses");
-  if (!standard.ok) return standard;
-  const placing = options.placing ?? (await placingHere(standard.value));
-  const topology = placing === "addresses" ? standard : planTopology(spec, placing);
-  if (!topology.ok) return topology;
-  const runtime = new SocketRuntime();
-  const key = spec.isEncrypted ? (options.key ?? new Secret(randomBytes(32))) : undefined;
-  const cluster = new Cluster({ spec, topology: topology.value, placing, runtime, key });
-  const end = (): void => {
-    cluster.stop();
-    runtime.end();
-  };
-  cluster.startAll();
-  const problem = await runtime.allListening;
-  if (problem !== undefined) {
-    end();
-    return fail(
-      t`${problem}: another cluster or agent may be running there; stop it, or choose another range`,
-    );
-  }
-  const isComplete = await new Promise<boolean>((resolve) => cluster.gather(resolve));
-  return ok({ cluster, placing, isComplete, key, end });
-}
-
-/** Linux has all of 127.0.0.0/8. Other systems have only 127.0.0.1, unless somebody configured more. */
-async function placingHere({ agents: [first] }: Topology): Promise<Placing> {
-  if (first === undefined) return "addresses";
-  const code = await new Promise<string>((resolve) => {
-    const server = createServer();
-    server.once("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? ""));
-    server.listen(0, first.lan.ip, () => server.close(() => resolve("")));
-  });
-  return code === "EADDRNOTAVAIL" ? "ports" : "addresses";
 }

@@ -74,9 +74,7 @@ export class PoolPages {
   }
 }
 
-// JSON for messages that hold typed arrays, which `webview/browser/typedJson.ts` reads:
-// `{"$typed":"Uint32Array","base64":"…"}`.
-
+/** Writes typed arrays as `{"$typed":"Uint32Array","base64":"…"}`, for `webview/browser/typedJson.ts`. */
 export function typedJson(message: unknown): string {
   return JSON.stringify(message, (_key, value: unknown) => {
     if (!ArrayBuffer.isView(value)) return value;

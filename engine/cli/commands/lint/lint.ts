@@ -18,6 +18,7 @@ import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from ".
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
 import { render, shownFrom } from "./render.ts";
+import { writeFixes } from "./writeFixes.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
 
 export interface LintStreams {
@@ -71,7 +72,7 @@ async function fixed(
   { stdout, stderr }: LintStreams,
 ): Promise<{ readonly run: LintRun; readonly hasFailed: boolean }> {
   const { workspace } = run;
-  const { fixAll, writeFixes } = await import("./fixes.ts");
+  const { fixAll } = await import("./fixes.ts");
   const fixes = fixAll(run);
   if (dryRun === true) {
     // A machine-readable report must be alone on standard output.

@@ -3,7 +3,6 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
 import { postJson } from "../../../io/network/webhook.ts";
 import { isMerge } from "../../../diagnose/verdict/finding.ts";
-import { onePool, type NamedPool, type OnePoolFinding } from "../../../diagnose/verdict/findMerges.ts";
 import type { PoolView } from "../../../view/view.ts";
 import { namedFinding } from "../../poolOutput.ts";
 
@@ -57,23 +56,4 @@ export function parseWebhook(text: string): Result<URL, string> {
   return url?.protocol === "https:" || url?.protocol === "http:"
     ? ok(url)
     : fail("--webhook needs an address that begins with https:// or http://");
-}
-
-
-export class NamedPools {
-  private readonly pools = new Map<string, NamedPool>();
-  private readonly told = new Set<string>();
-
-  /** Stores the pool's latest view, and returns the findings about it that were not returned before. */
-  take(pool: NamedPool): OnePoolFinding[] {
-    const others = [...this.pools.values()].filter(({ name }) => name !== pool.name);
-    this.pools.set(pool.name, pool);
-    return others.flatMap((other) => {
-      const finding = onePool(other, pool);
-      const key = JSON.stringify([other.name, pool.name].sort());
-      if (finding === undefined || this.told.has(key)) return [];
-      this.told.add(key);
-      return [finding];
-    });
-  }
 }

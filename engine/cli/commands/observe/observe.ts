@@ -9,7 +9,8 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
-import { MergeAlarm, NamedPools, parseWebhook } from "./mergeAlarm.ts";
+import { MergeAlarm, parseWebhook } from "./mergeAlarm.ts";
+import { NamedPools } from "./poolComparison.ts";
 import { PoolMetrics, parseMetricsPlace } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { isMerge } from "../../../diagnose/verdict/finding.ts";
@@ -253,7 +254,6 @@ function firstText(view: PoolView, watch: Watch): string {
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
-
 
 /** Returns the worst exit code of all pools. */
 export async function runObserve(

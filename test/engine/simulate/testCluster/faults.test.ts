@@ -1,7 +1,7 @@
 /** Each fault in virtual time: its effect, that it ends after its time, and that undoing it leaves nothing behind. */
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../../engine/simulate/testCluster/cluster.ts";
-import { agreement } from "../../../../engine/simulate/testCluster/status.ts";
+import { agreement } from "../../../../engine/simulate/testCluster/conditions.ts";
 import {
   simulateCluster,
   type SimulatedCluster,

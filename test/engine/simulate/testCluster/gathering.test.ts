@@ -1,6 +1,6 @@
 /** The members of a cluster come together by exchanging states. Only later joins are gossiped. */
 import { expect, it } from "vitest";
-import { agreement } from "../../../../engine/simulate/testCluster/status.ts";
+import { agreement } from "../../../../engine/simulate/testCluster/conditions.ts";
 import {
   simulateCluster,
   type SimulatedCluster,

@@ -1,6 +1,6 @@
 /** Simulated pools that are too large to wait for begin as if all members had joined long ago, and then act as any pool. */
 import { expect, it } from "vitest";
-import { agreement, isGoneKnown } from "../../../../engine/simulate/testCluster/status.ts";
+import { agreement, isGoneKnown } from "../../../../engine/simulate/testCluster/conditions.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { decodeTags } from "../../../../engine/protocol/serf/tags.ts";
 import { specOf } from "./clusters.ts";

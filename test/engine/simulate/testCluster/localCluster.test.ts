@@ -4,7 +4,7 @@ import { attachCommands } from "../../../../engine/simulate/testCluster/status.t
 import {
   startLocalCluster,
   type LocalCluster,
-} from "../../../../engine/simulate/testCluster/socketRuntime.ts";
+} from "../../../../engine/simulate/testCluster/localCluster.ts";
 import { beliefsOf } from "../../../../engine/view/beliefs.ts";
 import { memberRow } from "../../../../engine/view/view.ts";
 import { eventually } from "../../../support/agents/agents.ts";

@@ -1,7 +1,7 @@
 /** The messages that members of a test cluster and a guest exchange are shown once each. */
 import { expect, it } from "vitest";
 import { formatAddress } from "../../../../engine/base/address.ts";
-import { startLocalCluster } from "../../../../engine/simulate/testCluster/socketRuntime.ts";
+import { startLocalCluster } from "../../../../engine/simulate/testCluster/localCluster.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { attachMember, planMember } from "../../../../engine/io/network/attach.ts";
 import { NodeAead } from "../../../../engine/io/network/aead.ts";

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ClusterRun } from "../../../../../engine/simulate/testCluster/clusterRun.ts";
 import { listenForControl, tellCluster } from "../../../../../engine/cli/commands/cluster/control.ts";
-import { faultOf } from "../../../../../engine/cli/commands/cluster/index.ts";
+import { faultOf } from "../../../../../engine/cli/commands/cluster/faultFlags.ts";
 import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
