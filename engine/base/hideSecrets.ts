@@ -9,14 +9,14 @@ const SECRET_WORD =
 const SECRET_NAME = String.raw`(?<name>(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]{1,100})`;
 
 /** Name endings whose value is no secret despite a secret word: a file, a switch, a name, a count. */
-const OPEN_NAME =
+const HARMLESS_NAME =
   /(?:file|path|dir|name|names|ref|verify\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address)$/i;
 
 /**
  * Values that are no secrets even after a secret name: switches, short numbers, paths, and placeholders of
  * templates or shells. The whole value has to match, since a password may begin the same way.
  */
-const OPEN_VALUES: readonly RegExp[] = [
+const HARMLESS_VALUES: readonly RegExp[] = [
   /^(?:true|false|null|none|nil|yes|no|on|off|\d{0,3}|•.*)$/is,
   /^[.~]{0,2}(?:\/[a-z0-9_.@-]{0,40})+$/,
   /^(?:\$(?:\d|[A-Z_][A-Z0-9_]*)|%[A-Z_][A-Z0-9_]*%|<[\w .-]+>)$/,
@@ -34,7 +34,7 @@ const NAMED = new RegExp(
 );
 
 /** A secret whose value is on a line or in an entry of its own: `name: API_TOKEN` with `value: …`. */
-const APART = new RegExp(
+const NAMED_ON_OTHER_LINE = new RegExp(
   String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>["']?(?:,?\s{1,60}["']?value|[ \t]{0,20}\{[^{}]{0,400}?\bdefault)["']?[ \t]{0,20}[:=][ \t]{0,20}|["']?[ \t]{0,20}[:=][ \t]{0,20}(?:[|>][+-]?)?[ \t]{0,20}\n[ \t]{1,60}(?:-[ \t]{1,20})?(?![\w.-]{1,100}["']?[ \t]{0,20}[:=]))` +
     String.raw`(?<value>"[^"\n]{0,4000}"|'[^'\n]{0,4000}'|[^\s"',}\]]{1,4000})`,
@@ -79,7 +79,7 @@ const FORMS: readonly RegExp[] = [
 const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;|%22|\\u0022)`;
 
 /** Secrets that are recognized by their context: pairs of the text before and the secret itself. */
-const PLACES: readonly RegExp[] = [
+const CONTEXTS: readonly RegExp[] = [
   // In URLs. A password may contain `@`, and an S3 key `/`; a number after the colon is a port.
   [String.raw`://[^\s/@:"'[]{0,200}:`, String.raw`(?:[^\s/"']{1,400}|(?!\d{1,5}/)[\w/+=%]{1,400})(?=@)`],
   ["://", String.raw`[\w-]{20,300}(?=@)`],
@@ -166,16 +166,16 @@ const LIST_VALUE = /(?<=\n[ \t]{0,60}-[ \t]{1,20}["']?)[^\s"'][^\n"']{0,4000}/g;
 
 /** The text with `•••` for whatever could be a gossip key, a token, a password or a credential. */
 export function hideSecrets(text: string): string {
-  let shown = PLACES.reduce((rest, place) => rest.replace(place, withoutPlaced), text)
+  let shown = CONTEXTS.reduce((rest, place) => rest.replace(place, hideAfterContext), text)
     .replace(TOKENS_BLOCK, (block) =>
-      block.replace(BLOCK_VALUE, (value) => (isOpenValue(value) ? value : HIDDEN)),
+      block.replace(BLOCK_VALUE, (value) => (isHarmlessValue(value) ? value : HIDDEN)),
     )
     .replace(LIST, (list, name: string) =>
-      list.replace(LIST_VALUE, (value) => (isOpen(name, value) ? value : HIDDEN)),
+      list.replace(LIST_VALUE, (value) => (isHarmless(name, value) ? value : HIDDEN)),
     );
   shown = hideEscapedForms(shown);
   for (const form of FORMS) shown = shown.replace(form, HIDDEN);
-  return shown.replace(APART, withoutValue).replace(NAMED, withoutValue);
+  return shown.replace(NAMED_ON_OTHER_LINE, hideNamedValue).replace(NAMED, hideNamedValue);
 }
 
 /** One character as URLs, JSON or HTML escape it, once or several times. */
@@ -209,39 +209,39 @@ function hideEscapedForms(text: string): string {
   return shown + text.slice(offsetInText(end));
 }
 
-function withoutPlaced(all: string, ...rest: readonly unknown[]): string {
+function hideAfterContext(all: string, ...rest: readonly unknown[]): string {
   const { before, name, value } = rest.at(-1) as { before: string; name?: string; value: string };
-  return name !== undefined && isOpen(name, value) ? all : `${before}${HIDDEN}`;
+  return name !== undefined && isHarmless(name, value) ? all : `${before}${HIDDEN}`;
 }
 
-function withoutValue(all: string, ...rest: readonly unknown[]): string {
+function hideNamedValue(all: string, ...rest: readonly unknown[]): string {
   const { name, between, value } = rest.at(-1) as Record<"name" | "between" | "value", string>;
-  return isOpen(name, value) ? all : `${name}${between}${quotedLike(value)}`;
+  return isHarmless(name, value) ? all : `${name}${between}${quotedLike(value)}`;
 }
 
 /** Whether a setting of this name holds a secret. */
 export function isSecretName(name: string): boolean {
-  return HAS_SECRET_WORD.test(name) && !OPEN_NAME.test(name);
+  return HAS_SECRET_WORD.test(name) && !HARMLESS_NAME.test(name);
 }
 
 const HAS_SECRET_WORD = new RegExp(SECRET_WORD, "i");
 
 /** Hides the value of a tag or setting. It is fast for short words, since a pool has thousands of tags. */
 export function hideIn(name: string, value: string): string {
-  if (isSecretName(name)) return isOpenValue(value) ? value : HIDDEN;
-  return OPEN_WORD.test(value) ? value : hideSecrets(value);
+  if (isSecretName(name)) return isHarmlessValue(value) ? value : HIDDEN;
+  return HARMLESS_WORD.test(value) ? value : hideSecrets(value);
 }
 
 /** A word too short to be recognized as a secret, or a UUID, which in a tag is a node ID. */
-const OPEN_WORD = new RegExp(String.raw`^(?:[\w.-]{0,19}|${UUID})$`, "i");
+const HARMLESS_WORD = new RegExp(String.raw`^(?:[\w.-]{0,19}|${UUID})$`, "i");
 
-function isOpen(name: string, value: string): boolean {
-  return OPEN_NAME.test(name) || isOpenValue(value);
+function isHarmless(name: string, value: string): boolean {
+  return HARMLESS_NAME.test(name) || isHarmlessValue(value);
 }
 
-function isOpenValue(value: string): boolean {
+function isHarmlessValue(value: string): boolean {
   const bare = value.replace(/^\[\s*(.*?)\s*\]$/s, "$1").replace(/^\\?["']|\\?["']$/g, "");
-  return OPEN_VALUES.some((open) => open.test(bare));
+  return HARMLESS_VALUES.some((open) => open.test(bare));
 }
 
 function quotedLike(value: string): string {
@@ -255,15 +255,15 @@ function quotedLike(value: string): string {
  * without its name, or truncated, doesn't reveal it.
  */
 export function hideSecretsOf(sources: readonly string[]): (text: string) => string {
-  return hiding(sources.flatMap(secretsIn));
+  return secretHider(sources.flatMap(secretsIn));
 }
 
-/** Like `secretHiderFor`, for secrets that are already known. `hide` may be a memoized `hideSecrets`. */
-export function hiding(found: readonly string[], hide = hideSecrets): (text: string) => string {
+/** Like `hideSecretsOf`, for secrets that are already known. `hide` may be a memoized `hideSecrets`. */
+export function secretHider(found: readonly string[], hide = hideSecrets): (text: string) => string {
   const secrets = [...new Set(found)];
   if (secrets.length === 0) return hide;
-  const starts = secrets.map((secret) => `${escaped(secret.slice(0, START_CHARS))}[^\\s"'\`,;&)}\\]]*`);
-  const repeated = new RegExp([...secrets.map(escaped), ...starts].join("|"), "g");
+  const starts = secrets.map((secret) => `${escapeRegExp(secret.slice(0, START_CHARS))}[^\\s"'\`,;&)}\\]]*`);
+  const repeated = new RegExp([...secrets.map(escapeRegExp), ...starts].join("|"), "g");
   return (text) => hide(text.replace(repeated, HIDDEN));
 }
 
@@ -271,21 +271,21 @@ export function hiding(found: readonly string[], hide = hideSecrets): (text: str
 const START_CHARS = 8;
 
 export function secretsIn(source: string): string[] {
-  const named = [...source.matchAll(APART), ...source.matchAll(NAMED)].flatMap(({ groups }) => {
+  const named = [...source.matchAll(NAMED_ON_OTHER_LINE), ...source.matchAll(NAMED)].flatMap(({ groups }) => {
     const { name = "", value = "" } = groups ?? {};
-    return isOpen(name, value)
+    return isHarmless(name, value)
       ? []
       : [value.replace(/^(?:\\?["']|(?:Bearer|Basic|Digest|Token)[ \t]+)/i, "")];
   });
   const inBlocks = (source.match(TOKENS_BLOCK) ?? []).flatMap((block) => block.match(BLOCK_VALUE) ?? []);
   const inLists = [...source.matchAll(LIST)].flatMap(({ 0: list, groups }) =>
-    (list.match(LIST_VALUE) ?? []).filter((value) => !isOpen(groups?.["name"] ?? "", value)),
+    (list.match(LIST_VALUE) ?? []).filter((value) => !isHarmless(groups?.["name"] ?? "", value)),
   );
-  return [...named, ...inBlocks.filter((value) => !isOpenValue(value)), ...inLists]
+  return [...named, ...inBlocks.filter((value) => !isHarmlessValue(value)), ...inLists]
     .map((value) => value.replace(/["']$/, ""))
     .filter((value) => value.length >= START_CHARS);
 }
 
-function escaped(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\/-]/g, "\\$&");
 }

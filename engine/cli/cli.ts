@@ -42,12 +42,12 @@ export async function lanekeeper(): Promise<void> {
   for (const load of neededCommands(process.argv[2] ?? "")) (await load()).addCommand(command);
   addExamples(command);
   await command.parseAsync().catch((error: unknown) => {
-    process.exitCode = codeOf(error);
+    process.exitCode = exitCodeForError(error);
   });
 }
 
 /** Wrong use and system errors exit with 2. Any other error is a bug, and is rethrown with its stack. */
-function codeOf(error: unknown): number {
+function exitCodeForError(error: unknown): number {
   const { exitCode, syscall, path } = error as NodeJS.ErrnoException & { readonly exitCode?: number };
   if (exitCode !== undefined) return exitCode === 0 ? 0 : 2;
   if (syscall === undefined) throw error;

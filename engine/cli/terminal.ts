@@ -64,12 +64,12 @@ const OPTIONS: Readonly<Partial<Record<PoolProblem["kind"], string>>> = {
 };
 
 export function problemText(problem: PoolProblem): string {
-  const { message, advice } = problemWords(problem);
+  const { message, advice } = describeProblem(problem);
   return t`${message} ${advice}`;
 }
 
 /** What happened, and what to do about it, each as a sentence. */
-export function problemWords({
+export function describeProblem({
   kind,
   message,
   advice,

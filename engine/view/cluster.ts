@@ -172,7 +172,7 @@ export type ClusterWorkerCommand =
       readonly updatesPerSecondMax: number;
     }
   /** Answered by `answer` with the same id. */
-  | { readonly kind: "tell"; readonly id: number; readonly command: ClusterCommand }
+  | { readonly kind: "command"; readonly id: number; readonly command: ClusterCommand }
   /** Asks for a whole snapshot of a pool. */
   | { readonly kind: "snapshot"; readonly pool: string }
   /** Like `probe` of `WorkerCommand`: a member of the cluster pings another one. */

@@ -17,20 +17,20 @@ const port = openParentPort();
 const reply = (message: ClusterWorkerReply): void => port.postMessage(message);
 
 let run: ClusterRun | undefined;
-let beat: NodeJS.Timeout | undefined;
+let statusTimer: NodeJS.Timeout | undefined;
 
 port.on("message", (command: ClusterWorkerCommand) => {
-  void obey(command).catch((error: unknown) =>
+  void handleCommand(command).catch((error: unknown) =>
     reply({ kind: "failed", reason: error instanceof Error ? error.message : String(error) }),
   );
 });
 
-async function obey(command: ClusterWorkerCommand): Promise<void> {
+async function handleCommand(command: ClusterWorkerCommand): Promise<void> {
   switch (command.kind) {
     case "start":
       return start(command);
-    case "tell": {
-      const answer = (await run?.obey(command.command)) ?? {
+    case "command": {
+      const answer = (await run?.execute(command.command)) ?? {
         isDone: false,
         text: t`the cluster does not run`,
       };
@@ -73,29 +73,29 @@ async function start(command: Extract<ClusterWorkerCommand, { kind: "start" }>):
     return;
   }
   run = started.value;
-  run.onChange(() => tellStatus());
-  tellStatus();
-  beat = setInterval(tellStatus, STATUS_MS);
+  run.onChange(() => sendStatus());
+  sendStatus();
+  statusTimer = setInterval(sendStatus, STATUS_MS);
   for (const pool of run.cluster.pools.values()) follow(pool, 1_000 / command.updatesPerSecondMax);
   if (scenario !== undefined) await run.runScenario(scenario);
 }
 
-let told = "";
+let lastStatus = "";
 
 /** Sends the status if it has changed. */
-function tellStatus(): void {
+function sendStatus(): void {
   if (run === undefined) return;
   const { status } = run;
   const text = JSON.stringify(status);
-  if (text === told) return;
-  told = text;
+  if (text === lastStatus) return;
+  lastStatus = text;
   reply({ kind: "status", status });
 }
 
 function follow(pool: ClusterPool, pauseMs: number): void {
   const { key } = pool;
   let flush: NodeJS.Timeout | undefined;
-  const tell = (): void => {
+  const sendChanges = (): void => {
     const delta = pool.takeDelta();
     if (delta !== undefined) reply({ kind: "pool", pool: key, reply: { kind: "delta", delta } });
     const events = pool.takeEvents();
@@ -106,14 +106,14 @@ function follow(pool: ClusterPool, pauseMs: number): void {
   pool.onChange(() => {
     flush ??= setTimeout(() => {
       flush = undefined;
-      tell();
+      sendChanges();
     }, pauseMs);
   });
-  tell();
+  sendChanges();
 }
 
 function end(): void {
-  clearInterval(beat);
+  clearInterval(statusTimer);
   run = undefined;
   // Pending flushes find nothing to send; the thread ends after its last timer.
   port.close();

@@ -32,7 +32,7 @@ export class ExperimentThreads {
   run(cell: GridCell, seed: number): Promise<CellSample> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ job: { cell, seed }, resolve, reject });
-      this.goOn();
+      this.dispatch();
     });
   }
 
@@ -40,7 +40,7 @@ export class ExperimentThreads {
     await Promise.all(this.workers.map((worker) => worker.terminate()));
   }
 
-  private goOn(): void {
+  private dispatch(): void {
     const worker = this.waiting.length > 0 ? this.idle.pop() : undefined;
     const next = worker === undefined ? undefined : this.waiting.shift();
     if (worker === undefined || next === undefined) return;
@@ -49,7 +49,7 @@ export class ExperimentThreads {
       worker.off("error", next.reject);
       this.idle.push(worker);
       next.resolve(sample);
-      this.goOn();
+      this.dispatch();
     });
     worker.postMessage(next.job);
   }

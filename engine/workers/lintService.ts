@@ -39,7 +39,7 @@ import { rehearsalMarkdown, verdict } from "../simulate/rehearse/report.ts";
 import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
-import { decodedText, discover } from "../io/files/workspaceFiles.ts";
+import { decodeConfig, discover } from "../io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../io/files/rulePages.ts";
 
 /** Longest pause between an edit and its findings, ms. */
@@ -71,10 +71,10 @@ export class LintService {
 
   /** Never throws: an error becomes a `trouble` reply. */
   handle(command: LintCommand): Promise<void> {
-    return this.inTurn(() => this.do(command));
+    return this.enqueue(() => this.execute(command));
   }
 
-  private inTurn(work: () => Promise<void> | void): Promise<void> {
+  private enqueue(work: () => Promise<void> | void): Promise<void> {
     this.queue = this.queue
       .then(work)
       .catch((cause: unknown) =>
@@ -83,25 +83,25 @@ export class LintService {
     return this.queue;
   }
 
-  private async do(command: LintCommand): Promise<void> {
+  private async execute(command: LintCommand): Promise<void> {
     switch (command.kind) {
       case "start":
         return this.begin(command.start);
       case "text":
-        return this.take(command.path, command.text, command.version);
+        return this.setText(command.path, command.text, command.version);
       case "read":
-        return this.take(command.path, await this.textOnDisk(command.path), undefined);
+        return this.setText(command.path, await this.textOnDisk(command.path), undefined);
       case "gone":
-        return this.take(command.path, undefined, undefined);
+        return this.setText(command.path, undefined, undefined);
       case "hover":
         return this.hover(command.id, command.path, command.line, command.column);
       case "fixes":
         return this.fixes(command.id, command.path, command.findings);
       case "baseline":
-        return this.newBaseline(command.id, command.add);
+        return this.createBaseline(command.id, command.add);
       case "live":
         this.livePools = command.pools;
-        return this.soon();
+        return this.scheduleRound();
       case "compare":
         return this.compare(command.id, command.pools);
       case "cut":
@@ -149,7 +149,7 @@ export class LintService {
     return mayMatter(name) && !this.isIgnored(name) && this.isChosen(name);
   }
 
-  private take(name: string, text: string | undefined, version: number | undefined): void {
+  private setText(name: string, text: string | undefined, version: number | undefined): void {
     if (version === undefined) this.versions.delete(name);
     else this.versions.set(name, version);
     if (name === this.start.configFile) {
@@ -157,8 +157,8 @@ export class LintService {
       return this.restart();
     }
     if (name === this.start.baseline) {
-      this.takeBaseline(text);
-      return this.soon();
+      this.setBaseline(text);
+      return this.scheduleRound();
     }
     if (!this.isWanted(name)) return;
     if (text === undefined) {
@@ -168,34 +168,34 @@ export class LintService {
       this.texts.set(name, text);
       this.session.open(name, text);
     }
-    this.soon();
+    this.scheduleRound();
   }
 
   /** A new session with the present settings and texts. */
   private restart(): void {
     this.session = this.openSession();
     for (const [name, text] of this.texts) if (this.isWanted(name)) this.session.open(name, text);
-    this.soon();
+    this.scheduleRound();
   }
 
   private openSession(): FleetSession {
     return new FleetSession({ rules: RULES, settings: this.config.settings });
   }
 
-  private soon(): void {
+  private scheduleRound(): void {
     const run = (): void => {
       this.timer = undefined;
-      void this.inTurn(() => this.round());
+      void this.enqueue(() => this.runRound());
     };
     this.timer ??= setTimeout(run, Math.min(PAUSE_MS_MAX, this.lastRoundMs));
   }
 
-  private round(): void {
+  private runRound(): void {
     const started = performance.now();
     const { all, fresh } = this.judge();
     const { fleet, sourceOf } = this.session;
     const findings = [...fresh, ...this.configFindings];
-    this.tell(findings);
+    this.sendFindings(findings);
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
     const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length);
     this.reply({ kind: "fleet", fleet: summary });
@@ -209,7 +209,7 @@ export class LintService {
   }
 
   /** Sends only files whose findings changed, or the document version that they are for. */
-  private tell(findings: readonly LintFinding[]): void {
+  private sendFindings(findings: readonly LintFinding[]): void {
     const found = new Map(byPath(findings));
     const before = this.shown;
     this.shown = new Map();
@@ -253,7 +253,7 @@ export class LintService {
     this.reply({ kind: "fixes", id, fixes: proven });
   }
 
-  private newBaseline(id: number, add: FindingStart | undefined): void {
+  private createBaseline(id: number, add: FindingStart | undefined): void {
     const { all, fresh, fingerprints } = this.judge();
     const loud = all.filter(isErrorOrWarning);
     const here = fresh
@@ -293,7 +293,7 @@ export class LintService {
   }
 
   private rehearseUnmix(id: number, text: string): void {
-    this.reply({ kind: "rehearsal", id, ...rehearsedRunbook(text, this.session.fleet) });
+    this.reply({ kind: "rehearsal", id, ...rehearseRunbook(text, this.session.fleet) });
   }
 
   private readConfig(text: string): void {
@@ -309,7 +309,7 @@ export class LintService {
 
   private async readBaseline(): Promise<void> {
     const { baseline } = this.start;
-    this.takeBaseline(baseline === "" ? undefined : await this.textOnDisk(baseline));
+    this.setBaseline(baseline === "" ? undefined : await this.textOnDisk(baseline));
     if (baseline !== "" && this.baseline.length === 0) {
       this.reply({
         kind: "trouble",
@@ -318,7 +318,7 @@ export class LintService {
     }
   }
 
-  private takeBaseline(text: string | undefined): void {
+  private setBaseline(text: string | undefined): void {
     const entries = text === undefined ? undefined : readBaseline(text);
     this.baseline = entries?.ok === true ? entries.value : [];
   }
@@ -327,7 +327,7 @@ export class LintService {
     const root = this.start.roots.find(({ prefix }) => name.startsWith(prefix));
     if (name === "" || root?.folder === undefined) return undefined;
     const file = path.resolve(root.folder, name.slice(root.prefix.length));
-    return await readFile(file).then(decodedText, () => undefined);
+    return await readFile(file).then(decodeConfig, () => undefined);
   }
 }
 
@@ -340,18 +340,18 @@ function withoutFixes(finding: LintFinding): LintFinding {
 }
 
 /** Rehearses the runbook of a journal, and returns the result as a page. Never throws on a bad journal. */
-export function rehearsedRunbook(
+export function rehearseRunbook(
   text: string,
   fleet: Fleet,
 ): { readonly markdown: string; readonly verdict: string } {
   const journal = parseJournal(text);
-  if (!journal.ok) return refused(t`The runbook can't be read: ${journal.error}.`);
+  if (!journal.ok) return refusalPage(t`The runbook can't be read: ${journal.error}.`);
   const { loops: retryLoops } = retryLoopsOf(fleet, journal.value.case);
   const rehearsed = rehearseUnmix(journal.value.case, { seed: 1, whatIf: { ...AS_ASKED, retryLoops } });
-  if (!rehearsed.ok) return refused(rehearsed.error);
+  if (!rehearsed.ok) return refusalPage(rehearsed.error);
   return { markdown: unmixRehearsalMarkdown(rehearsed.value), verdict: rehearsed.value.verdict };
 }
 
-function refused(reason: string): { readonly markdown: string; readonly verdict: string } {
+function refusalPage(reason: string): { readonly markdown: string; readonly verdict: string } {
   return { markdown: `# ${t`Unmix not rehearsed`}\n\n${reason}\n`, verdict: reason };
 }

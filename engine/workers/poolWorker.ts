@@ -25,20 +25,20 @@ let flush: NodeJS.Timeout | undefined;
 let planned: { readonly request: AttachRequest; readonly plan: MemberPlan } | undefined;
 
 /** Resolves when the last command in the queue is done. */
-let turn = Promise.resolve();
+let queue = Promise.resolve();
 
 port.on("message", (command: WorkerCommand) => {
-  if (isQuestion(command)) void obey(command).catch(failed);
-  else turn = turn.then(() => obey(command)).catch(failed);
+  if (isQuery(command)) void handleCommand(command).catch(reportFailure);
+  else queue = queue.then(() => handleCommand(command)).catch(reportFailure);
 });
 reply({ kind: "ready" });
 
 /** Queries are answered at once. Other commands are queued: an attach that outlived a detach would leak. */
-function isQuestion({ kind }: WorkerCommand): boolean {
+function isQuery({ kind }: WorkerCommand): boolean {
   return ["probe", "agentMetrics", "keyring", "wireMessages", "snapshot"].includes(kind);
 }
 
-function failed(error: unknown): void {
+function reportFailure(error: unknown): void {
   const message = t`The worker failed: ${error instanceof Error ? error.message : String(error)}.`;
   reply({
     kind: "problem",
@@ -46,7 +46,7 @@ function failed(error: unknown): void {
   });
 }
 
-async function obey(command: WorkerCommand): Promise<void> {
+async function handleCommand(command: WorkerCommand): Promise<void> {
   switch (command.kind) {
     case "preflight":
       return preflight(command.request);
@@ -118,16 +118,16 @@ function watch(attached: Result<PoolSource, PoolProblem>, request: AttachRequest
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   pool = attached.value;
   reply({ kind: "snapshot", view: pool.snapshot() });
-  tell(pool);
+  sendChanges(pool);
   pool.onChange(() => {
     flush ??= setTimeout(() => {
       flush = undefined;
-      if (pool !== undefined) tell(pool);
+      if (pool !== undefined) sendChanges(pool);
     }, 1_000 / request.updatesPerSecondMax);
   });
 }
 
-function tell(source: PoolSource): void {
+function sendChanges(source: PoolSource): void {
   const delta = source.takeDelta();
   if (delta !== undefined) reply({ kind: "delta", delta });
   const events = source.takeEvents();

@@ -17,18 +17,18 @@ let shown: PlayedRecording | undefined;
 
 port.on("message", (command: RecordingCommand) => {
   try {
-    obey(command);
+    handleCommand(command);
   } catch (error) {
     reply({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
   }
 });
 
-function obey(command: RecordingCommand): void {
+function handleCommand(command: RecordingCommand): void {
   switch (command.kind) {
     case "record":
       return record(command.request);
     case "update":
-      return running?.tape.handle(command.entry);
+      return running?.sink.handle(command.entry);
     case "stop":
       running?.stop(command.reason);
       return end(undefined);
@@ -41,7 +41,7 @@ function obey(command: RecordingCommand): void {
     case "play":
       return shown?.play(command.speed);
     case "snapshot":
-      return shown?.tellView();
+      return shown?.sendView();
     case "redact": {
       const copied = redactRecording(command.from, command.to);
       if (!copied.ok) return reply({ kind: "failed", message: `${copied.error}.` });
@@ -56,9 +56,9 @@ function record(request: Extract<RecordingCommand, { kind: "record" }>["request"
   const begun = startRecording(request, end);
   if (!begun.ok) return reply({ kind: "failed", message: `${begun.error}.` });
   running = begun.value;
-  const tell = (): void => reply({ kind: "recording", length: running?.length() ?? 0 });
-  tell();
-  progress = setInterval(tell, PROGRESS_MS);
+  const sendProgress = (): void => reply({ kind: "recording", length: running?.length() ?? 0 });
+  sendProgress();
+  progress = setInterval(sendProgress, PROGRESS_MS);
 }
 
 /** Reports the end of the recording, only once, and lets the thread end. */

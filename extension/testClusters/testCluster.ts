@@ -78,7 +78,7 @@ export class TestCluster {
     const { worker } = this;
     if (worker === undefined)
       return Promise.resolve({ isDone: false, text: t`The test cluster ${this.name} is stopped.` });
-    return this.commands.ask((id) => worker.send({ kind: "tell", id, command }));
+    return this.commands.ask((id) => worker.send({ kind: "command", id, command }));
   }
 
   /** Like `tell`, but throws with the reason if it cannot be done. */
@@ -111,7 +111,7 @@ export class TestCluster {
 
   async stop(): Promise<void> {
     // Its answer isn't waited for, so it needs no number.
-    await this.worker?.endAfter({ kind: "tell", id: 0, command: { kind: "stop" } }, END_MS_MAX);
+    await this.worker?.endAfter({ kind: "command", id: 0, command: { kind: "stop" } }, END_MS_MAX);
   }
 
   private hear(reply: ClusterWorkerReply): void {

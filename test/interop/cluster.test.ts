@@ -48,7 +48,7 @@ it.skipIf(isSkipped).each([
   { program: "consul", datacenter: "dc1" },
   { program: "serf", datacenter: "dc2" },
 ] as const)("a real $program is shown beside ours", async ({ program, datacenter }) => {
-  const answer = await run.obey({ kind: "attachAgent", datacenter });
+  const answer = await run.execute({ kind: "attachAgent", datacenter });
   const command = answer.text.split("\n").find((line) => line.startsWith(program)) ?? "";
   const folder = path.dirname(findAgent(program) ?? "");
   const env = { ...process.env, PATH: `${folder}:${process.env["PATH"]}` };

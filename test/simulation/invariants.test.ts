@@ -22,8 +22,8 @@ function partition({ world, members }: SwimPool, forMs: number): void {
   const [left, right] = [members.slice(0, half), members.slice(half)].map((side) =>
     side.map(({ node }) => node.name),
   );
-  world.network.cut(left ?? [], right ?? []);
-  world.network.cut(right ?? [], left ?? []);
+  world.network.partition(left ?? [], right ?? []);
+  world.network.partition(right ?? [], left ?? []);
   world.at(world.now + forMs, () => world.network.heal());
 }
 
@@ -58,7 +58,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     link: near,
     happens: (pool) => {
       const [deaf] = pool.choose(1);
-      pool.world.network.cut(names(pool), [deaf?.node.name ?? ""]);
+      pool.world.network.partition(names(pool), [deaf?.node.name ?? ""]);
       pool.world.at(pool.world.now + 15_000, () => pool.world.network.heal());
     },
   },

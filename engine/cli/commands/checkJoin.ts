@@ -10,7 +10,7 @@ import { textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
-import { readJoinSide, withoutLogins, type JoinAccess } from "../input/joinSide.ts";
+import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption } from "../options.ts";
 import { exitWith } from "../terminal.ts";
 
@@ -64,11 +64,11 @@ export function addCommand(program: Command): void {
 async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
   const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile } = options;
   const [own, other] = await Promise.all([
-    readJoinSide(from, accessOf(options, { keyFile, label, tokenFile }), process.env),
+    readJoinSide(from, joinAccess(options, { keyFile, label, tokenFile }), process.env),
     readJoinSide(
       withPort(to, from),
-      accessOf(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
-      withoutLogins(process.env),
+      joinAccess(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
+      withoutCredentials(process.env),
     ),
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
@@ -104,7 +104,7 @@ const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
   [7373, 7946],
 ]);
 
-function accessOf(
+function joinAccess(
   { caFile, poolType, ring }: CheckJoinOptions,
   own: Readonly<Record<"keyFile" | "label" | "tokenFile", string | undefined>>,
 ): JoinAccess {

@@ -60,7 +60,7 @@ export async function runDecode(
     bytes.value,
     keyring.value === undefined ? options : { ...options, keyring: keyring.value },
   );
-  stdout.write(`${formatted(description, args.output)}\n`);
+  stdout.write(`${formatDescription(description, args.output)}\n`);
   return "error" in description ? 1 : 0;
 }
 
@@ -89,7 +89,7 @@ async function readInput(file: string, stdin: Readable): Promise<Result<Uint8Arr
   return fail(`the input is longer than ${INPUT_BYTES_MAX} bytes, so it isn't a gossip payload`);
 }
 
-function formatted(description: Description, output: DecodeArguments["output"]): string {
+function formatDescription(description: Description, output: DecodeArguments["output"]): string {
   switch (output) {
     case "json":
       return jsonText(description);

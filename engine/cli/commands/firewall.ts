@@ -145,8 +145,8 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
   return fail({ code: 1, text: t`${message} ${advice}${how}` });
 }
 
-async function isFolder(place: string): Promise<boolean> {
-  return stat(place).then(
+async function isFolder(file: string): Promise<boolean> {
+  return stat(file).then(
     (found) => found.isDirectory(),
     () => false,
   );

@@ -3,7 +3,7 @@ import { Option, type Command } from "commander";
 import { FIGURES, type Figure } from "../../simulate/experiments/paper/figures.ts";
 import type { CellRunner } from "../../simulate/experiments/paper/lifeguard.ts";
 import { PROTOCOLS, type Protocol } from "../../simulate/experiments/paper/protocols.ts";
-import { csv, printed, type Table } from "../../simulate/experiments/paper/table.ts";
+import { csv, tableText, type Table } from "../../simulate/experiments/paper/table.ts";
 import { runCell } from "../../simulate/world/experiment.ts";
 import { ExperimentThreads } from "../../workers/experimentThreads.ts";
 import { compareLayouts, SERVERS_A_DATACENTER, tableOf } from "../../simulate/experiments/wan/wan.ts";
@@ -40,7 +40,7 @@ const SEED_MAX = 0xffff_ffff;
 const RUNS_MAX = 1_000;
 
 /** Runs an experiment on the calling thread. */
-const onTheSpot: CellRunner = (cell, seed) => Promise.resolve(runCell(cell, seed));
+const runOnThisThread: CellRunner = (cell, seed) => Promise.resolve(runCell(cell, seed));
 
 export function addCommand(program: Command): void {
   const sim = program
@@ -81,12 +81,12 @@ export function addCommand(program: Command): void {
 export async function runPaper(
   options: PaperOptions,
   { stdout, stderr }: SimulationStreams = process,
-  runner = onTheSpot,
+  runner = runOnThisThread,
 ): Promise<0 | 2> {
   const figure = FIGURES.find(({ id }) => id === options.figure);
-  const sizes = options.sizes === undefined ? figure?.sizes : numbers(options.sizes, GROUP_MIN, MEMBERS_MAX);
-  const seed = numbers(options.seed, 0, SEED_MAX)?.[0];
-  const runs = options.runs === undefined ? figure?.runs : numbers(options.runs, 1, RUNS_MAX)?.[0];
+  const sizes = options.sizes === undefined ? figure?.sizes : parseNumbers(options.sizes, GROUP_MIN, MEMBERS_MAX);
+  const seed = parseNumbers(options.seed, 0, SEED_MAX)?.[0];
+  const runs = options.runs === undefined ? figure?.runs : parseNumbers(options.runs, 1, RUNS_MAX)?.[0];
   if (figure === undefined) return misuse(stderr, `figure ${options.figure} doesn't exist`);
   if (sizes === undefined) {
     return misuse(stderr, `--sizes are whole numbers from ${GROUP_MIN} to ${MEMBERS_MAX}, such as 16,64`);
@@ -114,9 +114,9 @@ const WAN_ABOUT =
 
 /** Returns 0 if it printed the table, 2 for wrong use. */
 export function runWan(options: WanOptions, { stdout, stderr }: SimulationStreams = process): 0 | 2 {
-  const datacenters = numbers(options.datacenters, 1, DATACENTERS_MAX);
-  const members = numbers(options.members, GROUP_MIN, MEMBERS_MAX)?.[0];
-  const seed = numbers(options.seed, 0, SEED_MAX)?.[0];
+  const datacenters = parseNumbers(options.datacenters, 1, DATACENTERS_MAX);
+  const members = parseNumbers(options.members, GROUP_MIN, MEMBERS_MAX)?.[0];
+  const seed = parseNumbers(options.seed, 0, SEED_MAX)?.[0];
   if (datacenters === undefined) {
     return misuse(stderr, `--datacenters are whole numbers from 1 to ${DATACENTERS_MAX}, such as 3,10`);
   }
@@ -126,7 +126,7 @@ export function runWan(options: WanOptions, { stdout, stderr }: SimulationStream
   if (seed === undefined) return misuse(stderr, `--seed is a whole number from 0 to ${SEED_MAX}`);
   if (options.output === "text") stdout.write(`${WAN_ABOUT}\n\n`);
   const table = tableOf(datacenters.map((count) => compareLayouts({ datacenters: count, members }, seed)));
-  stdout.write(options.output === "csv" ? `${csv(table)}\r\n` : `${printed(table)}\n`);
+  stdout.write(options.output === "csv" ? `${csv(table)}\r\n` : `${tableText(table)}\n`);
   return 0;
 }
 
@@ -135,7 +135,7 @@ function outputOption(command: Command): Command {
 }
 
 function withPublished({ published }: Figure, table: Table): string {
-  return [printed(table), "", "published", ...published.map((line) => `  ${line}`)].join("\n");
+  return [tableText(table), "", "published", ...published.map((line) => `  ${line}`)].join("\n");
 }
 
 function misuse(stderr: SimulationStreams["stderr"], message: string): 2 {
@@ -144,7 +144,7 @@ function misuse(stderr: SimulationStreams["stderr"], message: string): 2 {
 }
 
 /** Reads whole numbers within bounds, separated by commas; undefined for anything else. */
-function numbers(text: string, min: number, max: number): number[] | undefined {
+function parseNumbers(text: string, min: number, max: number): number[] | undefined {
   const values = text.split(",").map((word) => (/^\d+$/.test(word.trim()) ? Number(word) : NaN));
   return values.every((value) => value >= min && value <= max) ? values : undefined;
 }

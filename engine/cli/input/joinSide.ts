@@ -12,7 +12,7 @@ import type { PoolProblem } from "../../view/view.ts";
 import type { Environment } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../io/network/attachRequest.ts";
-import { problemWords } from "../terminal.ts";
+import { describeProblem } from "../terminal.ts";
 
 export type JoinAccess = Omit<PoolAccess, "http" | "rpc">;
 
@@ -37,36 +37,36 @@ export async function readJoinSide(
     environment,
   );
   if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
-  const attached = await attachAsItIs(request.value);
-  if (!attached.ok) return fail({ isMisuse: false, ...problemWords(attached.error) });
+  const attached = await attachWithFallback(request.value);
+  if (!attached.ok) return fail({ isMisuse: false, ...describeProblem(attached.error) });
   const { pool, label } = attached.value;
   try {
-    return ok(await sideOf(place, pool, label));
+    return ok(await describeSide(place, pool, label));
   } finally {
     await pool.detach();
   }
 }
 
 /** Removes tokens and client certificates, so that those of one cluster are never sent to another. */
-export function withoutLogins(environment: Environment): Environment {
+export function withoutCredentials(environment: Environment): Environment {
   return Object.fromEntries(
     Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$|CLIENT_(?:CERT|KEY)$/.test(name)),
   );
 }
 
 /** Retries without the key or the label, which the user may have given for the other side only. */
-async function attachAsItIs(
+async function attachWithFallback(
   request: AttachRequest,
 ): Promise<Result<{ readonly pool: PoolSource; readonly label: string }, PoolProblem>> {
   const attached = await attachPool(request);
   if (attached.ok) return ok({ pool: attached.value, label: request.label });
   const { kind } = attached.error;
-  if (kind === "keyNotNeeded" && request.keys.length > 0) return attachAsItIs({ ...request, keys: [] });
-  if (kind === "labelMismatch" && request.label !== "") return attachAsItIs({ ...request, label: "" });
+  if (kind === "keyNotNeeded" && request.keys.length > 0) return attachWithFallback({ ...request, keys: [] });
+  if (kind === "labelMismatch" && request.label !== "") return attachWithFallback({ ...request, label: "" });
   return attached;
 }
 
-async function sideOf(place: string, pool: PoolSource, label: string): Promise<JoinSide> {
+async function describeSide(place: string, pool: PoolSource, label: string): Promise<JoinSide> {
   const view = pool.snapshot();
   const reader = new ViewReader();
   const [reporter] = view.reporters;

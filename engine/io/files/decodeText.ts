@@ -16,13 +16,13 @@ export interface Decoder {
 /** The decoder for a text that begins like this. */
 export function decoderFor(beginning: Uint8Array, ignoreBOM = false): Decoder {
   const encoding = encodingOf(beginning);
-  return encoding === "windows-1252" ? { decode: textOf1252 } : new TextDecoder(encoding, { ignoreBOM });
+  return encoding === "windows-1252" ? { decode: decodeWindows1252 } : new TextDecoder(encoding, { ignoreBOM });
 }
 
 /** What the bytes 0x80 to 0x9f stand for. Node 20 reads them as Latin-1, which has no curly quotes and dashes there. */
 const ONLY_1252 = "€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ";
 
-function textOf1252(bytes: Uint8Array): string {
+function decodeWindows1252(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString("latin1");
   return text.replace(/[\u0080-\u009f]/g, (character) => ONLY_1252.charAt(character.charCodeAt(0) - 0x80));
 }

@@ -49,7 +49,7 @@ export class PlayedRecording {
     this.show((each) => each.moveTo(isAgain ? fromMs : atMs));
   }
 
-  tellView(): void {
+  sendView(): void {
     if (this.player !== undefined)
       this.reply({ kind: "jump", view: this.player.view, past: this.player.past });
   }
@@ -68,7 +68,7 @@ export class PlayedRecording {
     const { player, reply } = this;
     if (player === undefined) return;
     const { deltas, events, isJump } = move(player);
-    if (isJump) this.tellView();
+    if (isJump) this.sendView();
     else {
       if (deltas === undefined) reply({ kind: "pool", reply: { kind: "snapshot", view: player.view } });
       else for (const delta of deltas) reply({ kind: "pool", reply: { kind: "delta", delta } });
@@ -84,16 +84,16 @@ export class PlayedRecording {
     while (isMore && performance.now() < until) isMore = index.readSome(LINES_AT_ONCE);
     this.reply({ kind: "reading", part: this.lines.offset / Math.max(1, this.lines.sizeBytes) });
     if (isMore) setImmediate(() => this.read(index));
-    else this.opened(index);
+    else this.showFirstView(index);
   }
 
-  private opened(index: RecordingIndex): void {
+  private showFirstView(index: RecordingIndex): void {
     if (index.checkpoints.length === 0) {
       const why = index.report ?? t`It has no view of a pool.`;
       return this.reply({ kind: "failed", message: `${this.path}: ${why}` });
     }
     this.player = new Player(this.lines, index);
-    this.tellView();
+    this.sendView();
     this.reply({ kind: "playback", playback: this.player.playback(0) });
   }
 }

@@ -23,7 +23,7 @@ export interface RunningRecording {
   readonly path: string;
   readonly redacted: boolean;
   /** Takes the updates to record. The first must be a view. */
-  readonly tape: UpdateSink;
+  readonly sink: UpdateSink;
   /** Characters written so far. */
   readonly length: () => number;
   /** Ends the file properly. */
@@ -45,7 +45,7 @@ export function record(
   });
   if (!begun.ok) return begun;
   const running = begun.value;
-  const remove = source.add(running.tape);
+  const remove = source.add(running.sink);
   // A recording must begin with a full view.
   source.snapshot();
   const stop = (): void => {
@@ -91,7 +91,7 @@ export function startRecording(
     file.flush();
   }, FLUSH_EVERY_MS);
   timer.unref();
-  return ok({ path, redacted: isRedacted, tape: writer, length: () => writer.length, stop });
+  return ok({ path, redacted: isRedacted, sink: writer, length: () => writer.length, stop });
 }
 
 /** An open recording, which is read lazily. */
@@ -110,7 +110,7 @@ export function openRecording(path: string): Result<OpenRecording, string> {
   if (!opened.ok) return opened;
   const lines = opened.value;
   const reader = new RecordingReader();
-  const rest = entriesOf(lines, reader);
+  const rest = readEntries(lines, reader);
   for (let step = rest.next(); step.done !== true; step = rest.next()) {
     if (step.value.kind !== "view") continue;
     const { view: first } = step.value;
@@ -124,7 +124,7 @@ export function openRecording(path: string): Result<OpenRecording, string> {
 const NO_VIEW = msg`It has no view of a pool.`;
 
 /** All entries up to the end or the first problem. */
-function* entriesOf(lines: LineCursor, reader: RecordingReader): Generator<RecordedUpdate, void> {
+function* readEntries(lines: LineCursor, reader: RecordingReader): Generator<RecordedUpdate, void> {
   for (let text = lines.next(); text !== undefined; text = lines.next()) {
     const entry = reader.push(text);
     if (entry !== undefined) yield entry;
@@ -148,7 +148,7 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
   const reader = new RecordingReader();
   let problem: string | undefined;
   let copy: { readonly file: LineFile; readonly writer: RecordingWriter } | undefined;
-  for (const entry of entriesOf(lines, reader)) {
+  for (const entry of readEntries(lines, reader)) {
     if (entry.kind === "view" && copy === undefined) {
       const file = LineFile.create(to, (message) => (problem = message));
       if (!file.ok) return file;

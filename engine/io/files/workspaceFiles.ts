@@ -59,8 +59,8 @@ export function discover(
 }
 
 /** The first folder among the places; for files alone, the current folder. */
-export function rootOf(places: readonly string[]): string {
-  return path.resolve(places.find(isFolder) ?? ".");
+export function rootOf(paths: readonly string[]): string {
+  return path.resolve(paths.find(isFolder) ?? ".");
 }
 
 /** The folder and its parents, up to the root of its repository or of the file system. */
@@ -163,7 +163,7 @@ class Walk {
     } else {
       const bytes = readFileSync(file);
       // After a crash, a snapshot may have zero bytes in it. Serf skips such a line and reads on.
-      const text = decodedText(
+      const text = decodeConfig(
         SNAPSHOT_PATH.test(name) ? Buffer.from(bytes.map((byte) => byte || 0x20)) : bytes,
       );
       if (text !== undefined) {
@@ -177,9 +177,9 @@ class Walk {
     list.push({ path: this.relative(file), reason });
   }
 
-  private relative(place: string): string {
-    const isInside = place.startsWith(this.root + path.sep);
-    const name = isInside ? place.slice(this.root.length + 1) : path.relative(this.root, place);
+  private relative(file: string): string {
+    const isInside = file.startsWith(this.root + path.sep);
+    const name = isInside ? file.slice(this.root.length + 1) : path.relative(this.root, file);
     return name.replaceAll(path.sep, "/");
   }
 }
@@ -196,20 +196,20 @@ function mayConfigureAgent(file: string, sizeBytes: number): boolean {
   }
 }
 
-function isFolder(place: string): boolean {
-  return statOf(place)?.isDirectory() === true;
+function isFolder(file: string): boolean {
+  return statOf(file)?.isDirectory() === true;
 }
 
-export function statOf(place: string): Stats | undefined {
+export function statOf(file: string): Stats | undefined {
   try {
-    return statSync(place, { throwIfNoEntry: false });
+    return statSync(file, { throwIfNoEntry: false });
   } catch {
     return undefined;
   }
 }
 
 /** Returns undefined for binary data. A byte order mark is kept, so that offsets and fixes preserve it. */
-export function decodedText(bytes: Buffer): string | undefined {
+export function decodeConfig(bytes: Buffer): string | undefined {
   if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
   const encoding = encodingOf(bytes);
   const isWide = encoding.startsWith("utf-16");
@@ -218,8 +218,8 @@ export function decodedText(bytes: Buffer): string | undefined {
 }
 
 /** Encodes the text as `like` is encoded; undefined if that encoding is unknown or would lose bytes. */
-export function bytesOf(text: string, like: Buffer): Buffer | undefined {
+export function encodeLike(text: string, like: Buffer): Buffer | undefined {
   const encoding = encodingOf(like);
-  const isSafe = encodeText(decodedText(like) ?? "", encoding)?.equals(like) === true;
+  const isSafe = encodeText(decodeConfig(like) ?? "", encoding)?.equals(like) === true;
   return isSafe ? encodeText(text, encoding) : undefined;
 }

@@ -1,6 +1,6 @@
 /** What becomes of all findings, in an editor and on the command line alike. */
 import picomatch from "picomatch";
-import { hideSecrets, hiding, secretsIn } from "../../base/hideSecrets.ts";
+import { hideSecrets, secretHider, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { byPlace, type LintFinding, type PlacedFix, type Severity } from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
@@ -59,7 +59,7 @@ const hiddenOnce = memoizeByText(20_000, hideSecrets);
 function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   const places = [finding, ...finding.related];
   const sources = new Set(places.flatMap(({ path }) => sourceOf(path) ?? []));
-  const hide = hiding([...sources].flatMap(secretsOf), hiddenOnce);
+  const hide = secretHider([...sources].flatMap(secretsOf), hiddenOnce);
   const titled = (fix: PlacedFix): PlacedFix => ({ ...fix, title: hide(fix.title) });
   return {
     ...finding,

@@ -20,7 +20,7 @@ import { RING_SYSTEMS } from "../../view/ring.ts";
 import { writtenGossipSettings } from "./agentConfig.ts";
 import { SimulatedMembers, WAN_PORT } from "./members.ts";
 import type { PlannedContact, PlannedPool, RehearsalPlan, SimulatedMember, SkippedJoin } from "./plan.ts";
-import { apartWanPools, PlannedPools, PRODUCT_NAMES } from "./pools.ts";
+import { splitWanPools, PlannedPools, PRODUCT_NAMES } from "./pools.ts";
 
 /** The product that a port implies, for an address that no file describes. */
 const PRODUCT_OF_PORT: ReadonlyMap<number, GossipProduct> = new Map([
@@ -33,7 +33,7 @@ const PRODUCT_OF_PORT: ReadonlyMap<number, GossipProduct> = new Map([
 const OTHER_PORTS = new Set([8300, 8500, 8501, 8502, 8503, 8600, 4646, 4647, 7373]);
 
 /** A seed that no file describes, and who named it first. */
-interface Stranger {
+interface NamedSeed {
   readonly namedBy: Agent;
   readonly members: readonly SimulatedMember[];
 }
@@ -45,7 +45,7 @@ export function planRehearsal(fleet: Fleet): RehearsalPlan {
 class Planner {
   private readonly pools: PlannedPools;
   private readonly members: SimulatedMembers;
-  private readonly strangers = new Map<string, Stranger[]>();
+  private readonly unknownSeeds = new Map<string, NamedSeed[]>();
   private readonly contacts: PlannedContact[] = [];
   private readonly skipped: SkippedJoin[] = [];
   private readonly assumptions = new Set<string>();
@@ -79,7 +79,7 @@ class Planner {
     const settings = new Set(all.flatMap(writtenGossipSettings));
     if (settings.size > 0)
       this.assumptions.add(t`Times depend on the gossip settings in the files: ${[...settings].join(", ")}.`);
-    const { members, contacts } = apartWanPools(this.members.members, this.contacts, this.fleet);
+    const { members, contacts } = splitWanPools(this.members.members, this.contacts, this.fleet);
     const crossings = contacts.filter(({ from, to }) => from.pool !== to.pool);
     return { members, crossings, skipped: this.skipped, assumptions: [...this.assumptions] };
   }
@@ -123,7 +123,7 @@ class Planner {
     if (OTHER_PORTS.has(port)) return this.leaveOut(join, t`port ${port} isn't a gossip port`);
     if (agent.isDev)
       return this.leaveOut(join, t`no file shows which cluster an agent with -dev finds there`);
-    const behind = this.strangerBehind(agent, from, join, host, port);
+    const behind = this.unknownSeedAt(agent, from, join, host, port);
     const to =
       behind.find(({ address }) => address.port === port) ??
       behind.find(({ pool }) => pool.poolType === from.pool.poolType);
@@ -135,7 +135,7 @@ class Planner {
   }
 
   /** Members behind an address that no file describes. The first agent that names it decides which pool they are in. */
-  private strangerBehind(
+  private unknownSeedAt(
     agent: Agent,
     from: SimulatedMember,
     join: Join,
@@ -145,11 +145,11 @@ class Planner {
     const lan = this.pools.of(agent);
     const foreign = this.foreignBehind(agent, host, join.list === "wan" ? undefined : port);
     const key = `${foreign?.id ?? agent.product}|${seedOf(join, agent) ?? host}`;
-    const before = this.strangers.get(key)?.find((one) => this.isSameSeed(join, one.namedBy, agent));
+    const before = this.unknownSeeds.get(key)?.find((one) => this.isSameSeed(join, one.namedBy, agent));
     if (before !== undefined) return before.members;
     const isRemote = join.list === "wan";
     const pool = foreign ?? (isRemote ? this.remote(host) : lan);
-    const members = this.members.stranger(host, {
+    const members = this.members.addUnknownSeed(host, {
       pool,
       datacenter: datacenterOf(agent, pool, lan),
       lanPort: isRemote || port === WAN_PORT ? LAN_PORT[pool.product] : port,
@@ -159,7 +159,7 @@ class Planner {
           : { kind: "any" },
       label: foreign === undefined ? from.label : "",
     });
-    addTo(this.strangers, key, { namedBy: agent, members });
+    addTo(this.unknownSeeds, key, { namedBy: agent, members });
     return members;
   }
 
@@ -296,7 +296,7 @@ class Planner {
       seal: { kind: "none" },
       label: "",
     } as const;
-    return this.members.stranger(system, { pool, ...place })[0];
+    return this.members.addUnknownSeed(system, { pool, ...place })[0];
   }
 
   /** The pool of a system's files, if they describe exactly one; else a pool that is known by its name only. */

@@ -19,7 +19,7 @@ const RPC_PORT = 8300;
 const BUILD = "1.21.0:";
 
 /** An unknown seed, described as the join list that names it implies. */
-export interface Stranger {
+export interface UnknownSeed {
   readonly pool: PlannedPool;
   readonly datacenter: string;
   readonly lanPort: number;
@@ -55,7 +55,7 @@ export class SimulatedMembers {
   }
 
   /** Adds the member behind an unknown seed; for Consul a server, with its member in the WAN pool. */
-  stranger(name: string, { pool, datacenter, lanPort, seal, label }: Stranger): SimulatedMember[] {
+  addUnknownSeed(name: string, { pool, datacenter, lanPort, seal, label }: UnknownSeed): SimulatedMember[] {
     const ip = this.nextIp();
     const shared = { agent: undefined, seal, label, bind: undefined };
     if (pool.product !== "consul") {

@@ -169,7 +169,7 @@ export function inSite(site: string): string {
 const NAMES_MAX = 3;
 
 /** The same members and contacts, but each WAN member is in its real WAN pool. */
-export function apartWanPools(
+export function splitWanPools(
   members: readonly SimulatedMember[],
   contacts: readonly PlannedContact[],
   fleet: Fleet,
@@ -219,7 +219,7 @@ function linksOf(
   });
   for (const { from, to } of contacts) {
     const [a, b] = [index.get(from), index.get(to)];
-    if (a !== undefined && b !== undefined && !areStrangers(from, to, lanPools, fleet)) links.join(a, b);
+    if (a !== undefined && b !== undefined && !cannotBeFederated(from, to, lanPools, fleet)) links.join(a, b);
   }
   // Settings or a shared primary datacenter may show that two LAN pools are federated by hand.
   const leaders = [...first.values()];
@@ -230,7 +230,7 @@ function linksOf(
 }
 
 /** Two environments are not meant to be federated, and Consul would confuse two clusters of the same name. */
-function areStrangers(
+function cannotBeFederated(
   one: SimulatedMember,
   other: SimulatedMember,
   lanPools: ReadonlyMap<string, PlannedPool>,
@@ -248,7 +248,7 @@ function shareWanPool(
   fleet: Fleet,
   lanPools: ReadonlyMap<string, PlannedPool>,
 ): boolean {
-  if (one === undefined || other === undefined || areStrangers(one, other, lanPools, fleet)) return false;
+  if (one === undefined || other === undefined || cannotBeFederated(one, other, lanPools, fleet)) return false;
   const [a, b] = [one.agent, other.agent].map((agent) =>
     agent === undefined ? undefined : fleet.laneOf(agent),
   );

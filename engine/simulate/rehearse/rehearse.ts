@@ -56,7 +56,7 @@ export interface Rehearsal {
   readonly pools: readonly {
     readonly pool: PlannedPool;
     readonly members: number;
-    readonly strangers: number;
+    readonly unknownSeeds: number;
   }[];
   readonly crossings: readonly SimulatedJoin[];
   readonly merges: readonly Merge[];
@@ -203,10 +203,10 @@ function hasHiddenKey({ seal, agent }: SimulatedMember): boolean {
 }
 
 function poolsOf(members: readonly SimulatedMember[]): Rehearsal["pools"] {
-  const found = new Map<PlannedPool, { pool: PlannedPool; members: number; strangers: number }>();
+  const found = new Map<PlannedPool, { pool: PlannedPool; members: number; unknownSeeds: number }>();
   for (const { pool, agent } of members) {
-    const row = found.get(pool) ?? { pool, members: 0, strangers: 0 };
-    if (agent === undefined) row.strangers += 1;
+    const row = found.get(pool) ?? { pool, members: 0, unknownSeeds: 0 };
+    if (agent === undefined) row.unknownSeeds += 1;
     else row.members += 1;
     found.set(pool, row);
   }

@@ -5,7 +5,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import type { PlannedPool } from "./plan.ts";
 import type { Barrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
 
-interface Marks {
+interface Markup {
   /** The page's own title; a terminal begins with the result. */
   readonly title: readonly Message[];
   readonly part: (text: string) => string;
@@ -15,14 +15,14 @@ interface Marks {
   readonly code: (text: string) => string;
 }
 
-const TEXT: Marks = {
+const TEXT: Markup = {
   title: [],
   part: (text) => text,
   item: (text) => `  - ${text}`,
   foreign: escapeControlChars,
   code: (text) => `\`${escapeControlChars(text)}\``,
 };
-const MARKDOWN: Marks = {
+const MARKDOWN: Markup = {
   title: [msg`Rehearsal of a deployment`],
   part: (text) => `## ${text}`,
   item: (text) => `- ${text}`,
@@ -39,14 +39,14 @@ export function rehearsalMarkdown(twice: RehearsedTwice): string {
   return words(twice, MARKDOWN);
 }
 
-function words({ asIs, fixed }: RehearsedTwice, marks: Marks): string {
+function words({ asIs, fixed }: RehearsedTwice, marks: Markup): string {
   const blocks = [
     ...marks.title.map((title) => `# ${textOf(title)}`),
     marks.part(verdict(asIs)),
     ...outcomeParts(asIs, marks),
     ...(fixed === undefined ? [] : fixedParts(fixed, marks)),
-    ...list(t`Not simulated`, skippedWords(asIs.skipped, marks), marks),
-    ...list(t`Simulated pools`, poolWords(asIs, marks), marks),
+    ...list(t`Not simulated`, describeSkippedJoins(asIs.skipped, marks), marks),
+    ...list(t`Simulated pools`, describePools(asIs, marks), marks),
     ...list(t`Assumed`, asIs.assumptions.map(marks.foreign), marks),
     t`Nothing was sent. Times count from the join.`,
   ];
@@ -85,23 +85,23 @@ function mergesText({ pools: { length }, result }: Merge, merges: readonly Merge
 }
 
 /** Pools that merge, and the lines that merge them or are refused. */
-function outcomeParts({ crossings, merges }: Rehearsal, marks: Marks): string[] {
-  const linesOf = (outcome: SimulatedJoin["outcome"], wordsOf: typeof mergedWords): string[] =>
+function outcomeParts({ crossings, merges }: Rehearsal, marks: Markup): string[] {
+  const linesOf = (outcome: SimulatedJoin["outcome"], wordsOf: typeof describeMergedJoin): string[] =>
     crossings.filter((each) => each.outcome === outcome).map((each) => wordsOf(each, marks));
   return [
-    ...list(t`Joins that merge pools`, linesOf("merged", mergedWords), marks),
+    ...list(t`Joins that merge pools`, linesOf("merged", describeMergedJoin), marks),
     ...(crossings.filter(({ outcome }) => outcome === "merged").length > 1
       ? list(
           t`Together`,
-          merges.map((merge) => mergeWords(merge, marks)),
+          merges.map((merge) => describeMerge(merge, marks)),
           marks,
         )
       : []),
-    ...list(t`Joins that another pool refuses`, linesOf("held", heldWords), marks),
+    ...list(t`Joins that another pool refuses`, linesOf("held", describeHeldJoin), marks),
   ];
 }
 
-function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>, marks: Marks): string[] {
+function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>, marks: Markup): string[] {
   const titles = fixes.map(({ place, title }) => `${marks.foreign(place)}: ${marks.foreign(title)}`);
   return [
     ...list(t`Quick fixes that help (nothing was written)`, titles, marks),
@@ -110,33 +110,33 @@ function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>, 
   ];
 }
 
-function poolWords({ pools, crossings }: Rehearsal, { foreign }: Marks): string[] {
+function describePools({ pools, crossings }: Rehearsal, { foreign }: Markup): string[] {
   const isMet = (pool: PlannedPool): boolean =>
     crossings.some(({ from, to }) => from === pool || to === pool);
   return pools
     .filter(({ pool, members }) => members > 0 || isMet(pool))
-    .map(({ pool, members, strangers }) =>
-      strangers === 0
+    .map(({ pool, members, unknownSeeds }) =>
+      unknownSeeds === 0
         ? t`${foreign(pool.title)}: ${members}{1 member|# members}`
-        : t`${foreign(pool.title)}: ${members}{1 member|# members}, and ${strangers}{1 join address|# join addresses} that no file describes`,
+        : t`${foreign(pool.title)}: ${members}{1 member|# members}, and ${unknownSeeds}{1 join address|# join addresses} that no file describes`,
     );
 }
 
-function mergeWords({ pools, result }: Merge, { foreign }: Marks): string {
-  const { firstMs, wholeMs, members, mixed } = result;
+function describeMerge({ pools, result }: Merge, { foreign }: Markup): string {
+  const { firstMs, wholeMs, members, mergedMembers } = result;
   const names = pools.map(({ title }) => foreign(title)).join(" + ");
   return wholeMs === undefined
-    ? t`${names}: after ${seconds(firstMs)}, ${mixed} of ${members} members list members of another pool`
+    ? t`${names}: after ${seconds(firstMs)}, ${mergedMembers} of ${members} members list members of another pool`
     : t`${names}: one pool of ${members} members within ${timeToMerge(result)}`;
 }
 
-function mergedWords(
+function describeMergedJoin(
   { place, text, by, from, to, result, isEarly }: SimulatedJoin,
-  { foreign, code }: Marks,
+  { foreign, code }: Markup,
 ): string {
   const rest =
     result.wholeMs === undefined
-      ? t`${result.mixed} of ${result.members} members list members of the other pool then${reasonsOf(result, foreign)}.`
+      ? t`${result.mergedMembers} of ${result.members} members list members of the other pool then${reasonsOf(result, foreign)}.`
       : t`Their ${result.members} members form one pool within ${timeToMerge(result)}.`;
   const [only, ...more] = result.mergedPools;
   const side =
@@ -152,7 +152,7 @@ function timeToMerge({ wholeMs, slowestMs }: SimulatedJoin["result"]): string {
     : t`${seconds(wholeMs)}, or ${Math.ceil(slowestMs / 1_000)} s if gossip misses one of them`;
 }
 
-function reasonsOf({ refusals }: SimulatedJoin["result"], foreign: Marks["foreign"]): string {
+function reasonsOf({ refusals }: SimulatedJoin["result"], foreign: Markup["foreign"]): string {
   return refusals.length === 0 ? "" : ` (${refusals.map(foreign).slice(0, 2).join("; ")})`;
 }
 
@@ -166,7 +166,7 @@ const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
   other: msg`the other side doesn't accept it`,
 };
 
-function heldWords(crossing: SimulatedJoin, { foreign, code }: Marks): string {
+function describeHeldJoin(crossing: SimulatedJoin, { foreign, code }: Markup): string {
   const { place, text, by, from, to, barriers, unguarded, result } = crossing;
   const because = listed(barriers.map((barrier) => BARRIER_WORDS[barrier]));
   const otherwise =
@@ -179,18 +179,18 @@ function heldWords(crossing: SimulatedJoin, { foreign, code }: Marks): string {
   return t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} to the ${foreign(to.title)}. It is refused because ${because}${reason}. ${otherwise}`.trim();
 }
 
-function skippedWords(skipped: Rehearsal["skipped"], { foreign, code }: Marks): string[] {
+function describeSkippedJoins(skipped: Rehearsal["skipped"], { foreign, code }: Markup): string[] {
   const shown = skipped
     .slice(0, SKIPPED_SHOWN)
     .map(({ place, text, why }) => t`${foreign(place)}: ${code(text)}, because ${foreign(why)}`);
   return skipped.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${skipped.length - SKIPPED_SHOWN} more`];
 }
 
-function list(title: string, items: readonly string[], marks: Marks): string[] {
+function list(title: string, items: readonly string[], marks: Markup): string[] {
   return items.length === 0 ? [] : [section(title, items, marks)];
 }
 
-function section(title: string, items: readonly string[], { item }: Marks): string {
+function section(title: string, items: readonly string[], { item }: Markup): string {
   return [`${title}:`, "", ...items.map(item)].join("\n");
 }
 
@@ -230,7 +230,7 @@ function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): o
         from: from.title,
         to: to.title,
         members: result.members,
-        mixed: result.mixed,
+        mixed: result.mergedMembers,
         firstSeconds: inSeconds(result.firstMs),
         wholeSeconds: inSeconds(result.wholeMs),
         refusals: result.refusals,
@@ -240,12 +240,12 @@ function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): o
             : { firstSeconds: inSeconds(unguarded.firstMs), wholeSeconds: inSeconds(unguarded.wholeMs) },
       }),
     ),
-    pools: pools.map(({ pool, members, strangers }) => ({
+    pools: pools.map(({ pool, members, unknownSeeds }) => ({
       title: pool.title,
       product: pool.product,
       plane: pool.poolType,
       members,
-      strangers,
+      strangers: unknownSeeds,
     })),
     unplayed: skipped,
     assumptions,

@@ -35,7 +35,7 @@ export interface JoinResult {
   /** `wholeMs` of the slowest run, if gossip missed a member there but not in the median run. */
   readonly slowestMs?: number;
   /** Members that list one of another pool at the end, and how many take part. */
-  readonly mixed: number;
+  readonly mergedMembers: number;
   readonly members: number;
   /** The pools of these members. */
   readonly mergedPools: readonly PlannedPool[];
@@ -83,7 +83,7 @@ class JoinSimulation {
   private readonly byName = new Map<string, RunningMember>();
   private readonly refusals = new Set<string>();
   private firstAt: Instant | undefined;
-  private hasNews = false;
+  private hasChanged = false;
   private startedAt: Instant = Infinity;
 
   constructor(members: readonly SimulatedMember[], barriers: boolean, random: SeededRandom) {
@@ -107,19 +107,19 @@ class JoinSimulation {
     for (const { from, to } of contacts) this.byName.get(from.name)?.serf.join(to.address);
     let wholeAt: Instant | undefined;
     const isOver = (): boolean => {
-      if (!this.hasNews) return false;
-      this.hasNews = false;
+      if (!this.hasChanged) return false;
+      this.hasChanged = false;
       if (this.isWhole()) wholeAt = world.now;
       return wholeAt !== undefined;
     };
     world.runFor(WATCH_MS, isOver);
     if (this.firstAt !== undefined && wholeAt === undefined) world.runFor(REST_MS, isOver);
-    const mixed = this.running.filter((one) => this.hasForeign(one));
+    const mergedMembers = this.running.filter((one) => this.hasForeign(one));
     return {
       firstMs: this.firstAt === undefined ? undefined : this.firstAt - this.startedAt,
       wholeMs: wholeAt === undefined ? undefined : wholeAt - this.startedAt,
-      mixed: mixed.length,
-      mergedPools: [...new Set(mixed.map(({ member }) => member.pool))],
+      mergedMembers: mergedMembers.length,
+      mergedPools: [...new Set(mergedMembers.map(({ member }) => member.pool))],
       members: this.running.length,
       refusals: [...this.refusals],
     };
@@ -146,7 +146,7 @@ class JoinSimulation {
 
   private handle(now: Instant, node: { readonly name: string }, event: SerfEvent): void {
     if (event.kind === "memberJoined") {
-      this.hasNews = true;
+      this.hasChanged = true;
       const [here, there] = [this.byName.get(node.name), this.byName.get(event.name)];
       if (here?.member.pool !== there?.member.pool && there !== undefined) this.firstAt ??= now;
     }

@@ -17,15 +17,15 @@ import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { FaultNote } from "../../view/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
 import { ClusterPool } from "./clusterPool.ts";
-import { Faults, type FaultGround } from "./faults.ts";
+import { Faults, type FaultTarget } from "./faults.ts";
 import { Gathering } from "./gathering.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
-import { planStranger, type AgentPlan, type Placing, type Topology } from "./topology.ts";
+import { planExtraAgent, type AgentPlan, type Addressing, type Topology } from "./topology.ts";
 
-export interface ClusterMake {
+export interface ClusterOptions {
   readonly spec: ClusterSpec;
   readonly topology: Topology;
-  readonly placing: Placing;
+  readonly addressing: Addressing;
   readonly runtime: Runtime;
   /** Gossip key of an encrypted cluster. */
   readonly key: Secret | undefined;
@@ -39,7 +39,7 @@ const INTRODUCED_FROM = 500;
 /** The WAN pool of all servers. */
 const WAN = "wan";
 
-export class Cluster implements FaultGround {
+export class Cluster implements FaultTarget {
   readonly agents: ClusterAgent[];
   readonly pools = new Map<string, ClusterPool>();
   /** Shared by all nodes to save memory: their tables mostly hold the same names, addresses and tags. */
@@ -48,10 +48,10 @@ export class Cluster implements FaultGround {
   readonly faults: Faults;
   private readonly gatherings = new Set<Gathering>();
   private readonly listeners = new Set<ClusterListener>();
-  private strangers = 0;
+  private rogueCount = 0;
   private readonly aead = new NodeAead();
 
-  constructor(private readonly make: ClusterMake) {
+  constructor(private readonly make: ClusterOptions) {
     const { spec, topology } = make;
     this.agents = topology.agents.map((plan) => new ClusterAgent(plan, lanKey(plan.datacenter)));
     // Stays English: it is the name of the pool.
@@ -68,8 +68,8 @@ export class Cluster implements FaultGround {
     return this.make.spec;
   }
 
-  get placing(): Placing {
-    return this.make.placing;
+  get addressing(): Addressing {
+    return this.make.addressing;
   }
 
   /** Starts every agent, each alone for now. */
@@ -116,7 +116,7 @@ export class Cluster implements FaultGround {
   }
 
   stop(): void {
-    this.faults.forget();
+    this.faults.cancelAllTimers();
     for (const agent of this.agents) for (const running of agent.nodes.values()) running.stop();
   }
 
@@ -145,16 +145,16 @@ export class Cluster implements FaultGround {
   /** Starts an agent again, with the cluster's key or a different one, and lets it join its pools. */
   restart(agent: ClusterAgent, key: "cluster's" | "another" = "cluster's"): void {
     if (agent.nodes.size > 0) this.halt(agent, t`is restarting`);
-    this.startAgent(agent, key === "another" ? this.strayKeyring() : this.keyring());
+    this.startAgent(agent, key === "another" ? this.wrongKeyring() : this.keyring());
     for (const [poolType, running] of agent.nodes) this.joinPool(agent, poolType, running);
   }
 
   /** Adds a plain Serf agent that belongs to no datacenter and joins the LAN pool of this one. */
   addRogue(datacenter: string): Result<ClusterAgent, string> {
-    const { spec, topology, placing } = this.make;
+    const { spec, topology, addressing } = this.make;
     if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
-    this.strangers += 1;
-    const plan = planStranger(spec, topology, placing, this.strangers);
+    this.rogueCount += 1;
+    const plan = planExtraAgent(spec, topology, addressing, this.rogueCount);
     if (!plan.ok) return plan;
     const agent = this.add(plan.value, datacenter);
     this.restart(agent);
@@ -243,7 +243,7 @@ export class Cluster implements FaultGround {
     return this.make.key === undefined ? undefined : new Keyring(this.aead, [this.make.key]);
   }
 
-  private strayKeyring(): Keyring {
+  private wrongKeyring(): Keyring {
     const { random } = this.make.runtime;
     return new Keyring(this.aead, [new Secret(Uint8Array.from({ length: 16 }, () => random.below(256)))]);
   }

@@ -151,9 +151,9 @@ export class ClusterPool extends FedPool implements PoolSource {
       return Promise.resolve({ kind: "notAsked", reason: t`${probe.helper} doesn't know ${probe.member}` });
     const key = `${probe.helper}\0${probe.member}`;
     return new Promise((resolve) => {
-      const forget = this.runtime.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
+      const cancelTimer = this.runtime.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
       this.pings.set(key, (answer) => {
-        forget();
+        cancelTimer();
         this.pings.delete(key);
         resolve(answer);
       });
@@ -190,7 +190,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   private listenTo(member: RunningNode): void {
     const { address } = member.node.options;
     const listener = (note: WireNote): void => {
-      if (this.isTold(note)) this.tap.handle(note, address);
+      if (this.shouldRecord(note)) this.tap.handle(note, address);
     };
     member.listen(this.isTapped ? listener : undefined);
   }
@@ -199,7 +199,7 @@ export class ClusterPool extends FedPool implements PoolSource {
    * Both ends see each message, but it is recorded once: a packet at its sender, and both directions of a
    * stream at the end that dialed, which alone knows the other's address.
    */
-  private isTold({ way, protocol, peer, isDialed }: WireNote): boolean {
+  private shouldRecord({ way, protocol, peer, isDialed }: WireNote): boolean {
     return protocol === "tcp" ? isDialed : way === "out" || !this.members.has(formatAddress(peer));
   }
 

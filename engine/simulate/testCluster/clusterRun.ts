@@ -13,8 +13,8 @@ import { Pacer } from "./pacer.ts";
 import { verdictText, ScenarioRun, type ClusterScenario } from "./scenarios/scenario.ts";
 import { COORDINATES_MAX } from "./agent.ts";
 import { simulateCluster } from "./simulatedCluster.ts";
-import { attachCommands, keyFileText, placingNotes, statusOf, type AttachCommand } from "./status.ts";
-import { agreement, isGoneKnown, isSomebodySuspect, watched } from "./conditions.ts";
+import { attachCommands, keyFileText, addressingNotes, statusOf, type AttachCommand } from "./status.ts";
+import { isConverged, isDepartureKnown, isSomebodySuspect, throttleCondition } from "./conditions.ts";
 import { sizeOf } from "./topology.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
@@ -52,7 +52,7 @@ export class ClusterRun {
   private constructor(private readonly engine: Engine) {}
 
   static async start(spec: ClusterSpec): Promise<Result<ClusterRun, string>> {
-    const engine = spec.runs === "sockets" ? await onSockets(spec) : inVirtualTime(spec);
+    const engine = spec.runs === "sockets" ? await startOnSockets(spec) : startSimulated(spec);
     return engine.ok ? ok(new ClusterRun(engine.value)) : engine;
   }
 
@@ -72,8 +72,8 @@ export class ClusterRun {
     this.listener = listener;
   }
 
-  async obey(command: ClusterCommand): Promise<ClusterAnswer> {
-    const done = await this.carryOut(command);
+  async execute(command: ClusterCommand): Promise<ClusterAnswer> {
+    const done = await this.dispatch(command);
     this.listener();
     return done.ok
       ? { isDone: true, text: done.value, status: this.status }
@@ -84,14 +84,14 @@ export class ClusterRun {
   async runScenario(scenario: ClusterScenario): Promise<void> {
     const run = new ScenarioRun(this.cluster);
     const { id, title, steps } = scenario;
-    const tell = (isOver: boolean): void => {
+    const reportProgress = (isOver: boolean): void => {
       const verdict = isOver ? { isPassed: !run.hasFailed, words: verdictText(run) } : undefined;
       this.scenario = { id, title: textOf(title), step: run.step, steps, words: run.words, verdict };
       this.listener();
     };
     const script = scenario.script(run);
     for (let wait = script.next(); wait.done !== true; wait = script.next()) {
-      tell(false);
+      reportProgress(false);
       const { isSo, maxMs } = wait.value;
       const ended = this.engine.pacer?.watchUntil(isSo, maxMs);
       this.awaited = { isSo, until: this.cluster.runtime.now + maxMs, ended };
@@ -99,7 +99,7 @@ export class ClusterRun {
       this.awaited = undefined;
       if (this.state === "stopped") return;
     }
-    tell(true);
+    reportProgress(true);
   }
 
   /** Sends one ping between two members; without a helper, another member is asked to send it. */
@@ -147,7 +147,7 @@ export class ClusterRun {
     if (this.keyFolder !== undefined) rmSync(this.keyFolder, { recursive: true, force: true });
   }
 
-  private carryOut(command: ClusterCommand): Result<string, string> | Promise<Result<string, string>> {
+  private dispatch(command: ClusterCommand): Result<string, string> | Promise<Result<string, string>> {
     const { cluster } = this;
     switch (command.kind) {
       case "status":
@@ -209,7 +209,7 @@ export class ClusterRun {
         pacer.cancel();
         return ok("cancelled");
       case "runUntil": {
-        const condition = watched(cluster, CONDITIONS[command.what]);
+        const condition = throttleCondition(cluster, CONDITIONS[command.what]);
         const isReached = await pacer.runUntil(() => condition.isSo(), RUN_MS_MAX);
         condition.end();
         return isReached ? ok(t`reached: ${command.what}`) : fail(t`not reached: ${command.what}`);
@@ -292,18 +292,18 @@ export class ClusterRun {
   }
 }
 
-const CONDITIONS = { suspect: isSomebodySuspect, failed: isGoneKnown, converged: agreement } as const;
+const CONDITIONS = { suspect: isSomebodySuspect, failed: isDepartureKnown, converged: isConverged } as const;
 
-async function onSockets(spec: ClusterSpec): Promise<Result<Engine, string>> {
+async function startOnSockets(spec: ClusterSpec): Promise<Result<Engine, string>> {
   const started = await startLocalCluster(spec);
   if (!started.ok) return started;
-  const { cluster, placing, isComplete, key } = started.value;
-  const notes = placingNotes(placing);
+  const { cluster, addressing, isComplete, key } = started.value;
+  const notes = addressingNotes(addressing);
   if (!isComplete) notes.push(t`Some members don't list all others yet. The next push/pull changes that.`);
   return ok({ cluster, pacer: undefined, key, notes, end: () => started.value.end() });
 }
 
-function inVirtualTime(spec: ClusterSpec): Result<Engine, string> {
+function startSimulated(spec: ClusterSpec): Result<Engine, string> {
   const simulated = simulateCluster(spec, Date.now());
   if (!simulated.ok) return simulated;
   const { cluster, runtime } = simulated.value;

@@ -10,7 +10,7 @@ export function isSomebodySuspect(cluster: Cluster): boolean {
 }
 
 /** Whether some agents are gone, and every running member knows: it lists them as failed or left, or not at all. */
-export function isGoneKnown(cluster: Cluster): boolean {
+export function isDepartureKnown(cluster: Cluster): boolean {
   const gone = cluster.agents.filter(({ isThere }) => !isThere);
   return (
     gone.length > 0 &&
@@ -24,7 +24,7 @@ export function isGoneKnown(cluster: Cluster): boolean {
 }
 
 /** All members of each pool list the same members in the same state. */
-export function agreement(cluster: Cluster): boolean {
+export function isConverged(cluster: Cluster): boolean {
   for (const { running: members } of cluster.pools.values()) {
     const [first, ...others] = members.map(({ node }) => node);
     if (first === undefined) continue;
@@ -36,30 +36,30 @@ export function agreement(cluster: Cluster): boolean {
 }
 
 /** Simulated ms between two checks, per member: a check takes longer in a larger cluster. */
-const LOOK_EVERY_MS_A_MEMBER = 0.1;
+const CHECK_MS_PER_MEMBER = 0.1;
 
 /**
  * Wraps a condition so that it is checked only after a membership change, and less often in large clusters.
  */
-export function watched(
+export function throttleCondition(
   cluster: Cluster,
   isSo: (cluster: Cluster) => boolean,
 ): { isSo(): boolean; end(): void } {
-  let [hasNews, lookedAt, answer] = [true, -Infinity, false];
-  const end = cluster.onEvent((_agent, _poolType, event) => (hasNews ||= isNews(event)));
+  let [hasChanged, lookedAt, answer] = [true, -Infinity, false];
+  const end = cluster.onEvent((_agent, _poolType, event) => (hasChanged ||= isMembershipChange(event)));
   return {
     end,
     isSo: () => {
       const { now } = cluster.runtime;
-      if (!hasNews || now - lookedAt < LOOK_EVERY_MS_A_MEMBER * cluster.agents.length) return answer;
-      [hasNews, lookedAt, answer] = [false, now, isSo(cluster)];
+      if (!hasChanged || now - lookedAt < CHECK_MS_PER_MEMBER * cluster.agents.length) return answer;
+      [hasChanged, lookedAt, answer] = [false, now, isSo(cluster)];
       return answer;
     },
   };
 }
 
 /** Answered probes change nothing, and they are nearly all events. */
-function isNews(event: SerfEvent): boolean {
+function isMembershipChange(event: SerfEvent): boolean {
   if (event.kind === "swim") return event.event.kind !== "probeFinished";
   return event.kind !== "coordinateHeard";
 }

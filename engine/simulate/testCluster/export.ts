@@ -34,10 +34,10 @@ const RETRY_INTERVAL = "2s";
 const SEEDS_MAX = 3;
 
 /** The arguments of an agent's command line; it finds other agents by host name. */
-function agentWords(plan: AgentPlan, spec: ClusterSpec, topology: Topology, hostOf: HostName): string[] {
-  const words = spec.product === "consul" ? consulWords(plan, topology, hostOf) : serfWords(plan);
+function agentArguments(plan: AgentPlan, spec: ClusterSpec, topology: Topology, hostOf: HostName): string[] {
+  const args = spec.product === "consul" ? consulArguments(plan, topology, hostOf) : serfArguments(plan);
   return [
-    ...["agent", `-node=${plan.name}`, ...words, `-retry-interval=${RETRY_INTERVAL}`],
+    ...["agent", `-node=${plan.name}`, ...args, `-retry-interval=${RETRY_INTERVAL}`],
     ...seedsOf(plan, topology).map((seed) => `-retry-join=${hostOf(seed)}`),
     ...(spec.isEncrypted ? [`-config-file=${KEY_FILE}`] : []),
   ];
@@ -57,9 +57,9 @@ function seedsOf({ name, datacenter, role }: AgentPlan, { agents }: Topology): A
   return through.slice(0, SEEDS_MAX).filter((plan) => plan.name !== name);
 }
 
-function consulWords({ datacenter, role }: AgentPlan, { agents }: Topology, hostOf: HostName): string[] {
-  const words = [`-datacenter=${datacenter}`, "-data-dir=/consul/data", "-client=0.0.0.0"];
-  if (role !== "server") return words;
+function consulArguments({ datacenter, role }: AgentPlan, { agents }: Topology, hostOf: HostName): string[] {
+  const args = [`-datacenter=${datacenter}`, "-data-dir=/consul/data", "-client=0.0.0.0"];
+  if (role !== "server") return args;
   const servers = agents.filter((plan) => plan.role === "server");
   const firstOfOthers = servers.filter(
     (plan, index) =>
@@ -67,14 +67,14 @@ function consulWords({ datacenter, role }: AgentPlan, { agents }: Topology, host
       servers.findIndex((other) => other.datacenter === plan.datacenter) === index,
   );
   return [
-    ...words,
+    ...args,
     ...["-server", `-bootstrap-expect=${servers.filter((plan) => plan.datacenter === datacenter).length}`],
     ...firstOfOthers.map((plan) => `-retry-join-wan=${hostOf(plan)}`),
     ...(firstOfOthers.length === 0 ? [] : [`-retry-interval-wan=${RETRY_INTERVAL}`]),
   ];
 }
 
-function serfWords({ datacenter }: AgentPlan): string[] {
+function serfArguments({ datacenter }: AgentPlan): string[] {
   return ["-tag", `dc=${datacenter}`];
 }
 
@@ -146,7 +146,7 @@ function serviceOf(plan: AgentPlan, spec: ClusterSpec, topology: Topology): unkn
   return {
     image: IMAGES[spec.product],
     hostname: plan.name,
-    command: agentWords(plan, spec, topology, ({ name }) => name),
+    command: agentArguments(plan, spec, topology, ({ name }) => name),
     networks: [NETWORK],
     restart: "on-failure",
     ...(spec.isEncrypted ? { secrets: [{ source: KEY_SECRET, target: KEY_FILE }] } : {}),
@@ -233,14 +233,14 @@ function setOf(plan: AgentPlan, replicas: number, spec: ClusterSpec, topology: T
 }
 
 function podSpec(plan: AgentPlan, spec: ClusterSpec, topology: Topology): unknown {
-  const words = agentWords({ ...plan, name: OWN_NAME }, spec, topology, (other) =>
+  const args = agentArguments({ ...plan, name: OWN_NAME }, spec, topology, (other) =>
     hostOf(other, spec, topology),
   );
   const field = (fieldPath: string): unknown => ({ fieldRef: { fieldPath } });
   const container = {
     name: spec.product,
     image: IMAGES[spec.product],
-    args: [...words, "-bind=$(POD_IP)"],
+    args: [...args, "-bind=$(POD_IP)"],
     env: [
       { name: "POD_NAME", valueFrom: field("metadata.name") },
       { name: "POD_IP", valueFrom: field("status.podIP") },

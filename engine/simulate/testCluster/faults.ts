@@ -15,7 +15,7 @@ import type { ClusterAgent } from "./agent.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** The operations of the cluster that faults use. */
-export interface FaultGround {
+export interface FaultTarget {
   readonly runtime: Runtime;
   readonly agents: readonly ClusterAgent[];
   kill(agent: ClusterAgent): void;
@@ -30,17 +30,17 @@ export interface FaultGround {
 
 type Undo = () => void;
 
-interface Held {
+interface RunningFault {
   readonly row: ActiveFault;
   readonly undo: Undo;
-  readonly forget: () => void;
+  readonly cancelTimer: () => void;
 }
 
 export class Faults {
-  private readonly held = new Map<number, Held>();
+  private readonly held = new Map<number, RunningFault>();
   private nextId = 1;
 
-  constructor(private readonly ground: FaultGround) {}
+  constructor(private readonly target: FaultTarget) {}
 
   get active(): readonly ActiveFault[] {
     return [...this.held.values()].map(({ row }) => row);
@@ -50,7 +50,7 @@ export class Faults {
     if (forMs !== undefined && !(forMs > 0)) return fail(t`a fault lasts longer than 0 s`);
     const undo = this.begin(fault);
     if (!undo.ok) return undo;
-    const { runtime } = this.ground;
+    const { runtime } = this.target;
     const id = this.nextId;
     this.nextId += 1;
     const sinceMs = runtime.wallMs;
@@ -60,9 +60,9 @@ export class Faults {
       sinceMs,
       untilMs: forMs === undefined ? undefined : sinceMs + forMs,
     };
-    const forget = forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
-    this.held.set(id, { row, undo: undo.value, forget });
-    this.ground.noteFault({ detail: faultText(fault), fault: id });
+    const cancelTimer = forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
+    this.held.set(id, { row, undo: undo.value, cancelTimer });
+    this.target.noteFault({ detail: faultText(fault), fault: id });
     return ok(row);
   }
 
@@ -71,9 +71,9 @@ export class Faults {
     const held = this.held.get(id);
     if (held === undefined) return false;
     this.held.delete(id);
-    held.forget();
+    held.cancelTimer();
     held.undo();
-    this.ground.noteFault({ detail: msg`undone: ${held.row.text}`, fault: id, sequel: "undone" });
+    this.target.noteFault({ detail: msg`undone: ${held.row.text}`, fault: id, sequel: "undone" });
     return true;
   }
 
@@ -84,8 +84,8 @@ export class Faults {
   }
 
   /** Cancels all timers without undoing any fault, because the cluster ends. */
-  forget(): void {
-    for (const { forget } of this.held.values()) forget();
+  cancelAllTimers(): void {
+    for (const { cancelTimer } of this.held.values()) cancelTimer();
     this.held.clear();
   }
 
@@ -124,24 +124,24 @@ export class Faults {
     fault: Extract<Fault, { kind: "kill" | "pause" | "leave" | "wrongKey" | "slow" | "clockSlow" }>,
     agents: readonly ClusterAgent[],
   ): Result<Undo, string> {
-    const { ground } = this;
+    const { target } = this;
     switch (fault.kind) {
       case "kill":
-        agents.forEach((agent) => ground.kill(agent));
+        agents.forEach((agent) => target.kill(agent));
         return ok(() => this.restartAll(agents));
       case "leave":
-        agents.forEach((agent) => ground.leave(agent));
+        agents.forEach((agent) => target.leave(agent));
         return ok(() => this.restartAll(agents));
       case "wrongKey":
-        agents.forEach((agent) => ground.restart(agent, "another"));
+        agents.forEach((agent) => target.restart(agent, "another"));
         return ok(() => this.restartAll(agents));
       case "pause":
-        agents.forEach((agent) => ground.pause(agent, true));
-        return ok(() => agents.forEach((agent) => ground.pause(agent, false)));
+        agents.forEach((agent) => target.pause(agent, true));
+        return ok(() => agents.forEach((agent) => target.pause(agent, false)));
       case "clockSlow":
         if (!(fault.rate > 0) || !(fault.rate < 1)) return fail(t`a slow clock's rate is between 0 and 1`);
-        agents.forEach((agent) => ground.setClockRate(agent, fault.rate));
-        return ok(() => agents.forEach((agent) => ground.setClockRate(agent, 1)));
+        agents.forEach((agent) => target.setClockRate(agent, fault.rate));
+        return ok(() => agents.forEach((agent) => target.setClockRate(agent, 1)));
       case "slow":
         if (!(fault.stoppedMs > 0) || !(fault.runningMs > 0))
           return fail(t`a slow member is stopped and running for more than 0 ms`);
@@ -152,32 +152,32 @@ export class Faults {
   }
 
   private restartAll(agents: readonly ClusterAgent[]): void {
-    for (const agent of agents) this.ground.restart(agent);
+    for (const agent of agents) this.target.restart(agent);
   }
 
   /** Pauses and resumes the members repeatedly, as if they were starved of CPU. */
   private slow(agents: readonly ClusterAgent[], stoppedMs: number, runningMs: number): Undo {
-    const { ground } = this;
-    let forget: () => void = () => undefined;
+    const { target } = this;
+    let cancelTimer: () => void = () => undefined;
     const turn = (isPaused: boolean): void => {
-      agents.forEach((agent) => ground.pause(agent, isPaused));
-      forget = ground.runtime.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
+      agents.forEach((agent) => target.pause(agent, isPaused));
+      cancelTimer = target.runtime.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
     };
     turn(true);
     return () => {
-      forget();
-      agents.forEach((agent) => ground.pause(agent, false));
+      cancelTimer();
+      agents.forEach((agent) => target.pause(agent, false));
     };
   }
 
   private beginRogue(datacenters: FaultTargets): Result<Undo, string> {
     const rogues: ClusterAgent[] = [];
     for (const datacenter of datacenters) {
-      const rogue = this.ground.addRogue(datacenter);
+      const rogue = this.target.addRogue(datacenter);
       if (!rogue.ok) return rogue;
       rogues.push(rogue.value);
     }
-    return ok(() => rogues.forEach((rogue) => rogue.isThere && this.ground.leave(rogue)));
+    return ok(() => rogues.forEach((rogue) => rogue.isThere && this.target.leave(rogue)));
   }
 
   private beginBetween(
@@ -190,10 +190,10 @@ export class Faults {
       return fail(t`a probability is between 0 and 1`);
     const ways: (readonly [string[], string[]])[] = [[namesOf(from.value), namesOf(to.value)]];
     if (!fault.isOneWay) ways.push([namesOf(to.value), namesOf(from.value)]);
-    const { network } = this.ground.runtime;
+    const { network } = this.target.runtime;
     const undos = ways.map(([one, other]) =>
       fault.kind === "partition"
-        ? network.cut(
+        ? network.partition(
             one,
             other.filter((name) => !one.includes(name)),
           )
@@ -203,7 +203,7 @@ export class Faults {
   }
 
   private agentsOf(targets: FaultTargets): Result<ClusterAgent[], string> {
-    const { agents } = this.ground;
+    const { agents } = this.target;
     const found = new Set<ClusterAgent>();
     for (const target of targets) {
       const meant = agents.filter(

@@ -20,15 +20,15 @@ const GROUPS_FROM = 64;
 export type Gatherable = Pick<RunningNode, "node" | "command">;
 
 /** A pending join of one member through another. */
-interface Meeting {
+interface PendingJoin {
   readonly member: Gatherable;
   readonly through: Gatherable;
 }
 
 export class Gathering {
-  private waiting: Meeting[];
+  private waiting: PendingJoin[];
   /** Batches of joins to run before the first check for incomplete tables. */
-  private readonly prepared: Meeting[][];
+  private readonly prepared: PendingJoin[][];
   private readonly underWay = new Set<Gatherable>();
   private round = 1;
   private isDone = false;

@@ -7,11 +7,11 @@ import { Secret } from "../../base/secret.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
 import { SocketRuntime } from "./socketRuntime.ts";
-import { type Placing, planTopology, type Topology } from "./topology.ts";
+import { type Addressing, planTopology, type Topology } from "./topology.ts";
 
 export interface LocalCluster {
   readonly cluster: Cluster;
-  readonly placing: Placing;
+  readonly addressing: Addressing;
   /** Whether every member knew everybody when `start` resolved. */
   readonly isComplete: boolean;
   /** The gossip key of an encrypted cluster. */
@@ -23,7 +23,7 @@ export interface LocalOptions {
   /** Used instead of a new key. */
   readonly key?: Secret;
   /** Overrides the detection of which loopback addresses this machine has. */
-  readonly placing?: Placing;
+  readonly addressing?: Addressing;
 }
 
 /** Starts all members and resolves when every pool has come together. The error names an address that is taken. */
@@ -33,12 +33,12 @@ export async function startLocalCluster(
 ): Promise<Result<LocalCluster, string>> {
   const standard = planTopology(spec, "addresses");
   if (!standard.ok) return standard;
-  const placing = options.placing ?? (await placingHere(standard.value));
-  const topology = placing === "addresses" ? standard : planTopology(spec, placing);
+  const addressing = options.addressing ?? (await detectAddressing(standard.value));
+  const topology = addressing === "addresses" ? standard : planTopology(spec, addressing);
   if (!topology.ok) return topology;
   const runtime = new SocketRuntime();
   const key = spec.isEncrypted ? (options.key ?? new Secret(randomBytes(32))) : undefined;
-  const cluster = new Cluster({ spec, topology: topology.value, placing, runtime, key });
+  const cluster = new Cluster({ spec, topology: topology.value, addressing, runtime, key });
   const end = (): void => {
     cluster.stop();
     runtime.end();
@@ -52,11 +52,11 @@ export async function startLocalCluster(
     );
   }
   const isComplete = await new Promise<boolean>((resolve) => cluster.gather(resolve));
-  return ok({ cluster, placing, isComplete, key, end });
+  return ok({ cluster, addressing, isComplete, key, end });
 }
 
 /** Linux has all of 127.0.0.0/8. Other systems have only 127.0.0.1, unless somebody configured more. */
-async function placingHere({ agents: [first] }: Topology): Promise<Placing> {
+async function detectAddressing({ agents: [first] }: Topology): Promise<Addressing> {
   if (first === undefined) return "addresses";
   const code = await new Promise<string>((resolve) => {
     const server = createServer();

@@ -3,10 +3,10 @@
 /** Virtual seconds in each real second. */
 export const SPEED = { min: 0.1, max: 1_000 } as const;
 /** Time between two slices, and how long one may compute, ms. */
-const BEAT_MS = 20;
+const TICK_MS = 20;
 const SLICE_MS = 18;
 /** Events that run between two checks of the wall clock. */
-const LOOK_EVERY = 64;
+const CLOCK_CHECK_EVERY = 64;
 
 interface Goal {
   readonly isReached: () => boolean;
@@ -26,7 +26,7 @@ export interface PacedWorld {
 export class Pacer {
   private timer: NodeJS.Timeout | undefined;
   private dueAt: number;
-  private lastBeat = performance.now();
+  private lastTick = performance.now();
   private goal: Goal | undefined;
   private rate = 1;
   /** Both clocks when the current measurement began, and the result of the last one. */
@@ -52,9 +52,9 @@ export class Pacer {
   }
 
   start(): void {
-    this.lastBeat = performance.now();
+    this.lastTick = performance.now();
     this.setSpeed(this.rate);
-    this.timer ??= setInterval(() => this.beat(), BEAT_MS);
+    this.timer ??= setInterval(() => this.tick(), TICK_MS);
   }
 
   stop(): void {
@@ -81,7 +81,7 @@ export class Pacer {
   async watchUntil(isReached: () => boolean, maxMs: number): Promise<boolean> {
     const until = this.world.now + maxMs;
     while (!isReached() && this.world.now < until && this.timer !== undefined)
-      await new Promise((resolve) => setTimeout(resolve, BEAT_MS));
+      await new Promise((resolve) => setTimeout(resolve, TICK_MS));
     return isReached();
   }
 
@@ -93,13 +93,13 @@ export class Pacer {
     goal?.resolve(goal.isReached());
   }
 
-  private beat(): void {
+  private tick(): void {
     const beatAt = performance.now();
-    const elapsedMs = beatAt - this.lastBeat;
-    this.lastBeat = beatAt;
+    const elapsedMs = beatAt - this.lastTick;
+    this.lastTick = beatAt;
     const isSteady = this.goal === undefined && !this.isPaused;
     this.measure(beatAt, isSteady);
-    if (this.goal !== undefined) return this.hurry(this.goal, beatAt);
+    if (this.goal !== undefined) return this.runAtFullSpeed(this.goal, beatAt);
     if (this.isPaused) return;
     this.dueAt += elapsedMs * this.rate;
     this.slice(this.dueAt, beatAt, () => false);
@@ -116,7 +116,7 @@ export class Pacer {
       this.measured = { at: now, wallAt, speed: (now - at) / (wallAt - since) };
   }
 
-  private hurry(goal: Goal, beatAt: number): void {
+  private runAtFullSpeed(goal: Goal, beatAt: number): void {
     this.slice(goal.until, beatAt, goal.isReached);
     if (goal.isReached() || this.world.now >= goal.until) this.cancel();
   }
@@ -125,7 +125,7 @@ export class Pacer {
     let happenings = 0;
     this.world.run(until, () => {
       happenings += 1;
-      return isDone() || (happenings % LOOK_EVERY === 0 && performance.now() - startedAt > SLICE_MS);
+      return isDone() || (happenings % CLOCK_CHECK_EVERY === 0 && performance.now() - startedAt > SLICE_MS);
     });
   }
 }

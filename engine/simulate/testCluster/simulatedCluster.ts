@@ -35,7 +35,7 @@ export function simulateCluster(spec: ClusterSpec, startedMs: number): Result<Si
   const runtime = new SerfWorld(network, startedMs, sizeOf(spec) >= SPREAD_FROM ? PERIOD_MS : 0);
   // This key protects nothing: no packet leaves the process.
   const key = spec.isEncrypted ? new Secret(sha256(bytesFromText(`seed:${spec.seed}`))) : undefined;
-  const cluster = new Cluster({ spec, topology: topology.value, placing: "addresses", runtime, key });
+  const cluster = new Cluster({ spec, topology: topology.value, addressing: "addresses", runtime, key });
   cluster.startAll();
   let isGathered = false;
   cluster.gather(() => (isGathered = true));

@@ -6,7 +6,7 @@ import { now, systemRandom, wallMs } from "../../io/clock.ts";
 import { Driver } from "../../io/network/driver.ts";
 import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import { SerfNode } from "../../protocol/serf/node.ts";
-import { Network, type Fate, type NetworkEnd } from "../world/network.ts";
+import { Network, type Delivery, type NetworkEnd } from "../world/network.ts";
 import { Pausable } from "../world/pausable.ts";
 import type { NodeTraffic } from "../../protocol/wire/tally.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
@@ -48,11 +48,11 @@ export class SocketRuntime implements Runtime {
   }
 
   /** The member at an address. Real agents that joined from outside are named by their IP address. */
-  endAt(address: Address): { readonly end: NetworkEnd; readonly isStranger: boolean } {
+  endAt(address: Address): { readonly end: NetworkEnd; readonly isExternal: boolean } {
     const end = this.ends.get(formatAddress(address));
     return end === undefined
-      ? { end: { name: address.ip, zone: "" }, isStranger: true }
-      : { end, isStranger: false };
+      ? { end: { name: address.ip, zone: "" }, isExternal: true }
+      : { end, isExternal: false };
   }
 
   /** Cancels all timers of the runtime. */
@@ -149,7 +149,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     const { network } = this.runtime;
     if (network.isUndisturbed) return this.open(to);
     const { end } = this.runtime.endAt(to);
-    if (!network.isCut(this.self, end) && !network.isCut(end, this.self)) {
+    if (!network.isPartitioned(this.self, end) && !network.isPartitioned(end, this.self)) {
       const stream = this.open(to);
       this.dialedTo.set(stream, end);
       return stream;
@@ -181,11 +181,11 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
 
   /** Packets of our own members were already checked when they were sent. */
   private isKeptOut(from: Address): boolean {
-    const { end, isStranger } = this.runtime.endAt(from);
-    return isStranger && this.runtime.network.packet(end, this.self).kind === "lost";
+    const { end, isExternal } = this.runtime.endAt(from);
+    return isExternal && this.runtime.network.packet(end, this.self).kind === "lost";
   }
 
-  private deliver(fate: Fate, pass: () => void): void {
+  private deliver(fate: Delivery, pass: () => void): void {
     if (fate.kind === "lost") return;
     this.after(fate.afterMs, pass);
     if (fate.copyAfterMs !== undefined) this.after(fate.copyAfterMs, pass);

@@ -5,7 +5,7 @@ import type { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
 import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
 import type { Cluster } from "./cluster.ts";
-import { SERF_PORT, type Placing } from "./topology.ts";
+import { SERF_PORT, type Addressing } from "./topology.ts";
 
 /** First port for real agents on a machine with one loopback address; those of members are higher. */
 const GUEST_PORT_BASE = 20_000;
@@ -37,8 +37,8 @@ export function statusOf(
   };
 }
 
-export function placingNotes(placing: Placing): string[] {
-  if (placing === "addresses") return [];
+export function addressingNotes(addressing: Addressing): string[] {
+  if (addressing === "addresses") return [];
   return [t`This machine has 127.0.0.1 only: members have ports of their own instead of the standard ones.`];
 }
 
@@ -64,7 +64,7 @@ export function attachCommands(
   if (first === undefined) return [];
   const { product, datacenters } = cluster.spec;
   const { ip, port } = first.plan.lan;
-  const hasPorts = cluster.placing === "ports";
+  const hasPorts = cluster.addressing === "ports";
   // Real agents get address .250 of the /24, which members leave free; or, on the shared address, ports below theirs.
   const own = hasPorts ? ip : `${ip.split(".").slice(0, 3).join(".")}.250`;
   const ownPort = GUEST_PORT_BASE + 4 * datacenters.findIndex(({ name }) => name === datacenter);

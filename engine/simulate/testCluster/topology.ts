@@ -46,7 +46,7 @@ export interface Topology {
 }
 
 /** Whether each agent has its own address, or all share 127.0.0.1 with different ports. */
-export type Placing = "addresses" | "ports";
+export type Addressing = "addresses" | "ports";
 
 const LOOPBACK: Cidr = { base: "127.0.0.0", prefixBits: 8 };
 const ONLY = "127.0.0.1";
@@ -54,8 +54,8 @@ const ONLY = "127.0.0.1";
 const PORT_BASE = 21_000;
 
 /** Places all agents of a cluster, or says what is wrong with the specification. */
-export function planTopology(spec: ClusterSpec, placing: Placing = "addresses"): Result<Topology, string> {
-  const problem = problemOf(spec);
+export function planTopology(spec: ClusterSpec, addressing: Addressing = "addresses"): Result<Topology, string> {
+  const problem = specProblem(spec);
   if (problem !== undefined) return fail(problem);
   const range = loopbackRange(spec.addressRange);
   if (!range.ok) return range;
@@ -66,7 +66,7 @@ export function planTopology(spec: ClusterSpec, placing: Placing = "addresses"):
     host = Math.ceil((host + 1) / 256) * 256;
     for (const { name, role } of agentsOf(datacenter)) {
       host = nextUsable(host + 1);
-      const place = placeOf(range.value, host, placing, agents.length, spec.product);
+      const place = agentAddress(range.value, host, addressing, agents.length, spec.product);
       if (!place.ok) return place;
       const wan = spec.product === "consul" && role === "server" ? place.value.wan : undefined;
       const { lan } = place.value;
@@ -77,15 +77,15 @@ export function planTopology(spec: ClusterSpec, placing: Placing = "addresses"):
 }
 
 /** Plans another agent for a running cluster, such as a rogue. `number` counts them. */
-export function planStranger(
+export function planExtraAgent(
   spec: ClusterSpec,
   { nextHost }: Topology,
-  placing: Placing,
+  addressing: Addressing,
   number: number,
 ): Result<AgentPlan, string> {
   const range = loopbackRange(spec.addressRange);
   if (!range.ok) return range;
-  const place = placeOf(range.value, nextHost + number, placing, AGENTS_MAX.sockets + number, spec.product);
+  const place = agentAddress(range.value, nextHost + number, addressing, AGENTS_MAX.sockets + number, spec.product);
   if (!place.ok) return place;
   const name = `rogue-${number}`;
   const id = nodeId(`${spec.name}/${name}`);
@@ -97,7 +97,7 @@ export function sizeOf({ datacenters }: ClusterSpec): number {
   return datacenters.reduce((sum, { servers, clients }) => sum + servers + clients, 0);
 }
 
-function problemOf(spec: ClusterSpec): string | undefined {
+function specProblem(spec: ClusterSpec): string | undefined {
   const { datacenters, runs, label } = spec;
   if (bytesFromText(label).length > LABEL_BYTES_MAX) return t`a label has at most ${LABEL_BYTES_MAX} bytes`;
   const agents = sizeOf(spec);
@@ -133,14 +133,14 @@ function nextUsable(host: number): number {
   return last === 0 ? host + 1 : last >= 250 ? host + 257 - last : host;
 }
 
-function placeOf(
+function agentAddress(
   range: Cidr,
   host: number,
-  placing: Placing,
+  addressing: Addressing,
   index: number,
   product: ClusterSpec["product"],
 ): Result<{ lan: Address; wan: Address }, string> {
-  if (placing === "ports") {
+  if (addressing === "ports") {
     const port = PORT_BASE + 2 * index;
     return ok({ lan: { ip: ONLY, port }, wan: { ip: ONLY, port: port + 1 } });
   }

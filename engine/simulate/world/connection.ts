@@ -2,7 +2,7 @@
 import type { StreamId, StreamEnd } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import type { Network } from "./network.ts";
-import type { HappeningQueue } from "./queue.ts";
+import type { EventQueue } from "./queue.ts";
 import type { WorldNode, Inbox } from "./worldNode.ts";
 
 /** One end: its node, its stream number there, and when the last piece sent to it arrives. */
@@ -17,7 +17,7 @@ export class Connection<C, E> {
   private readonly ends: readonly [ConnectionEnd<C, E>, ConnectionEnd<C, E>];
 
   constructor(
-    private readonly queue: HappeningQueue,
+    private readonly queue: EventQueue,
     private readonly network: Network,
     dialing: ConnectionEnd<C, E>,
     accepting: ConnectionEnd<C, E>,

@@ -102,8 +102,8 @@ function disturb(world: World<SwimCommand, SwimEvent>, victims: readonly Node[],
     case "cut": {
       const there = new Set(victims.map(({ name }) => name));
       const here = [...world.nodes.values()].map(({ name }) => name).filter((name) => !there.has(name));
-      world.network.cut(here, there);
-      world.network.cut(there, here);
+      world.network.partition(here, there);
+      world.network.partition(there, here);
       return wantedMs ?? CUT_RUN_MS;
     }
     case "kill":
@@ -187,11 +187,11 @@ function timesOf(
   const [first, full]: [number[], number[]] = [[], []];
   const declarers = new Map<string, Set<string>>();
   for (const { by, whom, atS } of all) {
-    const heard = declarers.get(whom) ?? new Set();
-    if (heard.has(by)) continue;
-    declarers.set(whom, heard.add(by));
-    if (heard.size === 1) first.push(atS);
-    if (heard.size === wanted(whom)) full.push(atS);
+    const declaredBy = declarers.get(whom) ?? new Set();
+    if (declaredBy.has(by)) continue;
+    declarers.set(whom, declaredBy.add(by));
+    if (declaredBy.size === 1) first.push(atS);
+    if (declaredBy.size === wanted(whom)) full.push(atS);
   }
   return { first, full };
 }

@@ -35,11 +35,11 @@ export interface NetworkEnd {
 }
 
 /** When the copies of a packet arrive, or why it is lost. */
-export type Fate =
+export type Delivery =
   | { readonly kind: "arrives"; readonly afterMs: number; readonly copyAfterMs: number | undefined }
-  | { readonly kind: "lost"; readonly why: "cut" | "loss" };
+  | { readonly kind: "lost"; readonly why: "partition" | "loss" };
 
-interface Cut {
+interface Partition {
   readonly from: ReadonlySet<string>;
   readonly to: ReadonlySet<string>;
 }
@@ -56,18 +56,18 @@ export interface Disturbance {
   readonly jitterMs?: number;
 }
 
-interface Disturbed extends Cut {
+interface Disturbed extends Partition {
   readonly by: Disturbance;
 }
 
 /** TCP's first retransmission timeout, which doubles with each attempt. */
 const RETRANSMIT_MS = 200;
 const RETRANSMITS_MAX = 8;
-const AT_ONCE: Fate = { kind: "arrives", afterMs: 0, copyAfterMs: undefined };
+const AT_ONCE: Delivery = { kind: "arrives", afterMs: 0, copyAfterMs: undefined };
 
 export class Network {
   private readonly links = new Map<string, NetworkLink>();
-  private readonly cuts = new Set<Cut>();
+  private readonly partitions = new Set<Partition>();
   private readonly disturbances = new Set<Disturbed>();
 
   constructor(
@@ -82,10 +82,10 @@ export class Network {
   }
 
   /** Blocks packets and streams in one direction. Returns a function that undoes it. */
-  cut(from: Iterable<string>, to: Iterable<string>): () => void {
-    const cut = { from: new Set(from), to: new Set(to) };
-    this.cuts.add(cut);
-    return () => this.cuts.delete(cut);
+  partition(from: Iterable<string>, to: Iterable<string>): () => void {
+    const partition = { from: new Set(from), to: new Set(to) };
+    this.partitions.add(partition);
+    return () => this.partitions.delete(partition);
   }
 
   /** Disturbs packets and streams from some members to others, not back. Returns a function that undoes it. */
@@ -97,29 +97,29 @@ export class Network {
 
   /** True while there are no partitions and no disturbances. */
   get isUndisturbed(): boolean {
-    return this.cuts.size === 0 && this.disturbances.size === 0;
+    return this.partitions.size === 0 && this.disturbances.size === 0;
   }
 
   /** Removes all partitions. */
   heal(): void {
-    this.cuts.clear();
+    this.partitions.clear();
   }
 
-  isCut(from: NetworkEnd, to: NetworkEnd): boolean {
-    for (const cut of this.cuts) if (cut.from.has(from.name) && cut.to.has(to.name)) return true;
+  isPartitioned(from: NetworkEnd, to: NetworkEnd): boolean {
+    for (const partition of this.partitions) if (partition.from.has(from.name) && partition.to.has(to.name)) return true;
     return false;
   }
 
-  packet(from: NetworkEnd, to: NetworkEnd): Fate {
-    if (this.cuts.size > 0 && this.isCut(from, to)) return { kind: "lost", why: "cut" };
-    let fate = this.linkFate(from, to);
+  packet(from: NetworkEnd, to: NetworkEnd): Delivery {
+    if (this.partitions.size > 0 && this.isPartitioned(from, to)) return { kind: "lost", why: "partition" };
+    let fate = this.linkDelivery(from, to);
     if (this.disturbances.size === 0) return fate;
     for (const by of this.disturbing(from, to))
-      if (fate.kind === "arrives") fate = this.disturbedFate(fate, by);
+      if (fate.kind === "arrives") fate = this.disturbedDelivery(fate, by);
     return fate;
   }
 
-  private linkFate(from: NetworkEnd, to: NetworkEnd): Fate {
+  private linkDelivery(from: NetworkEnd, to: NetworkEnd): Delivery {
     const link = this.linkOf(from, to);
     if (link === PERFECT_LINK) return AT_ONCE;
     if (link.loss > 0 && this.random.float() < link.loss) return { kind: "lost", why: "loss" };
@@ -138,7 +138,7 @@ export class Network {
   /** ms until a piece of a stream arrives, retransmissions included; undefined if it never does. */
   streamDelayMs(from: NetworkEnd, to: NetworkEnd, isReply = false): number | undefined {
     if (!this.admitsStream(from, to, isReply)) return undefined;
-    if (this.cuts.size > 0 && this.isCut(from, to)) return undefined;
+    if (this.partitions.size > 0 && this.isPartitioned(from, to)) return undefined;
     const link = this.linkOf(from, to);
     const disturbances = this.disturbances.size === 0 ? [] : this.disturbing(from, to);
     const loss = disturbances.reduce((kept, by) => 1 - (1 - kept) * (1 - (by.loss ?? 0)), link.loss);
@@ -159,7 +159,7 @@ export class Network {
     );
   }
 
-  private disturbedFate(fate: Extract<Fate, { kind: "arrives" }>, by: Disturbance): Fate {
+  private disturbedDelivery(fate: Extract<Delivery, { kind: "arrives" }>, by: Disturbance): Delivery {
     const { loss = 0, duplicate = 0, reorder = 0, reorderMs = 0 } = by;
     if (loss > 0 && this.random.float() < loss) return { kind: "lost", why: "loss" };
     let afterMs = fate.afterMs + this.extraMs(by);

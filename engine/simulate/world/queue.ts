@@ -4,22 +4,22 @@
  */
 import type { Instant } from "../../base/time.ts";
 
-export interface Happening {
+export interface ScheduledEvent {
   happen(): void;
 }
 
 const ARITY = 4;
 
-export class HappeningQueue {
+export class EventQueue {
   /** The instant of the item taken last; nothing can be planned before it. */
   now: Instant;
   private times = new Float64Array(1_024);
   private serials = new Float64Array(1_024);
-  private readonly items: (Happening | undefined)[] = [];
+  private readonly items: (ScheduledEvent | undefined)[] = [];
   private size = 0;
   private serial = 0;
   /** Items planned for the current instant; they come after those that the heap already holds for it. */
-  private atOnce: Happening[] = [];
+  private atOnce: ScheduledEvent[] = [];
   private atOnceDone = 0;
 
   constructor(start: Instant = 0) {
@@ -32,7 +32,7 @@ export class HappeningQueue {
     return this.size === 0 ? Infinity : (this.times[0] ?? Infinity);
   }
 
-  plan(at: Instant, item: Happening): void {
+  plan(at: Instant, item: ScheduledEvent): void {
     if (at <= this.now) {
       this.atOnce.push(item);
       return;
@@ -44,7 +44,7 @@ export class HappeningQueue {
   }
 
   /** Removes the next item and moves `now` to its instant; undefined when nothing is planned. */
-  take(): Happening | undefined {
+  take(): ScheduledEvent | undefined {
     const earliest = this.times[0] ?? Infinity;
     if (this.size > 0 && earliest <= this.now) return this.pop();
     if (this.atOnceDone < this.atOnce.length) return this.takeAtOnce();
@@ -53,7 +53,7 @@ export class HappeningQueue {
     return this.pop();
   }
 
-  private takeAtOnce(): Happening | undefined {
+  private takeAtOnce(): ScheduledEvent | undefined {
     const item = this.atOnce[this.atOnceDone];
     this.atOnceDone += 1;
     if (this.atOnceDone === this.atOnce.length) {
@@ -63,7 +63,7 @@ export class HappeningQueue {
     return item;
   }
 
-  private pop(): Happening | undefined {
+  private pop(): ScheduledEvent | undefined {
     const first = this.items[0];
     this.size -= 1;
     const last = this.items[this.size];
@@ -74,7 +74,7 @@ export class HappeningQueue {
     return first;
   }
 
-  private siftUp(from: number, at: Instant, serial: number, item: Happening): void {
+  private siftUp(from: number, at: Instant, serial: number, item: ScheduledEvent): void {
     let place = from;
     while (place > 0) {
       const parent = (place - 1) >> 2;
@@ -85,7 +85,7 @@ export class HappeningQueue {
     this.put(place, at, serial, item);
   }
 
-  private siftDown(at: Instant, serial: number, item: Happening): void {
+  private siftDown(at: Instant, serial: number, item: ScheduledEvent): void {
     let place = 0;
     for (;;) {
       const child = this.earliestChild(place);
@@ -118,7 +118,7 @@ export class HappeningQueue {
     this.items[to] = this.items[from];
   }
 
-  private put(place: number, at: Instant, serial: number, item: Happening): void {
+  private put(place: number, at: Instant, serial: number, item: ScheduledEvent): void {
     this.times[place] = at;
     this.serials[place] = serial;
     this.items[place] = item;

@@ -51,7 +51,7 @@ export class SerfWorld extends World<SerfCommand, SerfEvent> {
 }
 
 /** The state of a process from one start to its stop. */
-interface Life {
+interface ProcessRun {
   readonly node: SerfNode;
   readonly pausable: Pausable<SerfCommand, SerfEvent>;
   readonly wire: TracedMachine<SerfCommand, SerfEvent>;
@@ -61,7 +61,7 @@ interface Life {
 export class SerfProcess {
   /** The text of its snapshot file. */
   readonly file = { text: "" };
-  private life: Life;
+  private life: ProcessRun;
   private joins = 0;
 
   constructor(
@@ -127,7 +127,7 @@ export class SerfProcess {
     this.life = this.begin(rejoinAfterLeave);
   }
 
-  private begin(rejoinAfterLeave: boolean): Life {
+  private begin(rejoinAfterLeave: boolean): ProcessRun {
     const { world, options } = this;
     const { name, zone } = options.host ?? { name: options.name, zone: "" };
     const node = new SerfNode({

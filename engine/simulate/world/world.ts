@@ -7,12 +7,12 @@ import { assert } from "../../base/assert.ts";
 import type { Machine, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import { Connection } from "./connection.ts";
-import type { Fate, Network } from "./network.ts";
-import { HappeningQueue, type Happening } from "./queue.ts";
+import type { Delivery, Network } from "./network.ts";
+import { EventQueue, type ScheduledEvent } from "./queue.ts";
 import { WorldNode, type NodeWorld } from "./worldNode.ts";
 
 /** Observes a world and never interferes. */
-export interface Witness<C, E> {
+export interface WorldListener<C, E> {
   onEvent?(now: Instant, node: WorldNode<C, E>, event: E): void;
   /** `to` is undefined when no node has the address. */
   onPacket?(
@@ -20,7 +20,7 @@ export interface Witness<C, E> {
     from: WorldNode<C, E>,
     to: WorldNode<C, E> | undefined,
     bytes: Uint8Array,
-    fate: Fate,
+    fate: Delivery,
   ): void;
   onStreamData?(bytes: Uint8Array): void;
 }
@@ -32,15 +32,15 @@ export interface WorldTraffic {
   streams: number;
 }
 
-const NOWHERE: Fate = { kind: "lost", why: "cut" };
+const NOWHERE: Delivery = { kind: "lost", why: "partition" };
 
 export class World<C, E> implements NodeWorld<C, E> {
   /** Nodes by index, without those that were removed. */
   readonly nodes = new Map<number, WorldNode<C, E>>();
   private added = 0;
   readonly traffic: WorldTraffic = { packets: 0, packetBytes: 0, streams: 0 };
-  private readonly queue = new HappeningQueue();
-  private readonly witnesses: Witness<C, E>[] = [];
+  private readonly queue = new EventQueue();
+  private readonly listeners: WorldListener<C, E>[] = [];
   private readonly byPort = new Map<number, Map<string, WorldNode<C, E>>>();
   private readonly connections = new WeakMap<WorldNode<C, E>, Map<StreamId, Connection<C, E>>>();
 
@@ -72,8 +72,8 @@ export class World<C, E> implements NodeWorld<C, E> {
     if (this.nodes.delete(node.index)) this.byPort.get(node.address.port)?.delete(node.address.ip);
   }
 
-  watch(witness: Witness<C, E>): void {
-    this.witnesses.push(witness);
+  watch(listener: WorldListener<C, E>): void {
+    this.listeners.push(listener);
   }
 
   /** Plans an action from outside, such as a fault. */
@@ -102,7 +102,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     queue.now = Math.max(queue.now, until);
   }
 
-  plan(at: Instant, item: Happening): void {
+  plan(at: Instant, item: ScheduledEvent): void {
     this.queue.plan(at, item);
   }
 
@@ -118,7 +118,7 @@ export class World<C, E> implements NodeWorld<C, E> {
     this.traffic.packetBytes += bytes.length;
     from.traffic.packetsOut += 1;
     from.traffic.bytesOut += bytes.length;
-    for (const witness of this.witnesses) witness.onPacket?.(this.now, from, to, bytes, fate);
+    for (const listener of this.listeners) listener.onPacket?.(this.now, from, to, bytes, fate);
     if (to === undefined || fate.kind === "lost") return;
     const packet = new Packet(to, from, bytes);
     this.plan(this.now + fate.afterMs, packet);
@@ -148,7 +148,7 @@ export class World<C, E> implements NodeWorld<C, E> {
   }
 
   wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Uint8Array): void {
-    for (const witness of this.witnesses) witness.onStreamData?.(bytes);
+    for (const listener of this.listeners) listener.onStreamData?.(bytes);
     this.streamsOf(from).get(stream)?.write(from, bytes);
   }
 
@@ -158,7 +158,7 @@ export class World<C, E> implements NodeWorld<C, E> {
   }
 
   notify(node: WorldNode<C, E>, event: E): void {
-    for (const witness of this.witnesses) witness.onEvent?.(this.now, node, event);
+    for (const listener of this.listeners) listener.onEvent?.(this.now, node, event);
   }
 
   private streamsOf(node: WorldNode<C, E>): Map<StreamId, Connection<C, E>> {
@@ -170,7 +170,7 @@ export class World<C, E> implements NodeWorld<C, E> {
   }
 }
 
-class Packet<C, E> implements Happening {
+class Packet<C, E> implements ScheduledEvent {
   constructor(
     private readonly to: WorldNode<C, E>,
     private readonly from: WorldNode<C, E>,

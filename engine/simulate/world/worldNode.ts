@@ -7,7 +7,7 @@ import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import { noTraffic } from "../../protocol/wire/tally.ts";
 import type { NetworkEnd } from "./network.ts";
-import type { Happening } from "./queue.ts";
+import type { ScheduledEvent } from "./queue.ts";
 
 /** What comes from the network. */
 export type Inbox<C> = Exclude<Input<C>, { kind: "deadline" } | { kind: "command" }>;
@@ -15,7 +15,7 @@ export type Inbox<C> = Exclude<Input<C>, { kind: "deadline" } | { kind: "command
 /** The world as a node sees it. */
 export interface NodeWorld<C, E> {
   readonly now: Instant;
-  plan(at: Instant, item: Happening): void;
+  plan(at: Instant, item: ScheduledEvent): void;
   sent(from: WorldNode<C, E>, to: Address, bytes: Uint8Array): void;
   dialed(from: WorldNode<C, E>, to: Address, stream: StreamId): void;
   wrote(from: WorldNode<C, E>, stream: StreamId, bytes: Uint8Array): void;
@@ -31,7 +31,7 @@ const INBOX_MAX = 20_000;
  */
 const BACKLOG_AT_ONCE = 24;
 
-export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
+export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, ScheduledEvent {
   /** False once killed: the node neither sends nor receives nor runs any more. */
   isRunning = true;
   isBlocked = false;
@@ -94,7 +94,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
     this.isBlocked = false;
     for (const send of this.outbox.splice(0)) send();
     this.step({ kind: "deadline" });
-    this.goOnDelivering();
+    this.continueDelivery();
   }
 
   /** Whether something that arrived still waits for delivery. */
@@ -109,11 +109,11 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, Happening {
       this.backlog -= 1;
       if (input !== undefined) this.step(input);
     }
-    if (this.hasBacklog) return this.goOnDelivering();
+    if (this.hasBacklog) return this.continueDelivery();
     this.inbox.length = 0;
   }
 
-  private goOnDelivering(): void {
+  private continueDelivery(): void {
     this.world.plan(this.world.now, {
       happen: () => {
         if (!this.isBlocked) this.deliverSome();

@@ -32,8 +32,8 @@ function write(
   if (!begun.ok) throw new Error(begun.error);
   const [first, ...others] = sampleRecording().entries;
   for (let round = 0; round < rounds && ends.length === 0; round += 1) {
-    if (first !== undefined) begun.value.tape.handle(first);
-    for (const entry of others) begun.value.tape.handle(entry);
+    if (first !== undefined) begun.value.sink.handle(first);
+    for (const entry of others) begun.value.sink.handle(entry);
   }
   begun.value.stop();
   return ends;
@@ -91,7 +91,7 @@ describe("a recording that runs", () => {
     const wish = { ...LIMITS, path: long, startedAtMs: Date.now() - 60_000, durationMsMax: 60_000 };
     const begun = startRecording(wish, (why) => ends.push(why));
     const [first] = sampleRecording().entries;
-    if (begun.ok && first !== undefined) begun.value.tape.handle(first);
+    if (begun.ok && first !== undefined) begun.value.sink.handle(first);
     await eventually("the longest time", () => Promise.resolve(ends.length > 0));
     expect(ends).toEqual([`${long} has reached its longest time. The recording is complete and closed.`]);
     expect(readFileSync(long, "utf8")).toContain('"the longest time was reached"');

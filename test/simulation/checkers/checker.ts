@@ -1,12 +1,12 @@
 /** An invariant of a pool: a witness that lists whatever broke it. */
 import type { SwimCommand, SwimEvent } from "../../../engine/protocol/swim/events.ts";
-import type { Witness } from "../../../engine/simulate/world/world.ts";
+import type { WorldListener } from "../../../engine/simulate/world/world.ts";
 import type { WorldNode } from "../../../engine/simulate/world/worldNode.ts";
 import type { SwimPool } from "../../../engine/simulate/world/swimPool.ts";
 
 export type SwimWorldNode = WorldNode<SwimCommand, SwimEvent>;
 
-export interface Checker extends Witness<SwimCommand, SwimEvent> {
+export interface Checker extends WorldListener<SwimCommand, SwimEvent> {
   /** The file's name without its extension. */
   readonly id: string;
   /** One sentence each: when, at which member, what. */

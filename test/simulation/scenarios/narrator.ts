@@ -1,5 +1,5 @@
 /** Writes the transcript of a scenario line by line, as far as `show` asks for it. */
-import type { Fate } from "../../../engine/simulate/world/network.ts";
+import type { Delivery } from "../../../engine/simulate/world/network.ts";
 import { wordsOfPacket } from "./transcript.ts";
 
 /** What the transcript needs to know of a member. */
@@ -43,7 +43,7 @@ export class Narrator {
     this.lines.push(`${this.at(now)}  ${node.name}  ${words}`);
   }
 
-  packet(now: number, from: Reporter, to: Reporter | undefined, bytes: Uint8Array, fate: Fate): void {
+  packet(now: number, from: Reporter, to: Reporter | undefined, bytes: Uint8Array, fate: Delivery): void {
     if (!this.shown.has("packets")) return;
     if (!this.concerns(from) && (to === undefined || !this.concerns(to))) return;
     const words = wordsOfPacket(bytes);

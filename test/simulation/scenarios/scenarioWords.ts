@@ -73,7 +73,7 @@ function run(pool: ScenarioPool, { plain, options }: Words): string | undefined 
 function cut(network: Network, from: string, others: readonly string[]): string | undefined {
   const isOneWay = others[0] === ">";
   const to = isOneWay ? others.slice(1) : others;
-  network.cut([from], to);
-  if (!isOneWay) network.cut(to, [from]);
+  network.partition([from], to);
+  if (!isOneWay) network.partition(to, [from]);
   return to.length > 0 ? undefined : "cut whom from whom?";
 }

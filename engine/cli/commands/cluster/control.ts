@@ -15,7 +15,7 @@ import type { ClusterAnswer, ClusterCommand } from "../../../view/cluster.ts";
 const VERSION = 1;
 
 /** Where the cluster with this name listens; on Windows a named pipe. */
-export function controlPlace(name: string): string {
+export function controlSocketPath(name: string): string {
   if (process.platform === "win32") return `\\\\.\\pipe\\lanekeeper-${userInfo().username}-${name}`;
   return path.join(tmpdir(), `lanekeeper-${process.getuid?.()}`, `${name}.sock`);
 }
@@ -23,34 +23,34 @@ export function controlPlace(name: string): string {
 /** Starts to listen. The error says that a cluster with this name already runs. */
 export async function listenForControl(
   name: string,
-  obey: (command: ClusterCommand) => Promise<ClusterAnswer>,
+  execute: (command: ClusterCommand) => Promise<ClusterAnswer>,
 ): Promise<Result<Server, string>> {
-  const place = controlPlace(name);
+  const socketPath = controlSocketPath(name);
   if (process.platform !== "win32") {
-    mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
-    chmodSync(path.dirname(place), 0o700);
-    if (existsSync(place)) {
-      const running = await tellCluster(name, { kind: "status" });
+    mkdirSync(path.dirname(socketPath), { recursive: true, mode: 0o700 });
+    chmodSync(path.dirname(socketPath), 0o700);
+    if (existsSync(socketPath)) {
+      const running = await sendToCluster(name, { kind: "status" });
       if (running.ok)
         return fail(`a cluster named ${name} is already running; stop it, or give this one another --name`);
-      rmSync(place, { force: true });
+      rmSync(socketPath, { force: true });
     }
   }
-  const server = createServer((socket) => serve(socket, obey));
+  const server = createServer((socket) => serve(socket, execute));
   return new Promise((resolve) => {
-    server.once("error", (error) => resolve(fail(`cannot listen at ${place}: ${error.message}`)));
-    server.listen(place, () => resolve(ok(server)));
+    server.once("error", (error) => resolve(fail(`cannot listen at ${socketPath}: ${error.message}`)));
+    server.listen(socketPath, () => resolve(ok(server)));
   });
 }
 
 /** Sends a command to the cluster with this name. The error says that there is none. */
-export function tellCluster(name: string, command: ClusterCommand): Promise<Result<ClusterAnswer, string>> {
+export function sendToCluster(name: string, command: ClusterCommand): Promise<Result<ClusterAnswer, string>> {
   return new Promise((resolve) => {
-    const socket = createConnection(controlPlace(name));
+    const socket = createConnection(controlSocketPath(name));
     const none = `no cluster named ${name} is running on this machine; start one with: lanekeeper cluster start`;
     socket.once("error", () => resolve(fail(none)));
     socket.once("close", () => resolve(fail(none)));
-    linesOf(socket).once("line", (line) => {
+    readLines(socket).once("line", (line) => {
       socket.end();
       const answer = JSON.parse(line) as ClusterAnswer & { readonly version?: number };
       const newer = newerFormat(answer.version, VERSION);
@@ -60,29 +60,29 @@ export function tellCluster(name: string, command: ClusterCommand): Promise<Resu
   });
 }
 
-function serve(socket: Socket, obey: (command: ClusterCommand) => Promise<ClusterAnswer>): void {
+function serve(socket: Socket, execute: (command: ClusterCommand) => Promise<ClusterAnswer>): void {
   socket.on("error", () => undefined);
   // An answer that never comes must not keep the process of an ended cluster alive.
   socket.unref();
-  linesOf(socket).on("line", (line) => {
-    void answer(line, obey).then((said) =>
-      socket.write(`${JSON.stringify({ version: VERSION, ...said })}\n`),
+  readLines(socket).on("line", (line) => {
+    void answer(line, execute).then((reply) =>
+      socket.write(`${JSON.stringify({ version: VERSION, ...reply })}\n`),
     );
   });
 }
 
 /** Ignores the reader's errors, because they are the socket's, which are handled there. */
-function linesOf(socket: Socket): Interface {
+function readLines(socket: Socket): Interface {
   return createInterface({ input: socket }).on("error", () => undefined);
 }
 
 /** The other end is normally our own command line, run by the same user; any other line gets an error as its answer. */
 async function answer(
   line: string,
-  obey: (command: ClusterCommand) => Promise<ClusterAnswer>,
+  execute: (command: ClusterCommand) => Promise<ClusterAnswer>,
 ): Promise<ClusterAnswer> {
   try {
-    return await obey(JSON.parse(line) as ClusterCommand);
+    return await execute(JSON.parse(line) as ClusterCommand);
   } catch (error) {
     return { isDone: false, text: error instanceof Error ? error.message : String(error) };
   }

@@ -31,7 +31,7 @@ export interface FaultFlags {
   readonly running?: string;
 }
 
-export function faultOf(
+export function parseFault(
   kind: FaultKind,
   targets: readonly string[],
   flags: FaultFlags,

@@ -9,9 +9,9 @@ import { exitWith, warn, untilStopped } from "../../terminal.ts";
 import { generatedFile } from "../../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { ClusterCommand, FaultKind } from "../../../view/cluster.ts";
-import { tellCluster } from "./control.ts";
-import { parseSeed, specOf, startCluster, type StartOptions } from "./start.ts";
-import { FAULT_KINDS, type FaultFlags, faultOf } from "./faultFlags.ts";
+import { sendToCluster } from "./control.ts";
+import { parseSeed, parseClusterSpec, startCluster, type StartOptions } from "./start.ts";
+import { FAULT_KINDS, type FaultFlags, parseFault } from "./faultFlags.ts";
 
 export function addCommand(program: Command): void {
   const cluster = program
@@ -24,7 +24,7 @@ export function addCommand(program: Command): void {
   addExport(cluster);
 }
 
-function shape(command: Command): Command {
+function addShapeOptions(command: Command): Command {
   return command
     .option("--dc <datacenters>", "datacenters, as NAME=SERVERS+CLIENTS", "dc1=3+12,dc2=3+12")
     .addOption(
@@ -37,7 +37,7 @@ function shape(command: Command): Command {
 }
 
 function addStart(cluster: Command): void {
-  named(shape(cluster.command("start")))
+  addNameOption(addShapeOptions(cluster.command("start")))
     .description("start a test cluster; runs until Ctrl-C or `cluster stop`")
     .option("--range <range>", "loopback range for the members' addresses", "127.77.0.0/16")
     .option("--simulate", "run in simulated time, without any network traffic", false)
@@ -54,7 +54,7 @@ function addStart(cluster: Command): void {
 }
 
 function addFault(cluster: Command): void {
-  named(cluster.command("fault"))
+  addNameOption(cluster.command("fault"))
     .description("cause a fault in the running cluster")
     .addArgument(new Argument("<kind>", "what").choices(FAULT_KINDS))
     .argument("<target...>", "names of members or datacenters, or `all`")
@@ -71,62 +71,62 @@ function addFault(cluster: Command): void {
     .option("--rate <number>", "clockSlow: speed of the member's clock; 0.5 is half speed", "0.5")
     .option("--running <time>", "slow: how long the member runs in between", "500ms")
     .action(async (kind: FaultKind, targets: string[], options: FaultFlags & { name: string }) => {
-      const request = faultOf(kind, targets, options);
+      const request = parseFault(kind, targets, options);
       process.exitCode = request.ok
-        ? await tell(options.name, { kind: "fault", request: request.value })
+        ? await sendAndPrint(options.name, { kind: "fault", request: request.value })
         : exitWith(2, request.error);
     });
-  named(cluster.command("undo"))
+  addNameOption(cluster.command("undo"))
     .argument("[fault]", "number of the fault (default: all)")
     .description("end a fault, or all of them")
     .action(async (id: string | undefined, { name }: { name: string }) => {
       process.exitCode =
         id === undefined || /^\d+$/.test(id)
-          ? await tell(name, id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) })
+          ? await sendAndPrint(name, id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) })
           : exitWith(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
     });
 }
 
 function addControls(cluster: Command): void {
   const plain = (verb: string, description: string, command: ClusterCommand): void => {
-    named(cluster.command(verb))
+    addNameOption(cluster.command(verb))
       .description(description)
       .action(async ({ name }: { name: string }) => {
-        process.exitCode = await tell(name, command);
+        process.exitCode = await sendAndPrint(name, command);
       });
   };
   plain("stop", "stop a running cluster, even one started in another terminal", { kind: "stop" });
   plain("pause", "pause simulated time", { kind: "pause", isPaused: true });
   plain("resume", "resume simulated time", { kind: "pause", isPaused: false });
   plain("step", "advance simulated time by one protocol period", { kind: "step" });
-  named(cluster.command("status"))
+  addNameOption(cluster.command("status"))
     .description("print the members, pools and faults of the running cluster as JSON")
     .action(async ({ name }: { name: string }) => {
-      const answer = await tellCluster(name, { kind: "status" });
+      const answer = await sendToCluster(name, { kind: "status" });
       if (!answer.ok || !answer.value.isDone)
         process.exitCode = exitWith(1, answer.ok ? answer.value.text : answer.error);
       else process.stdout.write(`${jsonText({ version: 1, ...answer.value.status }, 2)}\n`);
     });
-  named(cluster.command("table"))
+  addNameOption(cluster.command("table"))
     .argument("<member>", "name of the member")
     .description("print how one member sees the others")
     .action(async (agent: string, { name }: { name: string }) => {
-      process.exitCode = await tell(name, { kind: "table", agent });
+      process.exitCode = await sendAndPrint(name, { kind: "table", agent });
     });
-  named(cluster.command("join"))
+  addNameOption(cluster.command("join"))
     .argument("<member>", "name of the member that joins")
     .argument("<through>", "name of a member of the other pool")
     .description(
       "make a member join another pool; Consul members refuse other datacenters, so use a cluster with --product serf",
     )
     .action(async (agent: string, through: string, { name }: { name: string }) => {
-      process.exitCode = await tell(name, { kind: "join", agent, through });
+      process.exitCode = await sendAndPrint(name, { kind: "join", agent, through });
     });
-  named(cluster.command("attach-agent"))
+  addNameOption(cluster.command("attach-agent"))
     .argument("<datacenter>", "datacenter whose LAN pool to join")
     .description("print commands that start a real agent in the running cluster")
     .action(async (datacenter: string, { name }: { name: string }) => {
-      process.exitCode = await tell(name, { kind: "attachAgent", datacenter });
+      process.exitCode = await sendAndPrint(name, { kind: "attachAgent", datacenter });
     });
 }
 
@@ -138,11 +138,11 @@ function addScenario(cluster: Command): void {
     .option("--seed <number>", "random seed", "7")
     .option("--assert", "exit with 1 unless the verdict is: passed", false)
     .action((name: string | undefined, options: { seed: string; assert: boolean }) => {
-      process.exitCode = scenario(name, options);
+      process.exitCode = playScenario(name, options);
     });
 }
 
-function scenario(name: string | undefined, { seed, assert }: { seed: string; assert: boolean }): number {
+function playScenario(name: string | undefined, { seed, assert }: { seed: string; assert: boolean }): number {
   if (name === undefined) {
     for (const { id, title, teaches } of SCENARIOS)
       process.stdout.write(`${id}\n  ${textOf(title)}. ${textOf(teaches)}\n`);
@@ -163,7 +163,7 @@ function scenario(name: string | undefined, { seed, assert }: { seed: string; as
 }
 
 function addExport(cluster: Command): void {
-  shape(cluster.command("export"))
+  addShapeOptions(cluster.command("export"))
     .description("export the cluster as real Consul or Serf agents; starts none")
     .addOption(
       new Option("--format <format>", "output format")
@@ -172,7 +172,7 @@ function addExport(cluster: Command): void {
     )
     .option("-o, --output <file>", "output file (default: print it)")
     .action((options: StartOptions & { format: "compose" | "kubernetes"; output?: string }) => {
-      const spec = specOf({
+      const spec = parseClusterSpec({
         ...options,
         name: "lanekeeper",
         simulate: false,
@@ -188,12 +188,12 @@ function addExport(cluster: Command): void {
     });
 }
 
-function named(command: Command): Command {
+function addNameOption(command: Command): Command {
   return command.option("--name <name>", "name of the cluster; needed if several are running", "test");
 }
 
-async function tell(name: string, command: ClusterCommand): Promise<number> {
-  const answer = await tellCluster(name, command);
+async function sendAndPrint(name: string, command: ClusterCommand): Promise<number> {
+  const answer = await sendToCluster(name, command);
   if (!answer.ok) return exitWith(1, answer.error);
   if (!answer.value.isDone) return exitWith(1, answer.value.text);
   process.stdout.write(`${answer.value.text}\n`);

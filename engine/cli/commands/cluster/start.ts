@@ -25,7 +25,7 @@ export interface StartOptions {
   readonly output: "text" | "json";
 }
 
-export function specOf(options: StartOptions): Result<ClusterSpec, string> {
+export function parseClusterSpec(options: StartOptions): Result<ClusterSpec, string> {
   const datacenters = parseDatacenters(options.dc);
   if (!datacenters.ok) return datacenters;
   const { name, product, label, range, encrypt, simulate } = options;
@@ -55,7 +55,7 @@ export function parseSeed(text: string): Result<number, string> {
 
 /** Exit code: 0 stopped as asked, 1 could not be started, 2 wrong use. */
 export async function startCluster(options: StartOptions, stopped: Promise<void>): Promise<number> {
-  const spec = specOf(options);
+  const spec = parseClusterSpec(options);
   if (!spec.ok) return exitWith(2, spec.error);
   const speed = Number(options.speed);
   if (!(speed >= SPEED.min && speed <= SPEED.max))
@@ -63,10 +63,10 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   let begin: (run: ClusterRun) => void = () => undefined;
   const begun = new Promise<ClusterRun>((resolve) => (begin = resolve));
   let stop: () => void = () => undefined;
-  const told = new Promise<void>((resolve) => (stop = resolve));
+  const stopRequested = new Promise<void>((resolve) => (stop = resolve));
   // This comes first. Otherwise a second cluster with this name would only complain that its addresses are taken.
   const control = await listenForControl(options.name, async (command) => {
-    const answer = await (await begun).obey(command);
+    const answer = await (await begun).execute(command);
     if (command.kind === "stop") setImmediate(stop);
     return answer;
   });
@@ -80,18 +80,18 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   const run = started.value;
   begin(run);
   const tookMs = performance.now() - begunAt;
-  if (options.simulate) await run.obey({ kind: "speed", speed });
-  introduce(run, tookMs);
+  if (options.simulate) await run.execute({ kind: "speed", speed });
+  printIntroduction(run, tookMs);
   const [first] = run.cluster.pools.values();
-  for (const pool of run.cluster.pools.values()) follow(pool, pool === first, options.output);
-  await Promise.race([stopped, told]);
+  for (const pool of run.cluster.pools.values()) printEvents(pool, pool === first, options.output);
+  await Promise.race([stopped, stopRequested]);
   control.value.close();
   run.stop();
   return 0;
 }
 
 /** Prints what is running, and commands to try that work as printed. */
-function introduce(run: ClusterRun, tookMs: number): void {
+function printIntroduction(run: ClusterRun, tookMs: number): void {
   const { name, agents, notes, runs } = run.status;
   const how = runs === "sockets" ? "on loopback" : "in simulated time";
   const seconds = (tookMs / 1_000).toFixed(1);
@@ -115,18 +115,18 @@ function introduce(run: ClusterRun, tookMs: number): void {
 }
 
 /** Prints a pool's events. Every pool reports every fault, so only one of them prints faults. */
-function follow(pool: ClusterPool, tellsFaults: boolean, output: StartOptions["output"]): void {
+function printEvents(pool: ClusterPool, printsFaults: boolean, output: StartOptions["output"]): void {
   pool.takeEvents();
   pool.onChange(() => {
     pool.takeDelta();
     for (const event of pool.takeEvents()) {
-      if (event.kind !== "fault") process.stdout.write(`${lineOf(pool.key, event, output)}\n`);
-      else if (tellsFaults) process.stdout.write(`${lineOf("cluster", event, output)}\n`);
+      if (event.kind !== "fault") process.stdout.write(`${eventLine(pool.key, event, output)}\n`);
+      else if (printsFaults) process.stdout.write(`${eventLine("cluster", event, output)}\n`);
     }
   });
 }
 
-function lineOf(key: string, event: PoolEvent, output: StartOptions["output"]): string {
+function eventLine(key: string, event: PoolEvent, output: StartOptions["output"]): string {
   const { kind, member, by, incarnation, detail } = event;
   const time = new Date(event.atMs).toISOString();
   if (output === "json")

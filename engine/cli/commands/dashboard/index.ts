@@ -1,7 +1,7 @@
 /** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { attachPool, preflightReport } from "../../../io/network/attach.ts";
-import { tellCluster } from "../cluster/control.ts";
+import { sendToCluster } from "../cluster/control.ts";
 import { PoolPages } from "./poolPages.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
@@ -22,8 +22,8 @@ export function addCommand(program: Command): void {
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
-    .action(async (place: string | undefined, options: DashboardOptions) => {
-      process.exitCode = await untilStopped((stopped) => runDashboard(place, options, stopped));
+    .action(async (address: string | undefined, options: DashboardOptions) => {
+      process.exitCode = await untilStopped((stopped) => runDashboard(address, options, stopped));
     });
 }
 
@@ -37,17 +37,17 @@ export async function runDashboard(
   if (!/^\d{1,5}$/.test(options.port) || port > 65_535)
     return exitWith(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
   const { cluster } = options;
-  const found = cluster === undefined ? ok(given) : await memberOf(cluster === true ? "test" : cluster);
+  const found = cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
   if (!found.ok) return exitWith(1, found.error);
-  const place = found.value;
+  const address = found.value;
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
-  const request = await attachRequest(place, { ...options, cidr });
+  const request = await attachRequest(address, { ...options, cidr });
   if (!request.ok) return exitWith(2, request.error);
   const attached = await attachPool(request.value);
   if (!attached.ok) return exitWith(1, problemText(attached.error));
   const pool = attached.value;
-  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(place, options));
+  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, options));
   try {
     const url = await pages.serve(port);
     if (!url.ok) return exitWith(2, url.error);
@@ -63,8 +63,8 @@ export async function runDashboard(
   }
 }
 
-async function memberOf(name: string): Promise<Result<string | undefined, string>> {
-  const answer = await tellCluster(name, { kind: "status" });
+async function firstMemberAddress(name: string): Promise<Result<string | undefined, string>> {
+  const answer = await sendToCluster(name, { kind: "status" });
   if (!answer.ok) return answer;
   const status = answer.value.isDone ? answer.value.status : undefined;
   const address = status?.runs === "sockets" ? status.agents[0]?.address : undefined;

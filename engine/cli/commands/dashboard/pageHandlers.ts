@@ -18,7 +18,7 @@ export interface PageHandlersOptions {
 export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions): Handlers {
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
-    inTerminal(`unmix plan ${likelySideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+    referToTerminal(`unmix plan ${likelySideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
@@ -33,19 +33,19 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
         },
       ),
     openFirewallRules: ({ edge, sides }) =>
-      inTerminal(`firewall ${sidesOf(pool.snapshot(), edge, sides)} ${from()}`),
+      referToTerminal(`firewall ${sideOptions(pool.snapshot(), edge, sides)} ${from()}`),
     saveFirewallRules: ({ edge }) =>
-      inTerminal(`firewall ${sidesOf(pool.snapshot(), edge, undefined)} ${from()} -o rules`),
+      referToTerminal(`firewall ${sideOptions(pool.snapshot(), edge, undefined)} ${from()} -o rules`),
     forceLeaveCommands: ({ members }) => {
       const filter = namesFilter(pool.snapshot(), members);
       return filter === undefined
         ? refuse(
             "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
           )
-        : inTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from()}`);
+        : referToTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from()}`);
     },
-    openJoinLine: () => inTerminal("lint ."),
-    whoChanged: () => inTerminal("lint ."),
+    openJoinLine: () => referToTerminal("lint ."),
+    whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
     startRunbook: runbook,
     openRunbook: runbook,
@@ -59,15 +59,15 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {
       const view = pool.snapshot();
-      return inTerminal(`unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
+      return referToTerminal(`unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
     },
-    ...OF_ANY_POOL,
+    ...STATIC_HANDLERS,
   };
 }
 
-const cluster = (): Promise<never> => inTerminal("cluster --help");
+const cluster = (): Promise<never> => referToTerminal("cluster --help");
 
-const OF_ANY_POOL = {
+const STATIC_HANDLERS = {
   openCompatibility: () => refuse("Tested versions are listed in extension/docs/compatibility.md."),
   showLog: () => refuse("Errors appear in the terminal where this command runs."),
   copy: () => refuse("The browser copies by itself."),
@@ -89,7 +89,7 @@ const OF_ANY_POOL = {
   play: notRecorded,
 } satisfies Partial<Handlers>;
 
-function sidesOf(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
+function sideOptions(view: PoolView, edgeId: string | undefined, sides: SidesRequest | undefined): string {
   if (sides !== undefined && sides.a.length + sides.b.length > 0) return selectedSides(view, sides);
   const edge = view.edges.find(({ id }) => id === edgeId) ?? view.edges.find(({ expected }) => !expected);
   return edge === undefined || edge.from === edge.to
@@ -115,7 +115,7 @@ function namesFilter(view: PoolView, members: readonly MemberId[]): string | und
   return names.some((name) => name.includes('"')) || filter.length > LENGTH_MAX ? undefined : filter;
 }
 
-function inTerminal(words: string): Promise<never> {
+function referToTerminal(words: string): Promise<never> {
   return refuse(`Nothing is written from a browser. In a terminal: lanekeeper ${words.trim()}`);
 }
 

@@ -43,7 +43,7 @@ export function servePages(
     void respond(request, response).catch(() => response.destroy());
   });
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const name = nameAfter(token, request);
+    const name = pathAfterToken(token, request);
     if (name === undefined) return refuse(response, 404, "This address has no token, or an old one.");
     if (name === "events") return openStream(pages, response);
     if (name === "messages" && request.method === "POST") return reply(request, response, answer);
@@ -61,7 +61,7 @@ export function servePages(
         ok({
           url: `http://${HOST}:${at}/${token}/`,
           post: (message) => pages.forEach((page) => push(page, message)),
-          end: () => ended(server),
+          end: () => closeServer(server),
         }),
       );
     });
@@ -69,11 +69,11 @@ export function servePages(
 }
 
 /** The part of the URL after the token; undefined without the right token, or if the request used another host name. */
-function nameAfter(token: string, { url = "", headers }: IncomingMessage): string | undefined {
+function pathAfterToken(token: string, { url = "", headers }: IncomingMessage): string | undefined {
   if (!/^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?$/.test(headers.host ?? "")) return undefined;
   const [, given = "", name] = /^\/([^/?]*)\/([^/?]*)/.exec(url) ?? [];
-  const isTheirs = given.length === token.length && timingSafeEqual(Buffer.from(given), Buffer.from(token));
-  return isTheirs ? name : undefined;
+  const isAuthorized = given.length === token.length && timingSafeEqual(Buffer.from(given), Buffer.from(token));
+  return isAuthorized ? name : undefined;
 }
 
 /** Server-sent events, one message on each line. */
@@ -100,10 +100,10 @@ async function reply(
     text += String(chunk);
     if (text.length > REQUEST_LENGTH_MAX) return refuse(response, 413, "This message is too long.");
   }
-  send(response, "application/json", await answer(parsed(text)));
+  send(response, "application/json", await answer(parseJson(text)));
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -121,7 +121,7 @@ function refuse(response: ServerResponse, status: number, why: string): void {
   response.end(`${why}\n`);
 }
 
-function ended(server: Server): Promise<void> {
+function closeServer(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(() => resolve());
     server.closeAllConnections();

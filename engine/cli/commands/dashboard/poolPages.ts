@@ -53,13 +53,13 @@ export class PoolPages {
   private sendChanges(): void {
     this.timer = undefined;
     const delta = this.pool.takeDelta();
-    if (delta !== undefined) this.pass({ kind: "delta", delta });
-    this.pass({ kind: "events", events: this.pool.takeEvents() });
+    if (delta !== undefined) this.forward({ kind: "delta", delta });
+    this.forward({ kind: "events", events: this.pool.takeEvents() });
   }
 
-  private pass(heard: PoolUpdate): void {
-    const news = this.mirror.handle(heard);
-    if (news !== undefined && news.kind !== "view") this.push(news);
+  private forward(received: PoolUpdate): void {
+    const update = this.mirror.handle(received);
+    if (update !== undefined && update.kind !== "view") this.push(update);
   }
 
   private sendSnapshot(): void {

@@ -10,7 +10,7 @@ import { problemText } from "../../terminal.ts";
 
 export interface AgainstOptions {
   /** Gossip address of one member. */
-  readonly place: string;
+  readonly address: string;
   readonly poolType: "lan" | "wan";
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
@@ -18,11 +18,11 @@ export interface AgainstOptions {
 
 /** Compares seeds and keys with the pool's; the error says why the pool could not be seen. */
 export async function findAgainst(
-  { place, poolType, keyFile, label }: AgainstOptions,
+  { address, poolType, keyFile, label }: AgainstOptions,
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<Result<LintFinding[], string>> {
-  const request = await attachRequest(place, {
+  const request = await attachRequest(address, {
     poolType,
     cidr: [],
     ...(keyFile === undefined ? {} : { keyFile }),

@@ -9,7 +9,7 @@ import { discover, repositoryOf } from "../../../io/files/workspaceFiles.ts";
 import type { LintRun } from "./prepareRun.ts";
 
 /** If files were named one by one, adds the rest of their repository, or else of their folder. */
-function surrounded(run: LintRun): LintRun {
+function withSurroundingFiles(run: LintRun): LintRun {
   const { workspace, isIgnored } = run;
   const { root, texts, named } = workspace;
   const folders = new Set([...named].map((name) => path.dirname(path.join(root, name))));
@@ -31,16 +31,16 @@ export function provenFixes(
   session: FleetSession,
   findings: readonly LintFinding[],
 ): ReadonlySet<PlacedFix> {
-  const whole = surrounded(run);
+  const whole = withSurroundingFiles(run);
   const judging = whole === run ? session : sessionOf(whole.workspace.texts, whole.options);
-  const there = new Set(refined(judging, [], run.refine).map(identityOf));
+  const there = new Set(refined(judging, [], run.refine).map(findingKey));
   const proven = new FixProof(judging, run.refine).each(
-    findings.filter((each) => there.has(identityOf(each))),
+    findings.filter((each) => there.has(findingKey(each))),
   );
   return new Set([...proven].map(({ fix }) => fix));
 }
 
-function identityOf({ rule, path, span, fix }: LintFinding): string {
+function findingKey({ rule, path, span, fix }: LintFinding): string {
   return JSON.stringify([rule, path, span, fix?.edits]);
 }
 
@@ -62,13 +62,13 @@ export interface AppliedFix {
 /** Changes only the files of the run, although fixes are proven against the surrounding files too. */
 export function fixAll(run: LintRun): FixedWorkspace {
   const { texts } = run.workspace;
-  const alone = fixedAmong(run, texts);
+  const alone = fixInRounds(run, texts);
   return alone.texts.size === 0 || run.workspace.named.size === 0
     ? alone
-    : fixedAmong(surrounded(run), texts);
+    : fixInRounds(withSurroundingFiles(run), texts);
 }
 
-function fixedAmong(
+function fixInRounds(
   { workspace, options, refine, baseline }: LintRun,
   own: ReadonlyMap<string, string>,
 ): FixedWorkspace {
@@ -80,13 +80,13 @@ function fixedAmong(
     session.update();
     const { all, fresh } = judge(session, [], { refine, baseline });
     // A fix changes its line's fingerprint, so later rounds match baseline findings by their message.
-    accepted ??= new Set(all.filter((finding) => !fresh.includes(finding)).map(sentenceOf));
+    accepted ??= new Set(all.filter((finding) => !fresh.includes(finding)).map(messageKey));
     const known = accepted;
     const safe = fresh.filter(
       (finding) =>
         finding.fix?.isSafe === true &&
         finding.fix.edits.every((edit) => own.has(edit.path)) &&
-        !known.has(sentenceOf(finding)),
+        !known.has(messageKey(finding)),
     );
     const proven = new FixProof(session, refine).together(safe);
     if (proven.length === 0) break;
@@ -103,6 +103,6 @@ function fixedAmong(
   return { texts, applied };
 }
 
-function sentenceOf({ path, rule, message }: LintFinding): string {
+function messageKey({ path, rule, message }: LintFinding): string {
   return [path, rule, message].join("\n");
 }

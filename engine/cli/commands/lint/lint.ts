@@ -17,7 +17,7 @@ import { sessionOf, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
-import { render, shownFrom } from "./render.ts";
+import { render, pathFormatter } from "./render.ts";
 import { writeFixes } from "./writeFixes.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
 
@@ -27,46 +27,46 @@ export interface LintStreams {
   readonly stderr: Writable;
 }
 
-const LOUDNESS: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
+const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
 
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
 export async function runLint(args: LintArguments, streams: LintStreams = process): Promise<number> {
   const prepared = await prepareRun(args, streams);
-  if (!prepared.ok) return misuse(streams, prepared.error);
-  const shownPath = shownFrom(prepared.value.workspace.root, args.format);
+  if (!prepared.ok) return reportMisuse(streams, prepared.error);
+  const shownPath = pathFormatter(prepared.value.workspace.root, args.format);
   const whole = { ...prepared.value, options: { ...prepared.value.options, shownPath } };
   try {
     const { run, hasFailed } = args.fix
-      ? await fixed(whole, args, streams)
+      ? await applyFixes(whole, args, streams)
       : { run: whole, hasFailed: false };
-    const live = await liveOf(run, args);
-    if (!live.ok) return misuse(streams, `--against: ${live.error}`);
+    const live = await compareWithLivePool(run, args);
+    if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
     const session = sessionOf(run.workspace.texts, run.options);
     const judged = judge(session, live.value, run);
     const code = await report(judged, session, run, args, streams);
     return hasFailed ? 2 : code;
   } catch (cause) {
     if ((cause as { syscall?: unknown }).syscall === undefined) throw cause;
-    return misuse(streams, reasonOf(cause));
+    return reportMisuse(streams, reasonOf(cause));
   }
 }
 
-async function liveOf(
+async function compareWithLivePool(
   { workspace, options }: LintRun,
   { against, poolType = "lan", keyFile, label }: LintArguments,
 ): Promise<Result<readonly LintFinding[], string>> {
   if (against === undefined) return ok([]);
   const { findAgainst } = await import("./against.ts");
-  return findAgainst({ place: against, poolType, keyFile, label }, workspace.texts, options);
+  return findAgainst({ address: against, poolType, keyFile, label }, workspace.texts, options);
 }
 
-function misuse({ stderr }: Pick<LintStreams, "stderr">, message: string): 2 {
+function reportMisuse({ stderr }: Pick<LintStreams, "stderr">, message: string): 2 {
   stderr.write(`${message}\n`);
   return 2;
 }
 
 /** Applies all fixes that need no choice, writes them to disk, and returns the run with the new texts. */
-async function fixed(
+async function applyFixes(
   run: LintRun,
   { dryRun, format }: LintArguments,
   { stdout, stderr }: LintStreams,
@@ -76,7 +76,7 @@ async function fixed(
   const fixes = fixAll(run);
   if (dryRun === true) {
     // A machine-readable report must be alone on standard output.
-    (format === "stylish" ? stdout : stderr).write(differences(fixes, workspace.texts));
+    (format === "stylish" ? stdout : stderr).write(fixDiff(fixes, workspace.texts));
     return { run, hasFailed: false };
   }
   const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
@@ -87,7 +87,7 @@ async function fixed(
   };
 }
 
-function differences({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>): string {
+function fixDiff({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>): string {
   return [...texts]
     .map(([name, text]) => {
       const old = before.get(name) ?? "";
@@ -107,7 +107,7 @@ async function report(
 ): Promise<number> {
   const { workspace } = run;
   const causes = oncePerCause(
-    fresh.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]),
+    fresh.filter(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show]),
     session.fleet,
   );
   const shown = [...causes.keys()];
@@ -115,7 +115,7 @@ async function report(
   if (stale.length > 0) stderr.write(staleText(stale, args.baseline ?? ""));
   stderr.write(unreadPathsText(workspace));
   if (args.writeBaseline !== undefined) {
-    const kept = all.filter(({ severity }) => LOUDNESS[severity] >= LOUDNESS[args.show]);
+    const kept = all.filter(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show]);
     const written = writeFiles([
       {
         path: args.writeBaseline,
@@ -123,7 +123,7 @@ async function report(
         whyKeep: (existing) => whyKeepBaseline(existing.toString()),
       },
     ]);
-    if (!written.ok) return misuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
+    if (!written.ok) return reportMisuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
     stderr.write(`${kept.length} findings written to ${args.writeBaseline}\n`);
     return workspace.unreadable.length > 0 ? 2 : 0;
   }
@@ -136,7 +136,7 @@ async function report(
     files: workspace.texts.size,
     agents: session.fleet.agents.length,
     known: all.length - fresh.length,
-    minor: fresh.filter(({ severity }) => severity !== "hint" && LOUDNESS[severity] < LOUDNESS[args.show])
+    minor: fresh.filter(({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show])
       .length,
     excused,
     unread: [
@@ -168,5 +168,5 @@ function exitCode(
   { failOn }: LintArguments,
 ): number {
   if (unreadable.length > 0) return 2;
-  return shown.some(({ severity }) => LOUDNESS[severity] >= LOUDNESS[failOn]) ? 1 : 0;
+  return shown.some(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[failOn]) ? 1 : 0;
 }

@@ -16,7 +16,7 @@ import { RULES } from "../../../lint/rules/index.ts";
 import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
 import { readStream } from "../../../io/files/decodeText.ts";
 import {
-  decodedText,
+  decodeConfig,
   discover,
   foldersAbove,
   NOT_TEXT,
@@ -124,7 +124,7 @@ async function loadBaseline(file: string | undefined): Promise<Result<readonly B
 
 /** Adds standard input as one file, in place of the one on disk: an editor may send an unsaved text. */
 async function withStdin(workspace: Workspace, filename: string, stdin: Readable): Promise<Workspace> {
-  const text = decodedText(await readStream(stdin));
+  const text = decodeConfig(await readStream(stdin));
   const { texts, root, named, unreadable } = workspace;
   const name = path.relative(root, path.resolve(filename)).split(path.sep).join("/");
   if (text === undefined)

@@ -25,7 +25,7 @@ interface Found extends Omit<LintReport, "version"> {
 }
 
 export function render(found: Found, format: Format, stdout: Writable): string {
-  const findings = found.findings.map((finding) => placed(printable(finding, found.fixes), found.shownPath));
+  const findings = found.findings.map((finding) => withShownPaths(printable(finding, found.fixes), found.shownPath));
   const prints = findings.map(
     (finding, i) => [finding, found.fingerprints.get(found.findings[i] ?? finding) ?? ""] as const,
   );
@@ -46,7 +46,7 @@ export function render(found: Found, format: Format, stdout: Writable): string {
   }
 }
 
-function placed(finding: LintFinding, shownPath: (path: string) => string): LintFinding {
+function withShownPaths(finding: LintFinding, shownPath: (path: string) => string): LintFinding {
   const inside = <T extends { readonly path: string }>(each: T): T => ({
     ...each,
     path: shownPath(each.path),
@@ -85,17 +85,17 @@ function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFi
 }
 
 /** Paths are relative to the working folder in a terminal, and to the repository for code hosts. */
-export function shownFrom(folder: string, format: Format): (name: string) => string {
+export function pathFormatter(folder: string, format: Format): (name: string) => string {
   if (format === "json" || format === "junit") return (name) => name;
   const place =
     format === "stylish"
       ? path.relative(process.cwd(), folder).split(path.sep).join("/")
-      : placeInRepository(folder);
+      : pathInRepository(folder);
   return (name) => path.posix.join(place, name);
 }
 
 /** The folder's path in its repository; outside of one, its path from the current folder if it is below that. */
-function placeInRepository(folder: string): string {
+function pathInRepository(folder: string): string {
   const top = repositoryOf(folder) ?? process.cwd();
   const place = path.relative(top, folder).split(path.sep).join("/");
   return place === ".." || place.startsWith("../") || path.isAbsolute(place) ? "" : place;

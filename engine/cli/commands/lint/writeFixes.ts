@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { reasonOf } from "../../../io/files/fileReason.ts";
-import { bytesOf, decodedText } from "../../../io/files/workspaceFiles.ts";
+import { encodeLike, decodeConfig } from "../../../io/files/workspaceFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
 
@@ -49,12 +49,12 @@ function writeFixedText(
   text: string,
   read: string | undefined,
 ): string | undefined {
-  const content = bytesOf(text, was);
+  const content = encodeLike(text, was);
   if (content === undefined) return "it is neither UTF-8 nor UTF-16";
   // The same file was already fixed under another name, through a link.
   if (content.equals(was)) return undefined;
   const changed = "another program changed it at the same time";
-  if (decodedText(was) !== read) return changed;
+  if (decodeConfig(was) !== read) return changed;
   const whyKeep = (existing: Buffer): string | undefined => (existing.equals(was) ? undefined : changed);
   const written = writeFiles([{ path: file, content, whyKeep, inPlace: true }]);
   if (!written.ok) throw new Error(written.error.reason);

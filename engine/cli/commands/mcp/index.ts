@@ -21,8 +21,8 @@ export function addCommand(program: Command): void {
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
     .addOption(poolTypeOption("which gossip pool uses these addresses"))
-    .action(async (places: string[], options: Omit<PoolAccess, "cidr">) => {
+    .action(async (addresses: string[], options: Omit<PoolAccess, "cidr">) => {
       const { serveMcp } = await import("./server.ts");
-      await serveMcp(places, { ...options, cidr: [] });
+      await serveMcp(addresses, { ...options, cidr: [] });
     });
 }

@@ -19,13 +19,13 @@ import { attachRequest, type PoolAccess } from "../../../io/network/attachReques
 import { runLint } from "../lint/lint.ts";
 import { findingLines, poolText } from "../../poolOutput.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
-import { readJoinSide, withoutLogins } from "../../input/joinSide.ts";
+import { readJoinSide, withoutCredentials } from "../../input/joinSide.ts";
 import { problemText } from "../../terminal.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
 
 /** The pools that the user named, and how to reach them. */
 export interface AllowedPools {
-  readonly places: readonly string[];
+  readonly addresses: readonly string[];
   readonly access: PoolAccess;
 }
 
@@ -39,11 +39,11 @@ export interface Tool {
   readonly title: string;
   readonly description: string;
   /** The tool's parameters, all of which are required. */
-  readonly takes: Readonly<Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>>;
-  readonly run: (given: Given, pools: AllowedPools) => Promise<ToolAnswer>;
+  readonly parameters: Readonly<Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>>;
+  readonly run: (given: ToolArguments, pools: AllowedPools) => Promise<ToolAnswer>;
 }
 
-type Given = Readonly<Record<string, string | readonly string[]>>;
+type ToolArguments = Readonly<Record<string, string | readonly string[]>>;
 
 const POOL = {
   is: "pool",
@@ -56,7 +56,7 @@ export const TOOLS: readonly Tool[] = [
     title: "Lint agent configs",
     description:
       "Find what would merge two gossip pools in configs of Consul, Serf, Nomad, Loki, Tempo or Mimir. Prints findings as JSON; reads files only.",
-    takes: { paths: { is: "texts", what: "files and folders on this machine" } },
+    parameters: { paths: { is: "texts", what: "files and folders on this machine" } },
     run: lintConfigs,
   },
   {
@@ -64,7 +64,7 @@ export const TOOLS: readonly Tool[] = [
     title: "List the members of a pool",
     description:
       "Show who is in a live gossip pool, and whether it has merged with another one. Joins nothing.",
-    takes: { pool: POOL },
+    parameters: { pool: POOL },
     run: listMembers,
   },
   {
@@ -72,7 +72,7 @@ export const TOOLS: readonly Tool[] = [
     title: "Diagnose pasted output",
     description:
       "Find out from output of `consul members`, `serf members`, `raft list-peers` or from logs whether pools have merged, and what to do first.",
-    takes: { text: { is: "text", what: "the output, with the command lines if possible" } },
+    parameters: { text: { is: "text", what: "the output, with the command lines if possible" } },
     run: ({ text }) =>
       Promise.resolve(answer(diagnosisText(diagnose([{ name: "the text", text: String(text) }])))),
   },
@@ -81,7 +81,7 @@ export const TOOLS: readonly Tool[] = [
     title: "Explain log lines",
     description:
       "Explain log lines or errors of Consul, Serf, Nomad or memberlist, and what to do about them.",
-    takes: { text: { is: "text", what: "one or more log lines" } },
+    parameters: { text: { is: "text", what: "one or more log lines" } },
     run: ({ text }) => Promise.resolve(answer(explainText(explain(String(text)), false))),
   },
   {
@@ -89,15 +89,15 @@ export const TOOLS: readonly Tool[] = [
     title: "Check a join",
     description:
       "Before one agent joins another: would the join merge two clusters? Asks both sides, joins nothing.",
-    takes: { from: POOL, to: POOL },
-    run: checkJoinOf,
+    parameters: { from: POOL, to: POOL },
+    run: runCheckJoin,
   },
   {
     name: "runbook_step",
     title: "Show the open step of a runbook",
     description:
       "Show the open step of a runbook that `lanekeeper unmix plan` made: why, who, and when it is done. Changes nothing.",
-    takes: { folder: { is: "text", what: "the runbook's folder on this machine" } },
+    parameters: { folder: { is: "text", what: "the runbook's folder on this machine" } },
     run: runbookStep,
   },
 ];
@@ -107,7 +107,7 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
   const tool = TOOLS.find((each) => each.name === name);
   if (tool === undefined) return refusal(`There is no tool ${name}.`);
   const wanted = Object.fromEntries(
-    Object.entries(tool.takes).map(([key, { is }]) => [
+    Object.entries(tool.parameters).map(([key, { is }]) => [
       key,
       is === "texts" ? v.array(v.string()) : v.string(),
     ]),
@@ -115,12 +115,12 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
   const read = v.safeParse(v.strictObject(wanted), given ?? {});
   return read.success
     ? tool.run(read.output, pools)
-    : refusal(`${name} takes ${Object.keys(tool.takes).join(", ")}: ${v.summarize(read.issues)}`);
+    : refusal(`${name} takes ${Object.keys(tool.parameters).join(", ")}: ${v.summarize(read.issues)}`);
 }
 
-async function lintConfigs({ paths = [] }: Given): Promise<ToolAnswer> {
-  const out = new Collected();
-  const errors = new Collected();
+async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
+  const out = new TextCollector();
+  const errors = new TextCollector();
   const quiet = {
     failOn: "error",
     show: "information",
@@ -128,20 +128,20 @@ async function lintConfigs({ paths = [] }: Given): Promise<ToolAnswer> {
     stdinFilename: "",
     resolve: false,
   } as const;
-  const places = [paths].flat().filter((place) => place !== "-");
+  const places = [paths].flat().filter((path) => path !== "-");
   if (places.length === 0) return refusal("Name at least one file or folder.");
   const streams = { stdin: Readable.from([]), stdout: out, stderr: errors };
   const code = await runLint({ places, format: "json", ...quiet }, streams);
   return { ...answer(`${out.text}${errors.text}`), isError: code === 2 };
 }
 
-async function listMembers({ pool = "" }: Given, { places, access }: AllowedPools): Promise<ToolAnswer> {
-  const place = String(pool);
-  if (!places.includes(place)) return notNamed(place, places);
-  const isApi = /^https?:\/\//.test(place);
-  const request = await attachRequest(isApi ? undefined : place, {
+async function listMembers({ pool = "" }: ToolArguments, { addresses, access }: AllowedPools): Promise<ToolAnswer> {
+  const address = String(pool);
+  if (!addresses.includes(address)) return notNamed(address, addresses);
+  const isApi = /^https?:\/\//.test(address);
+  const request = await attachRequest(isApi ? undefined : address, {
     ...access,
-    ...(isApi ? { http: place } : {}),
+    ...(isApi ? { http: address } : {}),
   });
   if (!request.ok) return refusal(request.error);
   const attached = await attachPool(request.value);
@@ -160,22 +160,22 @@ async function listMembers({ pool = "" }: Given, { places, access }: AllowedPool
 /** More than an assistant can use. */
 const ROWS_MAX = 500;
 
-async function checkJoinOf(
-  { from = "", to = "" }: Given,
-  { places, access }: AllowedPools,
+async function runCheckJoin(
+  { from = "", to = "" }: ToolArguments,
+  { addresses, access }: AllowedPools,
 ): Promise<ToolAnswer> {
   const [here, there] = [String(from), String(to)];
-  const stranger = [here, there].find((place) => !places.includes(place));
-  if (stranger !== undefined) return notNamed(stranger, places);
+  const unnamed = [here, there].find((address) => !addresses.includes(address));
+  if (unnamed !== undefined) return notNamed(unnamed, addresses);
   const own = await readJoinSide(here, access, process.env);
   if (!own.ok) return answer(textOf(unreadSide(here, own.error).sentence));
-  const other = await readJoinSide(there, access, withoutLogins(process.env));
+  const other = await readJoinSide(there, access, withoutCredentials(process.env));
   if (!other.ok) return answer(textOf(unreadSide(there, other.error).sentence));
   const { sentence, advice } = checkJoin(own.value, other.value);
   return answer(textOf(joinMessages([sentence, advice], "\n")));
 }
 
-function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
+function runbookStep({ folder = "" }: ToolArguments): Promise<ToolAnswer> {
   const stored = readJournal(String(folder));
   if (!stored.ok) return Promise.resolve(refusal(stored.error));
   const [journal, nowMs] = [stored.value, Date.now()];
@@ -184,22 +184,22 @@ function runbookStep({ folder = "" }: Given): Promise<ToolAnswer> {
   return Promise.resolve(answer(stepText({ journal, seen, nowMs }, status, { why: true })));
 }
 
-function notNamed(place: string, places: readonly string[]): ToolAnswer {
-  const named = places.length === 0 ? "none" : places.join(", ");
+function notNamed(address: string, addresses: readonly string[]): ToolAnswer {
+  const named = addresses.length === 0 ? "none" : addresses.join(", ");
   return refusal(
-    `Nothing was sent: the user has not named ${place} for this server. Named: ${named}. The user can add it to the command: lanekeeper mcp HOST:PORT`,
+    `Nothing was sent: the user has not named ${address} for this server. Named: ${named}. The user can add it to the command: lanekeeper mcp HOST:PORT`,
   );
 }
 
 function answer(text: string): ToolAnswer {
-  return { isError: false, text: shown(text) };
+  return { isError: false, text: sanitize(text) };
 }
 
 function refusal(text: string): ToolAnswer {
-  return { isError: true, text: shown(text) };
+  return { isError: true, text: sanitize(text) };
 }
 
-function shown(text: string): string {
+function sanitize(text: string): string {
   return hideSecrets(text)
     .split("\n")
     .map((line) => escapeControlChars(line))
@@ -207,7 +207,7 @@ function shown(text: string): string {
     .trim();
 }
 
-class Collected extends Writable {
+class TextCollector extends Writable {
   text = "";
 
   override _write(chunk: Buffer | string, _encoding: string, done: () => void): void {

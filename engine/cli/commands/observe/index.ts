@@ -31,9 +31,9 @@ export function addCommand(program: Command): void {
       "call this address with JSON when a pool has merged with another one (default: LANEKEEPER_WEBHOOK)",
     )
     .addOption(formatOption())
-    .action(async (places: string[], options: ObserveOptions) => {
+    .action(async (addresses: string[], options: ObserveOptions) => {
       const { runObserve } = await import("./observe.ts");
-      process.exitCode = await untilStopped((stopped) => runObserve(places, options, stopped), {
+      process.exitCode = await untilStopped((stopped) => runObserve(addresses, options, stopped), {
         ignoresClosedOutput: options.once === true,
       });
     });

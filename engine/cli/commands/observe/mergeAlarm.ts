@@ -9,14 +9,14 @@ import { namedFinding } from "../../poolOutput.ts";
 /** A merge that comes back after this long is reported again. */
 const UNDONE_MS = 60_000;
 
-interface Told {
+interface ReportedMerge {
   readonly isCertain: boolean;
   /** When the merge was first missing from a view; undefined while it is seen. */
   readonly goneAtMs?: number;
 }
 
 export class MergeAlarm {
-  private readonly told = new Map<string, Told>();
+  private readonly reported = new Map<string, ReportedMerge>();
 
   /** `report` is called with the reason when a call of the webhook fails. */
   constructor(
@@ -27,17 +27,17 @@ export class MergeAlarm {
   ) {}
 
   /** Calls the webhook for new merges in the view, unless they are only "possible". */
-  look(view: PoolView, nowMs: number): void {
+  check(view: PoolView, nowMs: number): void {
     const merges = view.findings.filter((finding) => isMerge(finding) && finding.certainty !== "possible");
     const seen = new Set(merges.map(({ id }) => id));
-    for (const [id, { isCertain, goneAtMs = nowMs }] of this.told) {
-      if (nowMs - goneAtMs >= UNDONE_MS) this.told.delete(id);
-      else if (!seen.has(id)) this.told.set(id, { isCertain, goneAtMs });
+    for (const [id, { isCertain, goneAtMs = nowMs }] of this.reported) {
+      if (nowMs - goneAtMs >= UNDONE_MS) this.reported.delete(id);
+      else if (!seen.has(id)) this.reported.set(id, { isCertain, goneAtMs });
     }
     for (const finding of merges) {
-      const before = this.told.get(finding.id);
+      const before = this.reported.get(finding.id);
       const isCertain = finding.certainty === "certain" || before?.isCertain === true;
-      this.told.set(finding.id, { isCertain });
+      this.reported.set(finding.id, { isCertain });
       if (before?.isCertain === isCertain) continue;
       const { sentence, firstStep } = finding;
       // Chats such as Slack and Mattermost show the field `text`.

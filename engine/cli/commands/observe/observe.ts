@@ -10,8 +10,8 @@ import { escapeControlChars } from "../../../base/controlChars.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { MergeAlarm, parseWebhook } from "./mergeAlarm.ts";
-import { NamedPools } from "./poolComparison.ts";
-import { PoolMetrics, parseMetricsPlace } from "./poolMetrics.ts";
+import { PoolComparison } from "./poolComparison.ts";
+import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { isMerge } from "../../../diagnose/verdict/finding.ts";
 import { sideArguments } from "../../../diagnose/census/sides.ts";
@@ -29,7 +29,7 @@ import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
 /** Problems that may go away by themselves, unlike a wrong key. */
-const SILENT: readonly PoolProblem["kind"][] = [
+const TRANSIENT_PROBLEMS: readonly PoolProblem["kind"][] = [
   "unresolved",
   "noListener",
   "unreachable",
@@ -63,24 +63,24 @@ export interface Watch {
   readonly metered?: MeteredPool | undefined;
   readonly words?: PoolWords;
   /** Compares this pool with the others; absent if it is the only one. */
-  readonly named?: NamedPools | undefined;
+  readonly comparison?: PoolComparison | undefined;
   readonly alarm?: MergeAlarm | undefined;
 }
 
 /** The exit code of `--once` for merged pools. */
-const MIXED = 3;
+const MERGED = 3;
 
 /**
  * Returns 0 if the pool was read, 1 if not, 2 for wrong use, and with `--once` 3 for merged pools. Without
  * `--once` it runs until `stopped` resolves.
  */
 export async function observeOnePool(
-  place: string | undefined,
+  address: string | undefined,
   options: ObserveOptions,
   stopped: Promise<void>,
   watch: Watch = { title: "" },
 ): Promise<number> {
-  const request = await attachRequest(place, options);
+  const request = await attachRequest(address, options);
   if (!request.ok) return exitWith(2, request.error);
   if (options.attach !== "member" && options.yesJoin !== undefined)
     return exitWith(2, "--yes-join needs --attach member");
@@ -88,7 +88,7 @@ export async function observeOnePool(
     ? joinPool(request.value, options)
     : watch.metered === undefined && watch.alarm === undefined
       ? attachPool(request.value)
-      : attachAtLast(request.value, stopped));
+      : attachWithRetry(request.value, stopped));
   const lacksConsent = options.attach === "member" && options.yesJoin === undefined;
   if (attached === undefined) return 1;
   if (!attached.ok) return exitWith(lacksConsent ? 2 : 1, problemText(attached.error));
@@ -102,11 +102,11 @@ export async function observeOnePool(
   try {
     const view = pool.snapshot();
     for (const problem of view.problems) warn(problemText(problem));
-    const words = new PoolWords(place, options);
+    const words = new PoolWords(address, options);
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
-    watch.alarm?.look(view, Date.now());
+    watch.alarm?.check(view, Date.now());
     const isOne = compare(view, options, watch);
-    if (options.once === true) return isOne || view.findings.some(isMerge) ? MIXED : 0;
+    if (options.once === true) return isOne || view.findings.some(isMerge) ? MERGED : 0;
     await follow(pool, options, stopped, { ...watch, words });
     return 0;
   } finally {
@@ -116,7 +116,7 @@ export async function observeOnePool(
 }
 
 /** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */
-async function attachAtLast(
+async function attachWithRetry(
   request: AttachRequest,
   stopped: Promise<void>,
 ): Promise<Result<PoolSource, PoolProblem> | undefined> {
@@ -128,7 +128,7 @@ async function attachAtLast(
   });
   for (let tries = 0; !isStopped; tries += 1) {
     const attached = await attachPool(request);
-    if (attached.ok || !SILENT.includes(attached.error.kind)) return attached;
+    if (attached.ok || !TRANSIENT_PROBLEMS.includes(attached.error.kind)) return attached;
     if (tries === 0)
       warn(`${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
     await new Promise<void>((resolve) => {
@@ -162,10 +162,10 @@ async function joinPool(
       notJoining("Joining as a member needs a gossip port, not an API.", "Leave out --http and --rpc."),
     );
   const name = yesJoin ?? `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`;
-  const place = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
-  if (!place.ok) return fail(notJoining(`--bind: ${place.error}.`, "Write it like 10.0.0.9:7946."));
+  const address = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
+  if (!address.ok) return fail(notJoining(`--bind: ${address.error}.`, "Write it like 10.0.0.9:7946."));
   const access =
-    place.value === undefined ? { name } : { name, ip: place.value.host, port: place.value.port };
+    address.value === undefined ? { name } : { name, ip: address.value.host, port: address.value.port };
   const plan = await planMember(request, access);
   if (!plan.ok) return plan;
   for (const line of plan.value.consequences.split("\n")) warn(line);
@@ -187,37 +187,37 @@ async function follow(
   pool.takeEvents();
   const first = pool.snapshot();
   let { revision } = first;
-  let toldWayOut = wayOutOf(first, watch);
+  let lastPlan = planCommand(first, watch);
   pool.onChange(() => {
     const delta = pool.takeDelta();
     if (delta !== undefined)
       revision = delta.revision === revision + 1 ? delta.revision : pool.snapshot().revision;
     const events = pool.takeEvents();
-    const isCompared = watch.named !== undefined && events.some(({ kind }) => kind === "memberJoined");
+    const isCompared = watch.comparison !== undefined && events.some(({ kind }) => kind === "memberJoined");
     const view =
       isCompared || delta?.findings !== undefined || events.some(({ finding }) => finding !== undefined)
         ? pool.snapshot()
         : undefined;
     for (const event of events) {
       const finding = view?.findings.find(({ id }) => id === event.finding);
-      const told = view === undefined || finding === undefined ? undefined : namedFinding(view, finding);
-      print(eventText(event, options.output, watch.title, told));
+      const named = view === undefined || finding === undefined ? undefined : namedFinding(view, finding);
+      print(eventText(event, options.output, watch.title, named));
     }
     if (view === undefined) return;
     ({ revision } = view);
-    watch.alarm?.look(view, Date.now());
-    const wayOut = options.output === "text" ? wayOutOf(view, watch) : "";
+    watch.alarm?.check(view, Date.now());
+    const plan = options.output === "text" ? planCommand(view, watch) : "";
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
-    const news = isRingView(view) ? wayOut.replace(/--from \S+/, "") : wayOut;
-    if (wayOut !== "" && news !== toldWayOut) print(wayOut);
-    toldWayOut = news;
+    const comparable = isRingView(view) ? plan.replace(/--from \S+/, "") : plan;
+    if (plan !== "" && comparable !== lastPlan) print(plan);
+    lastPlan = comparable;
     if (isCompared) compare(view, options, watch);
   });
   await stopped;
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
-function wayOutOf(view: PoolView, { words }: Watch): string {
+function planCommand(view: PoolView, { words }: Watch): string {
   const choice = likelySides(view);
   if (choice === undefined) return "";
   const merge = view.findings.find(isMerge);
@@ -230,8 +230,8 @@ function wayOutOf(view: PoolView, { words }: Watch): string {
 }
 
 /** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
-function compare(view: PoolView, { output }: ObserveOptions, { title, named }: Watch): boolean {
-  const findings = named?.take({ name: title, view }) ?? [];
+function compare(view: PoolView, { output }: ObserveOptions, { title, comparison }: Watch): boolean {
+  const findings = comparison?.update({ name: title, view }) ?? [];
   if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
   else if (findings.length > 0) print(findingLines(findings, terminalOf(process.stdout)).join("\n"));
   return findings.length > 0;
@@ -240,14 +240,14 @@ function compare(view: PoolView, { output }: ObserveOptions, { title, named }: W
 /** The verdict comes after the table, because a terminal shows the end of a long text. */
 function firstText(view: PoolView, watch: Watch): string {
   const terminal = terminalOf(process.stdout);
-  const wayOut = wayOutOf(view, watch);
+  const plan = planCommand(view, watch);
   return [
     ...(watch.title === "" ? [] : [escapeControlChars(watch.title)]),
     poolText(view),
     // A pool that looks fine by itself may still be the same as the next one.
-    ...(watch.named === undefined ? verdictLines(view, terminal) : []),
+    ...(watch.comparison === undefined ? verdictLines(view, terminal) : []),
     ...findingLines(view.findings, terminal),
-    ...(wayOut === "" ? [] : [wayOut]),
+    ...(plan === "" ? [] : [plan]),
   ].join("\n");
 }
 
@@ -257,63 +257,63 @@ function print(line: string): void {
 
 /** Returns the worst exit code of all pools. */
 export async function runObserve(
-  places: readonly string[],
+  addresses: readonly string[],
   options: ObserveOptions,
   stopped: Promise<void>,
 ): Promise<number> {
-  const misuse = wrongUse(places, options);
+  const misuse = wrongUse(addresses, options);
   if (misuse !== undefined) return exitWith(2, misuse);
-  const webhook = webhookOf(options);
+  const webhook = readWebhook(options);
   if (webhook?.ok === false) return exitWith(2, webhook.error);
-  const board = options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
-  const problem = await serve(board, options.metrics);
+  const metrics = options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
+  const problem = await serve(metrics, options.metrics);
   if (problem !== undefined) return exitWith(2, problem);
-  const given = places.length === 0 ? [undefined] : places;
-  const named = given.length > 1 ? new NamedPools() : undefined;
+  const given = addresses.length === 0 ? [undefined] : addresses;
+  const comparison = given.length > 1 ? new PoolComparison() : undefined;
   try {
-    const codes = given.map((place) => {
-      const title = named === undefined ? "" : (place ?? "");
-      const name = place ?? apiName(options);
-      const metered = board?.add(name);
+    const codes = given.map((address) => {
+      const title = comparison === undefined ? "" : (address ?? "");
+      const name = address ?? apiName(options);
+      const metered = metrics?.add(name);
       const alarm =
         webhook === undefined ? undefined : new MergeAlarm(webhook.value, name, (message) => warn(message));
-      return observeOnePool(place, options, stopped, { title, metered, named, alarm });
+      return observeOnePool(address, options, stopped, { title, metered, comparison, alarm });
     });
     return Math.max(...(await Promise.all(codes)));
   } finally {
-    await board?.end();
+    await metrics?.end();
   }
 }
 
-function wrongUse(places: readonly string[], options: ObserveOptions): string | undefined {
-  if (new Set(places).size < places.length) return "the same address is given twice";
+function wrongUse(addresses: readonly string[], options: ObserveOptions): string | undefined {
+  if (new Set(addresses).size < addresses.length) return "the same address is given twice";
   if (options.metricsMembers === true && options.metrics === undefined)
     return "--metrics-members needs --metrics";
   if (options.metrics !== undefined && options.once === true)
     return "--metrics needs a pool that is observed continuously; leave out --once";
   if (options.webhook !== undefined && options.once === true)
     return "--webhook is called while a pool is observed; with --once, use the exit code";
-  if (places.length < 2) return undefined;
+  if (addresses.length < 2) return undefined;
   if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";
   if (options.attach === "member") return "--attach member joins one pool, never two";
   return undefined;
 }
 
-async function serve(board: PoolMetrics | undefined, text = ""): Promise<string | undefined> {
-  if (board === undefined) return undefined;
-  const place = parseMetricsPlace(text);
-  if (!place.ok) return `--metrics: ${place.error}`;
-  const url = await board.serve(place.value);
+async function serve(metrics: PoolMetrics | undefined, text = ""): Promise<string | undefined> {
+  if (metrics === undefined) return undefined;
+  const address = parseMetricsAddress(text);
+  if (!address.ok) return `--metrics: ${address.error}`;
+  const url = await metrics.serve(address.value);
   if (!url.ok) return url.error;
   warn(`metrics at ${url.value}`);
-  if (place.value.isOpen)
+  if (address.value.isOpen)
     warn(
       "there is no password: anyone who can reach that address can read the names of pools and datacenters",
     );
   return undefined;
 }
 
-function webhookOf({ webhook }: ObserveOptions): Result<URL, string> | undefined {
+function readWebhook({ webhook }: ObserveOptions): Result<URL, string> | undefined {
   if (webhook === undefined) return undefined;
   return parseWebhook(webhook === true ? (process.env["LANEKEEPER_WEBHOOK"] ?? "") : webhook);
 }

@@ -10,7 +10,7 @@ import { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 const HOST = "127.0.0.1";
 const PORT = 9461;
 
-export interface MetricsPlace {
+export interface MetricsAddress {
   readonly host: string;
   readonly port: number;
   /** Whether other machines can reach it. */
@@ -18,13 +18,13 @@ export interface MetricsPlace {
 }
 
 /** Reads `9461`, `127.0.0.1:9461` or `[::1]:9461`. Only an address that is written out lets other machines in. */
-export function parseMetricsPlace(text: string): Result<MetricsPlace, string> {
+export function parseMetricsAddress(text: string): Result<MetricsAddress, string> {
   const given = /^:?\d{1,5}$/.test(text) ? `${HOST}:${text.replace(":", "")}` : text;
-  const place = parseHostPort(given, PORT);
-  if (!place.ok) return place;
-  const ip = parseIp(place.value.host === "localhost" ? HOST : place.value.host);
+  const address = parseHostPort(given, PORT);
+  if (!address.ok) return address;
+  const ip = parseIp(address.value.host === "localhost" ? HOST : address.value.host);
   if (!ip.ok) return fail(`"${text}": name the address itself, such as ${HOST}:${PORT}`);
-  return ok({ host: ip.value, port: place.value.port, isOpen: addressRange(ip.value) !== "loopback" });
+  return ok({ host: ip.value, port: address.value.port, isOpen: addressRange(ip.value) !== "loopback" });
 }
 
 export class PoolMetrics {
@@ -41,8 +41,8 @@ export class PoolMetrics {
   }
 
   /** Returns the address at which metrics are served. */
-  async serve(place: MetricsPlace): Promise<Result<string, string>> {
-    const served = await serveMetrics(place, { contentType: CONTENT_TYPE, text: () => this.text() });
+  async serve(address: MetricsAddress): Promise<Result<string, string>> {
+    const served = await serveMetrics(address, { contentType: CONTENT_TYPE, text: () => this.text() });
     if (!served.ok) return served;
     this.server = served.value;
     return ok(served.value.url);

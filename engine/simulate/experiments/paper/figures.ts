@@ -1,11 +1,11 @@
 /** The figures of `lanekeeper sim paper`: a table that we measure, and what the papers publish about it. */
 import {
-  detectionOf,
-  disseminationOf,
+  measureDetection,
+  measureDissemination,
   expectedDrawn,
   expectedInTurn,
   falselyDeclared,
-  loadOf,
+  measureLoad,
   logFit,
   meanFirstProbe,
 } from "./measure.ts";
@@ -54,7 +54,7 @@ export const FIGURES: readonly Figure[] = [
     tableOf: ({ sizes, seed, protocols }) => ({
       columns: ["protocol", "members", "packets", "bytes", "busiest"],
       rows: eachSize({ sizes, protocols }, (protocol, n) => {
-        const { packets, bytes, busiest } = loadOf(protocol, n, seed);
+        const { packets, bytes, busiest } = measureLoad(protocol, n, seed);
         return [protocol, n, rounded(packets, 2), rounded(bytes, 0), rounded(busiest, 1)];
       }),
     }),
@@ -72,7 +72,7 @@ export const FIGURES: readonly Figure[] = [
     tableOf: ({ sizes, seed, runs, protocols }) => ({
       columns: ["protocol", "members", "mean", "longest"],
       rows: eachSize({ sizes, protocols }, (protocol, n) => {
-        const times = seeds(seed, runs).map((own) => detectionOf(protocol, n, own));
+        const times = seeds(seed, runs).map((own) => measureDetection(protocol, n, own));
         return [protocol, n, rounded(mean(times), 2), rounded(Math.max(...times), 2)];
       }),
     }),
@@ -154,7 +154,7 @@ function falsePositives(options: FigureOptions, periods: number): Table {
 }
 
 function dissemination(sizes: readonly number[], seed: number, runs: number): Table {
-  const points = sizes.map((n) => ({ n, y: mean(seeds(seed, runs).map((own) => disseminationOf(n, own))) }));
+  const points = sizes.map((n) => ({ n, y: mean(seeds(seed, runs).map((own) => measureDissemination(n, own))) }));
   const { constant, slope, r2 } = logFit(points);
   return {
     columns: ["members", "mean", "fit"],

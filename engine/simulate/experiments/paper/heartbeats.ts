@@ -35,20 +35,20 @@ const ENTRY_BYTES = 8;
 export class HeartbeatNode implements Machine<never, Declared> {
   deadline: Instant = -Infinity;
   private readonly counters: Uint32Array;
-  private readonly heardAt: Float64Array;
+  private readonly lastHeartbeatAt: Float64Array;
   private readonly declared = new Set<number>();
   private readonly watched: readonly number[];
 
   constructor(private readonly options: HeartbeatOptions) {
     const { n } = options;
     this.counters = new Uint32Array(n);
-    this.heardAt = new Float64Array(n);
+    this.lastHeartbeatAt = new Float64Array(n);
     this.watched = watchedBy(options);
   }
 
   step(now: Instant, input: Input<never>, out: Outbox<Declared>): void {
     if (this.deadline === -Infinity) {
-      this.heardAt.fill(now);
+      this.lastHeartbeatAt.fill(now);
       this.deadline = now + this.options.periodMs * this.options.random.float();
     }
     if (input.kind === "datagram") this.handlePacket(now, input.bytes, out);
@@ -62,7 +62,7 @@ export class HeartbeatNode implements Machine<never, Declared> {
     const message = this.message();
     for (const target of this.targets()) out.send(addressOf(target), message);
     for (const member of this.watched) {
-      if (!this.declared.has(member) && now - (this.heardAt[member] ?? 0) > timeoutMs) {
+      if (!this.declared.has(member) && now - (this.lastHeartbeatAt[member] ?? 0) > timeoutMs) {
         this.declare(member, out);
       }
     }
@@ -74,7 +74,7 @@ export class HeartbeatNode implements Machine<never, Declared> {
     this.declared.add(member);
     out.event({ whom: member });
     if (style === "all-to-all" || style === "gossip") return;
-    const message = written(DEAD, [[member, 0]]);
+    const message = encodeMessage(DEAD, [[member, 0]]);
     for (let other = 0; other < n; other += 1) {
       if (other !== self && other !== member) out.send(addressOf(other), message);
     }
@@ -92,7 +92,7 @@ export class HeartbeatNode implements Machine<never, Declared> {
   private handleCounter(now: Instant, member: number, counter: number): void {
     if (counter <= (this.counters[member] ?? 0)) return;
     this.counters[member] = counter;
-    this.heardAt[member] = now;
+    this.lastHeartbeatAt[member] = now;
     this.declared.delete(member);
   }
 
@@ -104,8 +104,8 @@ export class HeartbeatNode implements Machine<never, Declared> {
 
   private message(): Uint8Array {
     const { style, self } = this.options;
-    if (style !== "gossip") return written(COUNTERS, [[self, this.counters[self] ?? 0]]);
-    return written(
+    if (style !== "gossip") return encodeMessage(COUNTERS, [[self, this.counters[self] ?? 0]]);
+    return encodeMessage(
       COUNTERS,
       Array.from(this.counters, (counter, member) => [member, counter]),
     );
@@ -133,7 +133,7 @@ function watchedBy({ style, self, n }: HeartbeatOptions): readonly number[] {
   return Array.from({ length: n }, (_, member) => member).filter((member) => member !== self);
 }
 
-function written(type: number, entries: readonly (readonly number[])[]): Uint8Array {
+function encodeMessage(type: number, entries: readonly (readonly number[])[]): Uint8Array {
   const bytes = new Uint8Array(1 + ENTRY_BYTES * entries.length);
   bytes[0] = type;
   const view = new DataView(bytes.buffer);

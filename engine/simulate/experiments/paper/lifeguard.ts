@@ -4,7 +4,7 @@
  * Source: Lifeguard §V: C members at once are blocked for D ms, run for I ms, and so on for at least 120 s.
  */
 import type { GridCell, CellSample } from "../../world/experiment.ts";
-import { mean, printed, rounded, type Table } from "./table.ts";
+import { mean, tableText, rounded, type Table } from "./table.ts";
 
 /** Runs one cell, on this thread or another. */
 export type CellRunner = (cell: GridCell, seed: number) => Promise<CellSample>;
@@ -58,7 +58,7 @@ export async function lifeguardGrid(
   return {
     columns: ["blocked", "for ms", "awake ms", ...CONFIGURATIONS.map(({ config }) => config)],
     rows: grid.map(({ C, D, I, runs }) => [C, D, I, ...runs.map((samples) => falsePositives(samples))]),
-    note: `\nfalse positives a run and their part of SWIM's; medians until a blocked member was declared\n${printed(totalsOf(grid))}`,
+    note: `\nfalse positives a run and their part of SWIM's; medians until a blocked member was declared\n${tableText(totalsOf(grid))}`,
   };
 }
 

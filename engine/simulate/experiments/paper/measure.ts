@@ -2,7 +2,7 @@
 import { SeededRandom } from "../../../base/random.ts";
 import { lan } from "../../../protocol/swim/config.ts";
 import { SwimPool } from "../../world/swimPool.ts";
-import { groupOf, PERIOD_MS, type Protocol } from "./protocols.ts";
+import { createGroup, PERIOD_MS, type Protocol } from "./protocols.ts";
 import { mean } from "./table.ts";
 
 
@@ -18,8 +18,8 @@ const SETTLE_PERIODS = 3;
 const DETECTION_PERIODS_MAX = 120;
 
 /** Measures the load of a group in which nobody fails and nothing is lost. */
-export function loadOf(protocol: Protocol, n: number, seed: number, periods = 5): Load {
-  const group = groupOf(protocol, n, seed, 0);
+export function measureLoad(protocol: Protocol, n: number, seed: number, periods = 5): Load {
+  const group = createGroup(protocol, n, seed, 0);
   group.run(SETTLE_PERIODS * PERIOD_MS);
   const before = { ...group.traffic };
   const handled = group.handled.slice();
@@ -37,8 +37,8 @@ export function loadOf(protocol: Protocol, n: number, seed: number, periods = 5)
 }
 
 /** Seconds from a member's end until the first other declares it dead; `Infinity` if nobody does. */
-export function detectionOf(protocol: Protocol, n: number, seed: number): number {
-  const group = groupOf(protocol, n, seed, 0);
+export function measureDetection(protocol: Protocol, n: number, seed: number): number {
+  const group = createGroup(protocol, n, seed, 0);
   const random = new SeededRandom(seed);
   group.run(SETTLE_PERIODS * PERIOD_MS + PERIOD_MS * random.float());
   // Never the first member: it is the centre of the central protocol, and without it nobody detects anything.
@@ -58,7 +58,7 @@ export function falselyDeclared(
   seed: number,
   { loss, periods }: { readonly loss: number; readonly periods: number },
 ): number {
-  const group = groupOf(protocol, n, seed, loss);
+  const group = createGroup(protocol, n, seed, loss);
   group.run(periods * PERIOD_MS);
   return new Set(group.declarations.map(({ whom }) => whom)).size / n;
 }
@@ -67,20 +67,20 @@ export function falselyDeclared(
 /**
  * Seconds from the first to the last member declaring a death, with LAN defaults. Source: SWIM §4.1, Fig. 3b.
  */
-export function disseminationOf(n: number, seed: number): number {
+export function measureDissemination(n: number, seed: number): number {
   const pool = new SwimPool(lan({ pushPullIntervalMs: 0 }), seed);
   pool.addConverged(Array.from({ length: n }, (_, member) => `n${member}`));
   pool.run(3_000);
   const [victim] = pool.choose(1);
   victim?.node.kill();
-  const heardAt: number[] = [];
+  const declaredAt: number[] = [];
   pool.world.watch({
     onEvent(now, _node, event): void {
-      if (event.kind === "memberDead") heardAt.push(now);
+      if (event.kind === "memberDead") declaredAt.push(now);
     },
   });
-  pool.run(120_000, () => heardAt.length === n - 1);
-  return ((heardAt.at(-1) ?? Infinity) - (heardAt[0] ?? 0)) / 1_000;
+  pool.run(120_000, () => declaredAt.length === n - 1);
+  return ((declaredAt.at(-1) ?? Infinity) - (declaredAt[0] ?? 0)) / 1_000;
 }
 
 export interface LogFit {

@@ -38,7 +38,7 @@ export interface ProtocolGroup {
 }
 
 /** Makes a group whose members know each other from the start. */
-export function groupOf(protocol: Protocol, n: number, seed: number, loss: number): ProtocolGroup {
+export function createGroup(protocol: Protocol, n: number, seed: number, loss: number): ProtocolGroup {
   const link = plainLink({ kind: "uniform", minMs: 0.2, maxMs: 2 }, loss);
   switch (protocol) {
     case "swim":

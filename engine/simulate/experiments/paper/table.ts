@@ -6,7 +6,7 @@ export interface Table {
 }
 
 /** Aligns the columns, with numbers to the right. */
-export function printed({ columns, rows, note }: Table): string {
+export function tableText({ columns, rows, note }: Table): string {
   const cells = [columns, ...rows].map((row) => row.map(String));
   const widths = columns.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
   const isNumber = columns.map((_, column) => rows.every((row) => typeof row[column] === "number"));

@@ -26,9 +26,9 @@ export function compareLayouts({ datacenters, members }: WanCase, seed: number):
   return {
     datacenters,
     members,
-    flat: costOf(lan(), members, (member) => member % datacenters, seed),
-    lanPool: costOf(lan(), here, () => 0, seed),
-    wanPool: costOf(wan(), SERVERS_A_DATACENTER * datacenters, (server) => server % datacenters, seed),
+    flat: measureCost(lan(), members, (member) => member % datacenters, seed),
+    lanPool: measureCost(lan(), here, () => 0, seed),
+    wanPool: measureCost(wan(), SERVERS_A_DATACENTER * datacenters, (server) => server % datacenters, seed),
   };
 }
 
@@ -94,7 +94,7 @@ const LOOK_MS = 20_000;
 const DETECT_MS_MAX = 180_000;
 
 /** `regionOf` gives the number of a member's region, modulo the number of regions. */
-function costOf(config: SwimConfig, n: number, regionOf: (member: number) => number, seed: number): PoolCost {
+function measureCost(config: SwimConfig, n: number, regionOf: (member: number) => number, seed: number): PoolCost {
   const pool = new SwimPool(config, seed);
   connectRegions(pool.world.network);
   const zoneOf = (member: number): string => REGIONS[regionOf(member) % REGIONS.length] ?? "";
@@ -103,14 +103,14 @@ function costOf(config: SwimConfig, n: number, regionOf: (member: number) => num
     config.probeIntervalMs,
     zoneOf,
   );
-  const seen = { farBytes: 0, suspects: new Set<string>(), heard: new Map<string, number[]>() };
+  const seen = { farBytes: 0, suspects: new Set<string>(), declaredAt: new Map<string, number[]>() };
   pool.world.watch({
     onPacket(_now, from, to, bytes): void {
       if (to !== undefined && from.zone !== to.zone) seen.farBytes += bytes.length;
     },
     onEvent(now, _node, event): void {
       if (event.kind === "memberSuspected") seen.suspects.add(event.name);
-      else if (event.kind === "memberDead") seen.heard.get(event.member.name)?.push(now);
+      else if (event.kind === "memberDead") seen.declaredAt.get(event.member.name)?.push(now);
     },
   });
   pool.run(SETTLE_MS);
@@ -126,7 +126,7 @@ function costOf(config: SwimConfig, n: number, regionOf: (member: number) => num
     suspected: seen.suspects.size,
   };
   const exchange = pushPullOf(pool, config, n);
-  const { firstS, lastS } = deathsIn(pool, seen.heard);
+  const { firstS, lastS } = measureDeaths(pool, seen.declaredAt);
   return {
     members: n,
     packets: atRest.packets,
@@ -148,17 +148,17 @@ function pushPullOf(pool: SwimPool, config: SwimConfig, n: number): number {
 }
 
 /** Mean times over a few members that die at once: too few to influence each other. */
-function deathsIn(pool: SwimPool, heard: Map<string, number[]>): { firstS: number; lastS: number } {
+function measureDeaths(pool: SwimPool, declaredAt: Map<string, number[]>): { firstS: number; lastS: number } {
   const n = pool.members.length;
   const victims = pool.choose(Math.max(1, Math.min(5, Math.floor(n / 20))));
   const killedAt = pool.world.now;
   const living = n - victims.length;
-  heard.clear();
+  declaredAt.clear();
   for (const { node } of victims) {
-    heard.set(node.name, []);
+    declaredAt.set(node.name, []);
     node.kill();
   }
-  const all = [...heard.values()];
+  const all = [...declaredAt.values()];
   pool.run(DETECT_MS_MAX, () => all.every(({ length }) => length >= living));
   const meanS = (which: (times: number[]) => number | undefined): number =>
     all.reduce((sum, times) => sum + (which(times) ?? Infinity) - killedAt, 0) / all.length / 1_000;

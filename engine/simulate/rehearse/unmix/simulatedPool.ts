@@ -5,7 +5,7 @@ import { droppedBy, type Policy } from "../../../remediate/firewall/policy.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { agentConfig } from "../agentConfig.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
-import { Network, plainLink, type Fate, type NetworkEnd, type NetworkLink } from "../../world/network.ts";
+import { Network, plainLink, type Delivery, type NetworkEnd, type NetworkLink } from "../../world/network.ts";
 import { SerfWorld, type SerfProcess } from "../../world/serfWorld.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { MemberState } from "../../../view/view.ts";
@@ -187,10 +187,10 @@ class RuledNetwork extends Network {
     return droppedBy(rules.policy, { at: target.side, from: source.ip, protocol, port }) === undefined;
   }
 
-  override packet(from: NetworkEnd, to: NetworkEnd): Fate {
+  override packet(from: NetworkEnd, to: NetworkEnd): Delivery {
     return this.passes(Number(from.zone), Number(to.zone), "udp")
       ? super.packet(from, to)
-      : { kind: "lost", why: "cut" };
+      : { kind: "lost", why: "partition" };
   }
 
   override readonly retryDialMs = (attempt: number): number | undefined => SYN_RETRIES_MS[attempt];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PoolMetrics, parseMetricsPlace } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
+import { PoolMetrics, parseMetricsAddress } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
 import { CONTENT_TYPE, expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import {
   DATACENTERS_MAX,
@@ -187,13 +187,13 @@ describe("where metrics are served", () => {
     ["0.0.0.0:9461", "0.0.0.0", 9461, true],
     ["10.1.0.4:9461", "10.1.0.4", 9461, true],
   ])("reads %s", (text, host, port, isOpen) => {
-    expect(parseMetricsPlace(text)).toEqual({ ok: true, value: { host, port, isOpen } });
+    expect(parseMetricsAddress(text)).toEqual({ ok: true, value: { host, port, isOpen } });
   });
 
   it.each(["monitoring:9461", "127.0.0.1:0", "127.0.0.1:99999", "", "http://127.0.0.1:9461"])(
     "refuses %j",
     (text) => {
-      expect(parseMetricsPlace(text).ok).toBe(false);
+      expect(parseMetricsAddress(text).ok).toBe(false);
     },
   );
 

@@ -49,8 +49,8 @@ describe("leaving and failing", () => {
     const pool = new SmallPool();
     const [a, b, c] = pool.joined("a", "b", "c");
     if (c === undefined) throw new Error("no c");
-    pool.world.network.cut(["c"], ["a", "b"]);
-    pool.world.network.cut(["a", "b"], ["c"]);
+    pool.world.network.partition(["c"], ["a", "b"]);
+    pool.world.network.partition(["a", "b"], ["c"]);
     pool.run(40_000);
     expect([a?.view["c"], b?.view["c"]]).toEqual(["failed", "failed"]);
     pool.world.network.heal();
@@ -205,7 +205,7 @@ describe("queries", () => {
     const pool = new SmallPool();
     const [a, b] = pool.joined("a", "b", "c", "d");
     if (a === undefined || b === undefined) throw new Error("four have joined");
-    pool.world.network.cut(["b"], ["a"]);
+    pool.world.network.partition(["b"], ["a"]);
     const query = { ...queryOf(a.node.address, "q"), relayFactor: 2, filters: [filter(0, ["b"])] };
     pool.sendRaw(a, b, encodeSerfMessage(query));
     pool.run(1_000);

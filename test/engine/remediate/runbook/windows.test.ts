@@ -31,8 +31,8 @@ function cut([a, b]: readonly [number, number], poolType: PoolType, seed: number
   const [inA, inB] = ["a", "b"].map((side) =>
     pool.members.map(({ node }) => node.name).filter((name) => name.startsWith(side)),
   );
-  pool.world.network.cut(inA ?? [], inB ?? []);
-  pool.world.network.cut(inB ?? [], inA ?? []);
+  pool.world.network.partition(inA ?? [], inB ?? []);
+  pool.world.network.partition(inB ?? [], inA ?? []);
   const heardUntilMs = { a: 0, b: 0 };
   const last = new Map<string, { heard: number; atMs: number }>();
   let stillForMs = 0;

@@ -36,7 +36,7 @@ it("tells that two Serf clusters become one, by which line, how fast and how lar
   const [merge] = asIs.merges;
   expect(merge?.places).toEqual(["db/d.json:8"]);
   expect(merge?.result.members).toBe(4);
-  expect(merge?.result.mixed).toBe(4);
+  expect(merge?.result.mergedMembers).toBe(4);
   expect(merge?.result.wholeMs).toBeLessThan(3_000);
 });
 
@@ -105,8 +105,8 @@ it("counts servers to one WAN pool only where they join each other over it", () 
   const server = (dc: string, ip: string, more = ""): string =>
     `datacenter = "${dc}"\nserver = true\ndata_dir = "/d"\nbind_addr = "${ip}"\n${more}`;
   const wanPools = (files: Readonly<Record<string, string>>): string[] =>
-    rehearsed(files).asIs.pools.flatMap(({ pool, members, strangers }) =>
-      pool.poolType === "wan" ? [`${pool.title}: ${members + strangers}`] : [],
+    rehearsed(files).asIs.pools.flatMap(({ pool, members, unknownSeeds }) =>
+      pool.poolType === "wan" ? [`${pool.title}: ${members + unknownSeeds}`] : [],
     );
   const east = server("east", "10.1.0.1");
   const mate = server("east", "10.1.0.2", 'retry_join = ["10.1.0.1"]\n');

@@ -1,7 +1,7 @@
 /** Each fault in virtual time: its effect, that it ends after its time, and that undoing it leaves nothing behind. */
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../../engine/simulate/testCluster/cluster.ts";
-import { agreement } from "../../../../engine/simulate/testCluster/conditions.ts";
+import { isConverged } from "../../../../engine/simulate/testCluster/conditions.ts";
 import {
   simulateCluster,
   type SimulatedCluster,
@@ -46,7 +46,7 @@ it.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) 
   runtime.runFor(300_000);
   expect(cluster.faults.active).toEqual([]);
   expect(runtime.network.isUndisturbed).toBe(true);
-  expect(agreement(cluster)).toBe(true);
+  expect(isConverged(cluster)).toBe(true);
   const planned = cluster.agents.filter(({ plan }) => plan.role !== "rogue");
   expect(planned.map(({ state }) => state)).toEqual(planned.map(() => "running"));
   for (const { name } of planned.filter(({ plan }) => plan.datacenter === "dc1"))

@@ -1,6 +1,6 @@
 /** The members of a cluster come together by exchanging states. Only later joins are gossiped. */
 import { expect, it } from "vitest";
-import { agreement } from "../../../../engine/simulate/testCluster/conditions.ts";
+import { isConverged } from "../../../../engine/simulate/testCluster/conditions.ts";
 import {
   simulateCluster,
   type SimulatedCluster,
@@ -19,7 +19,7 @@ function gathered(): SimulatedCluster {
 it("is complete within a second, and then nobody gossips about the joins", () => {
   const { cluster, runtime } = gathered();
   expect(runtime.now).toBeLessThan(1_000);
-  expect(agreement(cluster)).toBe(true);
+  expect(isConverged(cluster)).toBe(true);
   const { packets } = runtime.traffic;
   runtime.runFor(5_000);
   // Each member sends a ping and an ack a second: nobody still gossips about the joins.

@@ -1,6 +1,6 @@
 /** Simulated pools that are too large to wait for begin as if all members had joined long ago, and then act as any pool. */
 import { expect, it } from "vitest";
-import { agreement, isGoneKnown } from "../../../../engine/simulate/testCluster/conditions.ts";
+import { isConverged, isDepartureKnown } from "../../../../engine/simulate/testCluster/conditions.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { decodeTags } from "../../../../engine/protocol/serf/tags.ts";
 import { specOf } from "./clusters.ts";
@@ -23,8 +23,8 @@ it("knows everybody from the start, hears of a death and of new tags, the first 
   const tags = names.map((name) => decodeTags(members?.find(name)?.meta ?? new Uint8Array(0)));
   expect(tags).toEqual(names.map(() => ({ ok: true, value: [["shade", "green"]] })));
   runtime.runFor(19_000);
-  expect(isGoneKnown(cluster)).toBe(true);
-  expect(agreement(cluster)).toBe(true);
+  expect(isDepartureKnown(cluster)).toBe(true);
+  expect(isConverged(cluster)).toBe(true);
   runtime.runFor(10_000);
   const seen = cluster.agent("dc1-client-500")?.nodes.get("lan")?.node.members.find("dc1-client-9");
   expect(seen?.status).toBe("alive");

@@ -97,7 +97,7 @@ it("names the address that is taken", async () => {
 it("runs on ports of 127.0.0.1 where there is no other address", async () => {
   // They are the same for every cluster, so that this waits while another run has them.
   const { cluster, isComplete } = await eventually("the ports to be free", () =>
-    started({}, { placing: "ports" }).catch(() => undefined),
+    started({}, { addressing: "ports" }).catch(() => undefined),
   );
   expect(isComplete).toBe(true);
   expect(cluster.agents[0]?.status.address).toBe("127.0.0.1:21000");

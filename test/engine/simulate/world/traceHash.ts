@@ -3,8 +3,8 @@
  * way. FNV-1a, 32 bits.
  */
 import type { SwimCommand, SwimEvent } from "../../../../engine/protocol/swim/events.ts";
-import type { Fate } from "../../../../engine/simulate/world/network.ts";
-import type { Witness } from "../../../../engine/simulate/world/world.ts";
+import type { Delivery } from "../../../../engine/simulate/world/network.ts";
+import type { WorldListener } from "../../../../engine/simulate/world/world.ts";
 import type { WorldNode } from "../../../../engine/simulate/world/worldNode.ts";
 
 type Node = WorldNode<SwimCommand, SwimEvent>;
@@ -12,10 +12,10 @@ type Node = WorldNode<SwimCommand, SwimEvent>;
 const FNV_BASIS = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
-export class TraceHash implements Witness<SwimCommand, SwimEvent> {
+export class TraceHash implements WorldListener<SwimCommand, SwimEvent> {
   private hash = FNV_BASIS;
 
-  onPacket(now: number, from: Node, to: Node | undefined, bytes: Uint8Array, fate: Fate): void {
+  onPacket(now: number, from: Node, to: Node | undefined, bytes: Uint8Array, fate: Delivery): void {
     // Latencies come from logarithms, whose last digits differ between JavaScript engines.
     this.take(Math.round(now * 1_000));
     this.take(from.index);

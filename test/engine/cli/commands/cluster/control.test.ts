@@ -2,8 +2,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ClusterRun } from "../../../../../engine/simulate/testCluster/clusterRun.ts";
-import { listenForControl, tellCluster } from "../../../../../engine/cli/commands/cluster/control.ts";
-import { faultOf } from "../../../../../engine/cli/commands/cluster/faultFlags.ts";
+import { listenForControl, sendToCluster } from "../../../../../engine/cli/commands/cluster/control.ts";
+import { parseFault } from "../../../../../engine/cli/commands/cluster/faultFlags.ts";
 import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
@@ -18,7 +18,7 @@ beforeAll(async () => {
   );
   if (!started.ok) throw new Error(started.error);
   run = started.value;
-  const control = await listenForControl(NAME, (command) => run.obey(command));
+  const control = await listenForControl(NAME, (command) => run.execute(command));
   if (control.ok) close = () => control.value.close();
 });
 afterAll(() => {
@@ -27,12 +27,12 @@ afterAll(() => {
 });
 
 async function told(command: ClusterCommand): Promise<string> {
-  const answer = await tellCluster(NAME, command);
+  const answer = await sendToCluster(NAME, command);
   return answer.ok ? answer.value.text : answer.error;
 }
 
 it("injects, lists and undoes faults", async () => {
-  const request = faultOf("loss", ["dc1"], { to: ["dc2"], percent: "30", for: "1m", oneWay: true });
+  const request = parseFault("loss", ["dc1"], { to: ["dc2"], percent: "30", for: "1m", oneWay: true });
   expect(request.ok && (await told({ kind: "fault", request: request.value }))).toBe(
     "1: 30 % loss dc1 → dc2",
   );
@@ -78,9 +78,9 @@ it("names a real agent's command without the key, which stands in a file of this
 
 it("says that virtual time is not for sockets, and that only one cluster has a name", async () => {
   expect(await told({ kind: "step" })).toContain("simulated time");
-  const second = await listenForControl(NAME, (command) => run.obey(command));
+  const second = await listenForControl(NAME, (command) => run.execute(command));
   expect(second.ok ? "" : second.error).toContain("is already running");
-  const other = await tellCluster("nobody-has-this-name", { kind: "status" });
+  const other = await sendToCluster("nobody-has-this-name", { kind: "status" });
   expect(other.ok ? "" : other.error).toContain("no cluster named");
 });
 
@@ -88,6 +88,6 @@ it.each([
   [{ percent: "130" }, "between 0 and 100"],
   [{ for: "soon" }, "isn't a time"],
 ])("refuses %j", (flags, reason) => {
-  const request = faultOf("loss", ["dc1"], flags);
+  const request = parseFault("loss", ["dc1"], flags);
   expect(request.ok ? "" : request.error).toContain(reason);
 });

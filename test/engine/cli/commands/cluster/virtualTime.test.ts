@@ -12,8 +12,8 @@ async function paused(): Promise<{ run: ClusterRun; tell: (command: ClusterComma
   if (!started.ok) throw new Error(started.error);
   const run = started.value;
   runs.push(run);
-  await run.obey({ kind: "pause", isPaused: true });
-  return { run, tell: async (command) => (await run.obey(command)).text };
+  await run.execute({ kind: "pause", isPaused: true });
+  return { run, tell: async (command) => (await run.execute(command)).text };
 }
 
 it("stands still while it is paused, and plays one protocol period a step", async () => {
@@ -44,7 +44,7 @@ it("runs until a killed member is suspected, then failed everywhere, then agreed
 
 it("gives a run up at once when it is cancelled", async () => {
   const { run, tell } = await paused();
-  const never = run.obey({ kind: "runUntil", what: "failed" });
+  const never = run.execute({ kind: "runUntil", what: "failed" });
   expect(await tell({ kind: "cancel" })).toBe("cancelled");
   expect((await never).text).toBe("not reached: failed");
 });

@@ -27,7 +27,7 @@ function posted(...seen: readonly (readonly FindingRow[])[]): string[] {
     return Promise.resolve({ ok: true, value: undefined });
   };
   const alarm = new MergeAlarm(new URL("http://127.0.0.1:1/"), "dc1", () => undefined, post);
-  seen.forEach((findings, at) => alarm.look({ ...view, findings }, at * 5_000));
+  seen.forEach((findings, at) => alarm.check({ ...view, findings }, at * 5_000));
   return texts;
 }
 

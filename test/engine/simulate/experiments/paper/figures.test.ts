@@ -1,12 +1,12 @@
 /** Our engine behaves as the papers on SWIM say. Runs small groups; LK_FULL=1 runs the large ones. */
 import { expect, it } from "vitest";
 import {
-  detectionOf,
-  disseminationOf,
+  measureDetection,
+  measureDissemination,
   expectedDrawn,
   expectedInTurn,
   falselyDeclared,
-  loadOf,
+  measureLoad,
   logFit,
   meanFirstProbe,
 } from "../../../../../engine/simulate/experiments/paper/measure.ts";
@@ -16,7 +16,7 @@ import {
   type CellRunner,
 } from "../../../../../engine/simulate/experiments/paper/lifeguard.ts";
 import type { Protocol } from "../../../../../engine/simulate/experiments/paper/protocols.ts";
-import { csv, printed } from "../../../../../engine/simulate/experiments/paper/table.ts";
+import { csv, tableText } from "../../../../../engine/simulate/experiments/paper/table.ts";
 
 const isFull = process.env["LK_FULL"] === "1";
 const SEEDS = Array.from({ length: isFull ? 40 : 10 }, (_, index) => index + 1);
@@ -37,7 +37,7 @@ it.each(isFull ? [8, 16, 28, 55, 128, 1_000] : [8, 28, 128])(
 it.each(isFull ? [50, 500, 2_000, 10_000] : [50, 500])(
   "sends two packets a member and period, with %i members",
   (n) => {
-    const { packets, busiest } = loadOf("swim+lifeguard", n, 1);
+    const { packets, busiest } = measureLoad("swim+lifeguard", n, 1);
     expect(packets).toBeCloseTo(2, 1);
     expect(busiest).toBeLessThan(12);
   },
@@ -45,10 +45,10 @@ it.each(isFull ? [50, 500, 2_000, 10_000] : [50, 500])(
 );
 
 it("loads the centre, or everybody, in proportion to the group where heartbeats are not gossiped", () => {
-  expect(loadOf("all-to-all", 64, 1).packets).toBe(63);
-  expect(loadOf("central", 64, 1).busiest).toBeGreaterThan(60);
-  expect(loadOf("ring", 64, 1).busiest).toBeLessThan(6);
-  expect(loadOf("gossip", 64, 1).bytes).toBeGreaterThan(500);
+  expect(measureLoad("all-to-all", 64, 1).packets).toBe(63);
+  expect(measureLoad("central", 64, 1).busiest).toBeGreaterThan(60);
+  expect(measureLoad("ring", 64, 1).busiest).toBeLessThan(6);
+  expect(measureLoad("gossip", 64, 1).bytes).toBeGreaterThan(500);
 });
 
 it.each<[Protocol, number]>([
@@ -59,7 +59,7 @@ it.each<[Protocol, number]>([
   ["swim", 6],
   ["swim+suspicion", 14],
 ])("finds a dead member by %s within %d s on average", (protocol, boundS) => {
-  const times = SEEDS.slice(0, 5).map((seed) => detectionOf(protocol, 32, seed));
+  const times = SEEDS.slice(0, 5).map((seed) => measureDetection(protocol, 32, seed));
   expect(mean(times)).toBeLessThan(boundS);
 });
 
@@ -75,7 +75,7 @@ it("loses far fewer of 17 living members with suspicion than without, as in SWIM
 it("spreads a death in a time that grows with the logarithm of the group", () => {
   const points = (isFull ? [32, 64, 128, 256, 512, 1_024] : [32, 128, 256]).map((n) => ({
     n,
-    y: mean(SEEDS.slice(0, isFull ? 20 : 6).map((seed) => disseminationOf(n, seed))),
+    y: mean(SEEDS.slice(0, isFull ? 20 : 6).map((seed) => measureDissemination(n, seed))),
   }));
   const { slope, r2 } = logFit(points);
   expect(slope).toBeGreaterThan(0.1);
@@ -99,6 +99,6 @@ it("counts healthy members that blocked ones make SWIM declare dead, and hardly 
 
 it("prints tables for people and as CSV", () => {
   const table = { columns: ["who", "n"], rows: [["a, b", 7] as const, ["c", 12] as const] };
-  expect(printed(table)).toBe("who    n\na, b   7\nc     12");
+  expect(tableText(table)).toBe("who    n\na, b   7\nc     12");
   expect(csv(table)).toBe('who,n\r\n"a, b",7\r\nc,12');
 });

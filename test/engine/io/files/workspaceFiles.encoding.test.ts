@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesOf, decodedText } from "../../../../engine/io/files/workspaceFiles.ts";
+import { encodeLike, decodeConfig } from "../../../../engine/io/files/workspaceFiles.ts";
 
 const TEXT = '# Büro in Köln – "nur intern"\nretry_join = ["10.1.0.3"]\n';
 const wide = Buffer.from(TEXT, "utf16le");
@@ -12,18 +12,18 @@ it.each([
   ["UTF-16, the larger byte first", Buffer.from(wide).swap16()],
   ["Windows-1252", oldEditor],
 ])("reads a config in %s, and writes a fix in the same encoding", (_, bytes) => {
-  const text = decodedText(bytes) ?? "";
+  const text = decodeConfig(bytes) ?? "";
   expect(text.replace("\ufeff", "")).toBe(TEXT);
-  const fixed = bytesOf(text.replace("10.1.0.3", "10.1.0.4"), bytes);
-  expect(fixed && decodedText(fixed)).toBe(text.replace("10.1.0.3", "10.1.0.4"));
+  const fixed = encodeLike(text.replace("10.1.0.3", "10.1.0.4"), bytes);
+  expect(fixed && decodeConfig(fixed)).toBe(text.replace("10.1.0.3", "10.1.0.4"));
 });
 
 it("writes no character that the file's encoding lacks", () => {
-  expect(bytesOf(`${TEXT}# 日本\n`, oldEditor)).toBeUndefined();
+  expect(encodeLike(`${TEXT}# 日本\n`, oldEditor)).toBeUndefined();
 });
 
 it("takes no program for a text", () => {
   expect(
-    decodedText(Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0, 0, 0, 3, 0, 62, 0])),
+    decodeConfig(Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0, 0, 0, 3, 0, 62, 0])),
   ).toBeUndefined();
 });

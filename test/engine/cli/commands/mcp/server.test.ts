@@ -3,7 +3,7 @@ import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
 import * as v from "valibot";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { TOOLS } from "../../../engine/cli/commands/mcp/tools.ts";
+import { TOOLS } from "../../../../../engine/cli/commands/mcp/tools.ts";
 
 /** Nothing listens there. */
 const POOL = "127.0.0.1:1";
