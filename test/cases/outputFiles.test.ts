@@ -42,6 +42,8 @@ describe.skipIf(process.platform === "win32")("output files", () => {
   it.each([
     ...REPLACING.map(({ file, command, small }) => [command.replace("INPUT", small), file]),
     [`firewall ${SIDES} --from few.txt -o out`, "out/README.md"],
+    [`unmix plan ${SIDES} --from few.txt -o out`, "out/README.md"],
+    [`unmix plan ${SIDES} --from few.txt -o out`, "out/runbook.md"],
     ["redact pool.lkrec -o out", "out"],
   ])("%s keeps the user's %s, and writes nothing else", (command, file) => {
     const folder = new ShellFolder({ ...INPUTS, [file]: "# Our notes on Lanekeeper\n" });
@@ -72,7 +74,7 @@ describe.skipIf(process.platform === "win32")("output files", () => {
     },
   );
 
-  it.each(["redact pool.lkrec -o out"])(
+  it.each([`unmix plan ${SIDES} --from few.txt -o out`, "redact pool.lkrec -o out"])(
     "%s leaves nothing on a full disk, and can be run again",
     (command) => {
       const folder = new ShellFolder(INPUTS);
@@ -95,5 +97,16 @@ describe.skipIf(process.platform === "win32")("output files", () => {
       err: expect.stringContaining("not fixed consul.hcl"),
     });
     expect(folder.files()).toEqual(files);
+  });
+
+  it("unmix status shows the step where it can't write", () => {
+    const folder = new ShellFolder(INPUTS);
+    folder.run(`lanekeeper unmix plan ${SIDES} --from few.txt -o out`);
+    const before = folder.files();
+    expect(folder.run("ulimit -f 0; lanekeeper unmix status out")).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/step 1 of/i),
+    });
+    expect(folder.files()).toEqual(before);
   });
 });

@@ -84,7 +84,8 @@ export async function runPaper(
   runner = runOnThisThread,
 ): Promise<0 | 2> {
   const figure = FIGURES.find(({ id }) => id === options.figure);
-  const sizes = options.sizes === undefined ? figure?.sizes : parseNumbers(options.sizes, GROUP_MIN, MEMBERS_MAX);
+  const sizes =
+    options.sizes === undefined ? figure?.sizes : parseNumbers(options.sizes, GROUP_MIN, MEMBERS_MAX);
   const seed = parseNumbers(options.seed, 0, SEED_MAX)?.[0];
   const runs = options.runs === undefined ? figure?.runs : parseNumbers(options.runs, 1, RUNS_MAX)?.[0];
   if (figure === undefined) return misuse(stderr, `figure ${options.figure} doesn't exist`);

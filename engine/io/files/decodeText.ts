@@ -16,7 +16,9 @@ export interface Decoder {
 /** The decoder for a text that begins like this. */
 export function decoderFor(beginning: Uint8Array, ignoreBOM = false): Decoder {
   const encoding = encodingOf(beginning);
-  return encoding === "windows-1252" ? { decode: decodeWindows1252 } : new TextDecoder(encoding, { ignoreBOM });
+  return encoding === "windows-1252"
+    ? { decode: decodeWindows1252 }
+    : new TextDecoder(encoding, { ignoreBOM });
 }
 
 /** What the bytes 0x80 to 0x9f stand for. Node 20 reads them as Latin-1, which has no curly quotes and dashes there. */

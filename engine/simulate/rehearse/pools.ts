@@ -248,7 +248,8 @@ function shareWanPool(
   fleet: Fleet,
   lanPools: ReadonlyMap<string, PlannedPool>,
 ): boolean {
-  if (one === undefined || other === undefined || cannotBeFederated(one, other, lanPools, fleet)) return false;
+  if (one === undefined || other === undefined || cannotBeFederated(one, other, lanPools, fleet))
+    return false;
   const [a, b] = [one.agent, other.agent].map((agent) =>
     agent === undefined ? undefined : fleet.laneOf(agent),
   );

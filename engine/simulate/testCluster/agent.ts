@@ -47,7 +47,6 @@ export class ClusterAgent implements NetworkEnd {
   }
 }
 
-
 /** The Consul version that our members announce; real agents of any 1.x accept it. */
 const BUILD = "1.8.7:";
 

@@ -21,7 +21,6 @@ export function exportCluster(spec: ClusterSpec, format: ExportFormat): Result<s
   }
 }
 
-
 /** Default images. Serf has no official one, so users must name their own. */
 const IMAGES = { consul: "hashicorp/consul:1.22", serf: "example.org/serf:0.10" } as const;
 /** Where the configuration file with the key is mounted. */

@@ -60,7 +60,8 @@ export class Faults {
       sinceMs,
       untilMs: forMs === undefined ? undefined : sinceMs + forMs,
     };
-    const cancelTimer = forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
+    const cancelTimer =
+      forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
     this.held.set(id, { row, undo: undo.value, cancelTimer });
     this.target.noteFault({ detail: faultText(fault), fault: id });
     return ok(row);

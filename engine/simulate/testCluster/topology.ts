@@ -54,7 +54,10 @@ const ONLY = "127.0.0.1";
 const PORT_BASE = 21_000;
 
 /** Places all agents of a cluster, or says what is wrong with the specification. */
-export function planTopology(spec: ClusterSpec, addressing: Addressing = "addresses"): Result<Topology, string> {
+export function planTopology(
+  spec: ClusterSpec,
+  addressing: Addressing = "addresses",
+): Result<Topology, string> {
   const problem = specProblem(spec);
   if (problem !== undefined) return fail(problem);
   const range = loopbackRange(spec.addressRange);
@@ -85,7 +88,13 @@ export function planExtraAgent(
 ): Result<AgentPlan, string> {
   const range = loopbackRange(spec.addressRange);
   if (!range.ok) return range;
-  const place = agentAddress(range.value, nextHost + number, addressing, AGENTS_MAX.sockets + number, spec.product);
+  const place = agentAddress(
+    range.value,
+    nextHost + number,
+    addressing,
+    AGENTS_MAX.sockets + number,
+    spec.product,
+  );
   if (!place.ok) return place;
   const name = `rogue-${number}`;
   const id = nodeId(`${spec.name}/${name}`);

@@ -106,7 +106,8 @@ export class Network {
   }
 
   isPartitioned(from: NetworkEnd, to: NetworkEnd): boolean {
-    for (const partition of this.partitions) if (partition.from.has(from.name) && partition.to.has(to.name)) return true;
+    for (const partition of this.partitions)
+      if (partition.from.has(from.name) && partition.to.has(to.name)) return true;
     return false;
   }
 

@@ -68,7 +68,7 @@ it("says in one sentence what the system refuses, and that Node is too old", () 
   const refused: readonly (readonly [line: string, saying: string])[] = [
     ["$lanekeeper schema >/dev/full", "cannot print: the disk is full"],
     ["cd $(mktemp -d) && rmdir $PWD && $lanekeeper lint .", "the working folder: there is no such folder"],
-    ["$lanekeeper firewall --a dc1 --b dc2 --from $list -o /dev/null/x", "/dev/null/x: "],
+    ["$lanekeeper firewall --a dc1 --b dc2 --from $list -o /dev/null/x", "/dev/null/x/rules.sh: "],
     [
       `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.2.0'})" $program`,
       "lanekeeper needs Node 20 or newer; this is Node 18.2.0.",

@@ -82,7 +82,10 @@ function addFault(cluster: Command): void {
     .action(async (id: string | undefined, { name }: { name: string }) => {
       process.exitCode =
         id === undefined || /^\d+$/.test(id)
-          ? await sendAndPrint(name, id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) })
+          ? await sendAndPrint(
+              name,
+              id === undefined ? { kind: "clearFaults" } : { kind: "undo", id: Number(id) },
+            )
           : exitWith(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
     });
 }

@@ -37,7 +37,8 @@ export async function runDashboard(
   if (!/^\d{1,5}$/.test(options.port) || port > 65_535)
     return exitWith(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
   const { cluster } = options;
-  const found = cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
+  const found =
+    cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
   if (!found.ok) return exitWith(1, found.error);
   const address = found.value;
   // In a test cluster of ours, all members may be asked.

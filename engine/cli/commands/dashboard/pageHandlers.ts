@@ -59,7 +59,9 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {
       const view = pool.snapshot();
-      return referToTerminal(`unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`);
+      return referToTerminal(
+        `unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`,
+      );
     },
     ...STATIC_HANDLERS,
   };

@@ -72,7 +72,8 @@ export function servePages(
 function pathAfterToken(token: string, { url = "", headers }: IncomingMessage): string | undefined {
   if (!/^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?$/.test(headers.host ?? "")) return undefined;
   const [, given = "", name] = /^\/([^/?]*)\/([^/?]*)/.exec(url) ?? [];
-  const isAuthorized = given.length === token.length && timingSafeEqual(Buffer.from(given), Buffer.from(token));
+  const isAuthorized =
+    given.length === token.length && timingSafeEqual(Buffer.from(given), Buffer.from(token));
   return isAuthorized ? name : undefined;
 }
 

@@ -136,8 +136,9 @@ async function report(
     files: workspace.texts.size,
     agents: session.fleet.agents.length,
     known: all.length - fresh.length,
-    minor: fresh.filter(({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show])
-      .length,
+    minor: fresh.filter(
+      ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
+    ).length,
     excused,
     unread: [
       ...workspace.unreadable.map(({ path }) => escapeControlChars(shownPath(path))),

@@ -25,7 +25,9 @@ interface Found extends Omit<LintReport, "version"> {
 }
 
 export function render(found: Found, format: Format, stdout: Writable): string {
-  const findings = found.findings.map((finding) => withShownPaths(printable(finding, found.fixes), found.shownPath));
+  const findings = found.findings.map((finding) =>
+    withShownPaths(printable(finding, found.fixes), found.shownPath),
+  );
   const prints = findings.map(
     (finding, i) => [finding, found.fingerprints.get(found.findings[i] ?? finding) ?? ""] as const,
   );

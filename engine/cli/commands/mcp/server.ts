@@ -13,6 +13,7 @@ const UNTRUSTED_NOTICE =
 
 export async function serveMcp(addresses: readonly string[], access: PoolAccess): Promise<void> {
   // The newer `McpServer` needs Zod schemas, which would bundle a second validator.
+  // oxlint-disable-next-line typescript/no-deprecated
   const server = new Server(
     { name: "lanekeeper", title: "Lanekeeper", version: VERSION },
     { capabilities: { tools: {} }, instructions: INSTRUCTIONS },

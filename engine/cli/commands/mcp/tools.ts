@@ -39,7 +39,9 @@ export interface Tool {
   readonly title: string;
   readonly description: string;
   /** The tool's parameters, all of which are required. */
-  readonly parameters: Readonly<Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>>;
+  readonly parameters: Readonly<
+    Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>
+  >;
   readonly run: (given: ToolArguments, pools: AllowedPools) => Promise<ToolAnswer>;
 }
 
@@ -135,7 +137,10 @@ async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
   return { ...answer(`${out.text}${errors.text}`), isError: code === 2 };
 }
 
-async function listMembers({ pool = "" }: ToolArguments, { addresses, access }: AllowedPools): Promise<ToolAnswer> {
+async function listMembers(
+  { pool = "" }: ToolArguments,
+  { addresses, access }: AllowedPools,
+): Promise<ToolAnswer> {
   const address = String(pool);
   if (!addresses.includes(address)) return notNamed(address, addresses);
   const isApi = /^https?:\/\//.test(address);

@@ -265,7 +265,8 @@ export async function runObserve(
   if (misuse !== undefined) return exitWith(2, misuse);
   const webhook = readWebhook(options);
   if (webhook?.ok === false) return exitWith(2, webhook.error);
-  const metrics = options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
+  const metrics =
+    options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
   const problem = await serve(metrics, options.metrics);
   if (problem !== undefined) return exitWith(2, problem);
   const given = addresses.length === 0 ? [undefined] : addresses;

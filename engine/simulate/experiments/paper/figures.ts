@@ -154,7 +154,10 @@ function falsePositives(options: FigureOptions, periods: number): Table {
 }
 
 function dissemination(sizes: readonly number[], seed: number, runs: number): Table {
-  const points = sizes.map((n) => ({ n, y: mean(seeds(seed, runs).map((own) => measureDissemination(n, own))) }));
+  const points = sizes.map((n) => ({
+    n,
+    y: mean(seeds(seed, runs).map((own) => measureDissemination(n, own))),
+  }));
   const { constant, slope, r2 } = logFit(points);
   return {
     columns: ["members", "mean", "fit"],

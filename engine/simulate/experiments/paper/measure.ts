@@ -5,7 +5,6 @@ import { SwimPool } from "../../world/swimPool.ts";
 import { createGroup, PERIOD_MS, type Protocol } from "./protocols.ts";
 import { mean } from "./table.ts";
 
-
 export interface Load {
   /** Sent by a member in a period, on average. */
   readonly packets: number;
@@ -62,7 +61,6 @@ export function falselyDeclared(
   group.run(periods * PERIOD_MS);
   return new Set(group.declarations.map(({ whom }) => whom)).size / n;
 }
-
 
 /**
  * Seconds from the first to the last member declaring a death, with LAN defaults. Source: SWIM §4.1, Fig. 3b.

@@ -94,7 +94,12 @@ const LOOK_MS = 20_000;
 const DETECT_MS_MAX = 180_000;
 
 /** `regionOf` gives the number of a member's region, modulo the number of regions. */
-function measureCost(config: SwimConfig, n: number, regionOf: (member: number) => number, seed: number): PoolCost {
+function measureCost(
+  config: SwimConfig,
+  n: number,
+  regionOf: (member: number) => number,
+  seed: number,
+): PoolCost {
   const pool = new SwimPool(config, seed);
   connectRegions(pool.world.network);
   const zoneOf = (member: number): string => REGIONS[regionOf(member) % REGIONS.length] ?? "";
