@@ -70,7 +70,7 @@ export { isRingView } from "./view/ring.ts";
 export * from "./view/view.ts";
 export type { StoredJournal } from "./remediate/runbook/journal.ts";
 export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/publicNames.ts";
-export { clockText, durationText, momentText, sizeText } from "./view/words.ts";
+export { clockText, durationText, momentText, sizeText } from "./view/formatting.ts";
 export { keysIn } from "./protocol/wire/encryption.ts";
 export type { WireAnswer, WireRequest } from "./view/wireMessages.ts";
 export type {

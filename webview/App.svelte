@@ -3,7 +3,7 @@
   import type { Component } from "svelte";
   import { lastAnswerMs, poolStatus } from "../engine/view/poolStatus.ts";
   import type { PoolView } from "../engine/view/view.ts";
-  import { clockText, durationText } from "../engine/view/words.ts";
+  import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
   import { passFocus } from "./controls/passFocus.ts";
   import ClusterBar from "./frame/ClusterBar.svelte";

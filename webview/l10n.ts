@@ -11,4 +11,4 @@ export {
   textOf,
   type Bundle,
   type Message,
-} from "../engine/view/words.ts";
+} from "../engine/view/formatting.ts";

@@ -4,7 +4,7 @@ import type { PoolMerge, PoolStatus } from "../engine/view/poolStatus.ts";
 import { isRingView } from "../engine/view/ring.ts";
 import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";
 import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
-import { durationText, wholeText } from "../engine/view/words.ts";
+import { durationText, wholeText } from "../engine/view/formatting.ts";
 import { t } from "./l10n.ts";
 import type { Page } from "./protocol.ts";
 

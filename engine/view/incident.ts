@@ -5,7 +5,7 @@ import { t, type Message } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import type { JoinLine, RunbookView } from "./remediation.ts";
 import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
-import { CERTAINTY_WORDS } from "./words.ts";
+import { CERTAINTY_TEXTS } from "./formatting.ts";
 
 export interface FirstContact {
   /** The first member of the other side, and its address. */
@@ -77,8 +77,8 @@ export function incidentSummary(incident: Incident, response: Response): string 
     section(`## ${markdownText(view.info.name)}, ${utcText(last.atMs)}`, [
       stateText(incident, runbook, response.isRedacted),
       last.merge === undefined
-        ? t`Finding at the peak (${CERTAINTY_WORDS[certainty]}): ${sentence}`
-        : t`Finding (${CERTAINTY_WORDS[certainty]}): ${sentence}`,
+        ? t`Finding at the peak (${CERTAINTY_TEXTS[certainty]}): ${sentence}`
+        : t`Finding (${CERTAINTY_TEXTS[certainty]}): ${sentence}`,
       ...contactLines(incident),
       t`Noticed: ${utcText(noticedMs)}`,
       ...lines.map((each) => `${each.path}:${each.line}: ${each.sentence}`),

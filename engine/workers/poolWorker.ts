@@ -3,7 +3,7 @@ import { formatAddress } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
 import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
-import type { PoolSource } from "../observe/client/source.ts";
+import type { PoolSource } from "../observe/client/poolSource.ts";
 import type { PoolProblem } from "../view/view.ts";
 import type { AttachRequest, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
 import {

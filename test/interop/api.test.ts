@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
-import type { PoolSource } from "../../engine/observe/client/source.ts";
+import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { memberRow, type MemberRow, type PoolType, type PoolProblem } from "../../engine/view/view.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
 import {

@@ -1,8 +1,8 @@
 /** Our merge guards refuse what Consul's refuse, in the same words. Our lane guard also refuses mixes that those allow. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { laneGuard, lanGuard, type PoolLane } from "../../engine/protocol/products/merge.ts";
+import { laneGuard, lanGuard, type PoolLane } from "../../engine/protocol/products/mergeGuards.ts";
 import { clientTags } from "../../engine/protocol/products/tags.ts";
-import { LiveMember } from "../../engine/io/network/memberPool.ts";
+import { LiveMember } from "../../engine/io/network/liveMember.ts";
 import { consulLan } from "../../engine/protocol/serf/config.ts";
 import type { MergeGuard } from "../../engine/protocol/serf/mergeGuard.ts";
 import { allOf } from "../engine/protocol/serf/allOf.ts";

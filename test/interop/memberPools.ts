@@ -1,5 +1,5 @@
 /** Pools of real Serf agents with members of ours among them: all started, listed and stopped in one place. */
-import { LiveMember } from "../../engine/io/network/memberPool.ts";
+import { LiveMember } from "../../engine/io/network/liveMember.ts";
 import { Secret } from "../../engine/base/secret.ts";
 import { NodeAead } from "../../engine/io/network/aead.ts";
 import { memberRecord } from "../../engine/protocol/serf/members.ts";

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
-import type { PoolSource } from "../../engine/observe/client/source.ts";
+import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import {
   memberRow,

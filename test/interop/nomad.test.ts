@@ -5,7 +5,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
-import { untestedBuilds } from "../../engine/view/measured.ts";
+import { untestedBuilds } from "../../engine/view/testedBuilds.ts";
 import { eventually, findAgent, skip, startNomad, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attach, attachRequest, byName, complaints, everySees, listen, shownAsListed } from "./watching.ts";

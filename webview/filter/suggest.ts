@@ -2,7 +2,7 @@
 import { FILTER_KEYS, ODDITIES } from "../../engine/view/filter.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import { memberDatacenter, stateOf, type PoolView } from "../../engine/view/view.ts";
-import { wholeText } from "../../engine/view/words.ts";
+import { wholeText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { buildOf } from "../members/columns.ts";
 

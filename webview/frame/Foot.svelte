@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Always says whose view this is, because members of a gossip pool may see it differently. */
   import { countStates, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
 

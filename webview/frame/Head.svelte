@@ -2,7 +2,7 @@
   /** Which pool this is, whether it is merged, how it is watched, and how old the picture is. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, dateText, durationText } from "../../engine/view/words.ts";
+  import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
   import { passFocus } from "../controls/passFocus.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

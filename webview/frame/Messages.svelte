@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Problems that the reader should know of before the picture: one sentence each, with what to do. */
-  import { untestedBuilds } from "../../engine/view/measured.ts";
+  import { untestedBuilds } from "../../engine/view/testedBuilds.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

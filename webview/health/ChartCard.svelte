@@ -1,6 +1,6 @@
 <script lang="ts">
   /** One chart with its legend and source, or its numbers as a table. */
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
   import Table from "../controls/Table.svelte";

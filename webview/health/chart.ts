@@ -8,7 +8,7 @@ import {
   LogarithmicScale,
   PointElement,
 } from "chart.js";
-import { durationText } from "../../engine/view/words.ts";
+import { durationText } from "../../engine/view/formatting.ts";
 import { readTheme } from "../controls/canvas.ts";
 import { t } from "../l10n.ts";
 import { stateColourName } from "../words.ts";

@@ -10,7 +10,7 @@ import {
   type VitalsSample,
   type VitalsStep,
 } from "../../engine/view/vitals.ts";
-import { wholeText } from "../../engine/view/words.ts";
+import { wholeText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { flapsOf, markSentence, type Mark } from "../timeline/swimlanes.ts";
 

@@ -2,7 +2,7 @@
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import { beliefsOf } from "../../engine/view/beliefs.ts";
   import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { clockText, durationText, momentText } from "../../engine/view/words.ts";
+  import { clockText, durationText, momentText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import StateBadge from "../controls/StateBadge.svelte";

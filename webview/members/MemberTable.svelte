@@ -3,7 +3,7 @@
   import { onMount } from "svelte";
   import { isForeign, isInFinding } from "../../engine/view/role.ts";
   import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { durationText } from "../../engine/view/words.ts";
+  import { durationText } from "../../engine/view/formatting.ts";
   import { RowWindow } from "../controls/rowWindow.svelte.ts";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";

@@ -3,7 +3,7 @@
   import { membersCommand } from "../../engine/view/membersCommand.ts";
   import { isDisputed, isForeign } from "../../engine/view/role.ts";
   import { countStates, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import Menu from "../controls/Menu.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

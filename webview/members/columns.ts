@@ -4,7 +4,7 @@
  */
 import { roleOf } from "../../engine/view/role.ts";
 import { addressOf, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import { clockText, dateText } from "../../engine/view/words.ts";
+import { clockText, dateText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { rttText } from "../words.ts";
 

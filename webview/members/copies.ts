@@ -1,6 +1,6 @@
 /** Members as text for other tools. Pure. */
 import { memberRow, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import { jsonText, escapeControlChars } from "../../engine/view/words.ts";
+import { jsonText, escapeControlChars } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { cellText, type TableColumn } from "./columns.ts";
 import { accuserCounts } from "./order.ts";

@@ -4,7 +4,7 @@
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
   import { isOver } from "../../engine/view/poolStatus.ts";
   import { memberName, type FindingRow, type PoolView } from "../../engine/view/view.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

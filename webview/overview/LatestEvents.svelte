@@ -1,7 +1,7 @@
 <script lang="ts">
   /** What happened last, in a few lines; the Timeline has the rest. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

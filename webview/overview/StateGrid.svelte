@@ -4,7 +4,7 @@
    * over members selects them, and so do arrow keys with Shift; members that the filter hides are not selected.
    */
   import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { durationText, wholeText } from "../../engine/view/words.ts";
+  import { durationText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import type { Band } from "../controls/canvas.ts";
   import ReadableCanvas from "../controls/ReadableCanvas.svelte";

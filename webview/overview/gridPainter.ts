@@ -4,7 +4,7 @@
  */
 import { isInFinding } from "../../engine/view/role.ts";
 import { MEMBER_STATES, stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import { wholeText } from "../../engine/view/words.ts";
+import { wholeText } from "../../engine/view/formatting.ts";
 import { brushOf, type Theme } from "../controls/canvas.ts";
 import { datacenterText, stateColourName } from "../words.ts";
 import { cellAt, isSameLayout, TITLE_PX, type GridLayout } from "./stateGrid.ts";

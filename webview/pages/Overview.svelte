@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The Overview page: is the pool well, and if not, where do I look? */
   import { countStates, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import Later from "../controls/Later.svelte";

@@ -2,7 +2,7 @@
   /** The Timeline page: what happened first? */
   import type { PoolEvent } from "../../engine/view/event.ts";
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, wholeText } from "../../engine/view/words.ts";
+  import { clockText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";

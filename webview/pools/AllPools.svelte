@@ -1,7 +1,7 @@
 <script lang="ts">
   /** All observed pools on one page, the worst first, each with a button to the next step. Readable from afar. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-  import { durationText, wholeText } from "../../engine/view/words.ts";
+  import { durationText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

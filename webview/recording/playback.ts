@@ -1,6 +1,6 @@
 /** Moving in the time of a recording: the moment to ask for, what to say of it, and the events that lie ahead. Pure. */
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
-import { clockText } from "../../engine/view/words.ts";
+import { clockText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { eventWords } from "../timeline/swimlanes.ts";
 

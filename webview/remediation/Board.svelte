@@ -1,7 +1,7 @@
 <script lang="ts">
   /** One runbook: its steps, the open one, the isolation matrix and its record. */
   import type { RunbookView } from "../../engine/view/remediation.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

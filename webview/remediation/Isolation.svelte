@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The isolation matrix: which members still reach each other, as they see it. Showing it sends nothing. */
   import type { IsolationView, PairView } from "../../engine/view/remediation.ts";
-  import { clockText, wholeText } from "../../engine/view/words.ts";
+  import { clockText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import Table from "../controls/Table.svelte";
@@ -49,10 +49,10 @@
   {:else if canVerify && isolation.answered < 0}
     <p class="offers-row">
       <Button label={t`Verify Isolation…`} look="primary" onclick={onverify} />
-      <span class="quiet"
-        >{t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
-          but only after you agree. Confirm the rules on every host first.`}</span
-      >
+      <span class="quiet">
+        {t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
+          but only after you agree. Confirm the rules on every host first.`}
+      </span>
     </p>
   {/if}
   {#each matrices as { from, to, targets, rows } (from)}
@@ -72,12 +72,12 @@
             <tr>
               <th scope="row">{helper.name}</th>
               {#each cells as pair, index (targets[index]?.id)}
-                <td class="verdict-{pair?.verdict ?? 'none'}" title={title(pair)}
-                  >{#if pair === undefined}<span aria-hidden="true">·</span><span class="unseen"
-                      >{t`not checked`}</span
-                    >{:else}<span aria-hidden="true">{VERDICTS[pair.verdict].shape}</span>
-                    <span class="word">{VERDICTS[pair.verdict].word}</span>{/if}</td
-                >
+                <td class="verdict-{pair?.verdict ?? 'none'}" title={title(pair)}>
+                  {#if pair === undefined}<span aria-hidden="true">·</span><span class="unseen">
+                      {t`not checked`}
+                    </span>{:else}<span aria-hidden="true">{VERDICTS[pair.verdict].shape}</span>
+                    <span class="word">{VERDICTS[pair.verdict].word}</span>{/if}
+                </td>
               {/each}
             </tr>
           {/each}

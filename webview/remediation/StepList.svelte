@@ -1,7 +1,7 @@
 <script lang="ts">
   /** All steps with their state. Each opens to show why, who does it, when it is done, and how to go back. */
   import type { StepView } from "../../engine/view/remediation.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
 
@@ -20,15 +20,13 @@
     <li class="step step-{step.state}" aria-current={step.state === "current" ? "step" : undefined}>
       <details>
         <summary>
-          <span class="shape" aria-hidden="true"
-            >{step.state === "current" && isAlarm ? "✕" : SHAPES[step.state]}</span
-          >
+          <span class="shape" aria-hidden="true">
+            {step.state === "current" && isAlarm ? "✕" : SHAPES[step.state]}
+          </span>
           <span class="step-title">{index + 1} {step.title}</span>
-          <span class="quiet"
-            >{step.takes === "" || step.state === "done"
-              ? when(step)
-              : t`${when(step)}, takes ${step.takes}`}</span
-          >
+          <span class="quiet">
+            {step.takes === "" || step.state === "done" ? when(step) : t`${when(step)}, takes ${step.takes}`}
+          </span>
         </summary>
         <dl>
           <dt>{t`Why`}</dt>

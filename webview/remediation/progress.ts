@@ -1,6 +1,6 @@
 /** How far a runbook has come: the time of a step that waits, and the isolation matrix, one table per direction. Pure. */
 import type { IsolationView, NowView, PairView } from "../../engine/view/remediation.ts";
-import { durationText } from "../../engine/view/words.ts";
+import { durationText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 
 /** Larger tables are not drawn; then only the pairs that are not blocked are listed. */

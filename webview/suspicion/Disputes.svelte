@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The members about which the asked members disagree, and what each of those says. */
   import { memberName, stateOf, type PoolView, type Reporter } from "../../engine/view/view.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { STATE_SHAPES, STATE_WORDS } from "../words.ts";

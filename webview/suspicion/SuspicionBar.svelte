@@ -2,7 +2,7 @@
   /** How long a member has been suspected, compared with the shortest and longest time until it is declared failed. */
   import { timingsOf } from "../../engine/view/timings.ts";
   import type { PoolView } from "../../engine/view/view.ts";
-  import { durationText } from "../../engine/view/words.ts";
+  import { durationText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
 
   let { view, sinceMs }: { view: PoolView; sinceMs: number } = $props();

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The matrix as a list: each accused member with its accusers, and since when they accuse it. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, wholeText } from "../../engine/view/words.ts";
+  import { clockText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Rows accuse columns. A full row hints at a sick accuser, a full column at a dead member, a block at a cut. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, durationText } from "../../engine/view/words.ts";
+  import { clockText, durationText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
   import { suspicionMatrix, type AccusedRow, type Accuser, type MatrixMember } from "./matrix.ts";
   import MatrixTable from "./MatrixTable.svelte";

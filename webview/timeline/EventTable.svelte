@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The events as a table, newest first. */
   import type { PoolEvent } from "../../engine/view/event.ts";
-  import { clockText, wholeText } from "../../engine/view/words.ts";
+  import { clockText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** All events as a strip of bars; dragging over it chooses the time span that the lanes show. */
   import type { PoolEvent } from "../../engine/view/event.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
   import { countText } from "../words.ts";
   import { labelWidth } from "./picture.ts";

@@ -1,6 +1,6 @@
 /** Where each row of the swimlanes stands, and how it is painted. */
 import type { MemberState } from "../../engine/view/view.ts";
-import { clockText } from "../../engine/view/words.ts";
+import { clockText } from "../../engine/view/formatting.ts";
 import { brushOf, type Brush } from "../controls/canvas.ts";
 import { stateColourName } from "../words.ts";
 import { isWithin, type Mark, type Swimlane, type TimeWindow } from "./swimlanes.ts";

@@ -4,7 +4,7 @@
  */
 import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/event.ts";
 import type { MemberId, MemberState, PoolView } from "../../engine/view/view.ts";
-import { clockText, durationText } from "../../engine/view/words.ts";
+import { clockText, durationText } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** One edge between two hulls: a line that is thicker if more members cross, the evidence, and a button for rules. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

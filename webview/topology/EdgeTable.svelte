@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The same as the picture, for screen readers and for copying. */
-  import { clockText } from "../../engine/view/words.ts";
+  import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

@@ -2,7 +2,7 @@
   /** One datacenter: draws its members one by one if there is room, and otherwise counts them by state. */
   import { isInFinding } from "../../engine/view/role.ts";
   import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import type { GridBlock } from "../overview/stateGrid.ts";

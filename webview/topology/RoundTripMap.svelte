@@ -1,7 +1,7 @@
 <script lang="ts">
   /** A map of members: the shorter the round trip, the closer they are. Arrow keys read members, a click opens one. */
   import { memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import HowToRead from "../controls/HowToRead.svelte";
   import ReadableCanvas from "../controls/ReadableCanvas.svelte";
   import { t } from "../l10n.ts";

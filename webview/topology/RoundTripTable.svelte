@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Round trips between datacenters, and the members that are farthest from their own datacenter. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/words.ts";
+  import { wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import { t } from "../l10n.ts";

@@ -15,7 +15,7 @@ import {
   type MemberState,
   type PoolView,
 } from "../../engine/view/view.ts";
-import { clockText } from "../../engine/view/words.ts";
+import { clockText } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../l10n.ts";
 import { gridBlocks, type GridBlock } from "../overview/stateGrid.ts";
 import { countText, datacenterText } from "../words.ts";

@@ -6,7 +6,7 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { ApiPool } from "../../io/network/apiPool.ts";
 import { GuestPool } from "../../io/network/guestPool.ts";
 import type { JoinSide } from "../../diagnose/verdict/joinCheck.ts";
-import type { PoolSource } from "../../observe/client/source.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { Environment } from "../../io/network/apiAccess.ts";

@@ -1,6 +1,6 @@
 /** Kind `lan-wan`: a LAN or WAN pool has a server twice, as `node` and as `node.dc`, or a WAN pool has clients. */
 import { listed, msg, type Message } from "../../base/message.ts";
-import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { firstSeen, type Certainty, type Finding } from "../verdict/finding.ts";

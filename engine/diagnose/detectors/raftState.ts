@@ -1,5 +1,5 @@
 /** Which members a Raft configuration names, by node id, by name, or by address. */
-import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import type { SeenMember, RaftConfiguration } from "../evidence/evidence.ts";
 

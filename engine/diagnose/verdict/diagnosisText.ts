@@ -14,7 +14,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import type { FindingRow } from "../../view/view.ts";
-import { CERTAINTY_WORDS } from "../../view/words.ts";
+import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis, Verdict } from "./diagnosis.ts";
 import { isMerge, type Finding } from "./finding.ts";
 import { askAll } from "./gaps.ts";
@@ -73,7 +73,7 @@ export function findingTitle({
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
   const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.pools };
-  return msg`${words[kind] ?? kind} (${CERTAINTY_WORDS[certainty]}): ${sentence}`;
+  return msg`${words[kind] ?? kind} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
 const VERDICT_WORDS: Readonly<Record<Exclude<Verdict, "mix">, Sentence>> = {

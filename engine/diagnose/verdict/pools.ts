@@ -1,6 +1,6 @@
 /** Member lists with what every detection needs: LAN or WAN, the product, and which members take part. */
 import type { Product } from "../../protocol/products/agentFacts.ts";
-import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { isPresent, type Evidence, type SeenMember, type MemberList } from "../evidence/evidence.ts";
 import { isNamedAtStart } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";

@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, t, textOf } from "../../base/message.ts";
 import { LineCursor } from "./lineCursor.ts";
 import { LineFile, type WriteBytes } from "./lineFile.ts";
-import { LINE_LENGTH_MAX } from "../../observe/recording/line.ts";
+import { LINE_LENGTH_MAX } from "../../observe/recording/lineSchemas.ts";
 import { RecordingReader } from "../../observe/recording/reader.ts";
 import { Redactor } from "../../observe/recording/redact.ts";
 import type { UpdateSink, RecordedUpdate, WatchedSource } from "../../observe/recording/updateSink.ts";

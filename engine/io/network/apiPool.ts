@@ -4,7 +4,7 @@ import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";
-import type { PoolSource } from "../../observe/client/source.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";
 import { NO_KEYRING, type KeyringAnswer } from "../../view/keyring.ts";
 import type { ProbeAnswer } from "../../view/poolProtocol.ts";

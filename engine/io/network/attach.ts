@@ -24,7 +24,7 @@ import {
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
-import type { PoolSource } from "../../observe/client/source.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
 import {
   memberRow,

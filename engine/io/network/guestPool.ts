@@ -13,13 +13,14 @@ import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client
 import { GuestTransport } from "../../observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/guest.ts";
 import { handleGuestEvent, Observer } from "../../observe/client/observer.ts";
-import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool, PoolFeed } from "./poolFeed.ts";
 import { SeedName } from "./addresses.ts";
-import { WireTap, WireTrace } from "./wireTap.ts";
+import { WireTap } from "./wireTap.ts";
+import { WireTrace } from "./wireTrace.ts";
 
 export interface GuestPoolOptions {
   readonly info: PoolInfo;

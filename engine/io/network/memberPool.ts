@@ -6,16 +6,15 @@ import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { laneGuard } from "../../protocol/products/merge.ts";
+import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
 import { laneOf, type JoinIdentity } from "../../observe/client/admission.ts";
 import { Observer } from "../../observe/client/observer.ts";
-import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { consulLan, serfAgent } from "../../protocol/serf/config.ts";
-import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
+import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { UserEvent } from "../../protocol/serf/messages.ts";
-import { SerfNode, type SerfOptions } from "../../protocol/serf/node.ts";
 import { lan } from "../../protocol/swim/config.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -23,12 +22,10 @@ import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView } from "../.
 import type { Vitals } from "../../view/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { Keyring } from "../../protocol/wire/encryption.ts";
-import type { NodeTraffic } from "../../protocol/wire/tally.ts";
-import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
-import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
-import { Driver } from "./driver.ts";
+import { epochMs, now, wallMs } from "../clock.ts";
 import { FedPool, ownTable, PoolFeed } from "./poolFeed.ts";
 import { WireTap } from "./wireTap.ts";
+import { LiveMember } from "./liveMember.ts";
 
 export interface MemberPoolOptions {
   readonly info: PoolInfo;
@@ -263,97 +260,4 @@ function noListener(address: Address, error: unknown): PoolProblem {
 function notJoined(seed: Address, reason: Message): PoolProblem {
   const message = msg`Didn't join through ${formatAddress(seed)}: ${reason}. The pool received nothing from Lanekeeper.`;
   return { kind: "refused", message, advice: msg`Observe it as a guest to see who is in it.` };
-}
-
-export type JoinOutcome = Extract<SerfEvent, { kind: "joinFinished" }>;
-
-export class LiveMember {
-  readonly node: SerfNode;
-  private readonly wire: TracedMachine<SerfCommand, SerfEvent>;
-  private readonly driver: Driver<SerfCommand, SerfEvent>;
-  private readonly listeners = new Set<(event: SerfEvent) => void>();
-  private joins = 0;
-
-  constructor(options: Omit<SerfOptions, "random">) {
-    this.node = new SerfNode({ ...options, random: systemRandom });
-    this.wire = new TracedMachine(this.node);
-    this.driver = new Driver(this.wire, (event) => {
-      for (const listener of [...this.listeners]) listener(event);
-    });
-  }
-
-  /**
-   * Listens at the member's address. Rejects with the system's error if that address is not ours or already
-   * in use.
-   */
-  async start(): Promise<void> {
-    await this.driver.listen(this.node.options.address);
-  }
-
-  /** What was received and sent so far. */
-  get traffic(): NodeTraffic {
-    return this.driver.traffic;
-  }
-
-  /** Reports everything that this member sends and receives to `listener`; undefined stops that. */
-  listen(listener: WireListener | undefined): void {
-    this.wire.listen(listener);
-  }
-
-  /** Calls `listener` for every event from now on; the returned function stops that. */
-  onEvent(listener: (event: SerfEvent) => void): () => void {
-    this.listeners.add(listener);
-    return () => void this.listeners.delete(listener);
-  }
-
-  command(command: SerfCommand): void {
-    this.driver.command(command);
-  }
-
-  /** Joins through every address. Resolves even if none could be reached; the outcome then says why. */
-  async join(addresses: readonly Address[], ignoreOld = false): Promise<JoinOutcome> {
-    this.joins += 1;
-    const join = this.joins;
-    const finished = this.next(
-      "join",
-      (event): event is JoinOutcome => event.kind === "joinFinished" && event.join === join,
-    );
-    this.command({ kind: "join", join, addresses, ignoreOld });
-    return finished;
-  }
-
-  /** Leaves the pool. Resolves after the leave was announced and has had time to spread. */
-  async leave(): Promise<void> {
-    const left = this.next(
-      "leave",
-      (event): event is Extract<SerfEvent, { kind: "left" }> => event.kind === "left",
-    );
-    this.command({ kind: "leave" });
-    await left;
-  }
-
-  /** Stops at once. Without `leave` before it, the pool declares this member failed. */
-  end(): void {
-    this.command({ kind: "shutdown" });
-    this.driver.end();
-    this.listeners.clear();
-  }
-
-  /** The next event that `suits` accepts. Rejects when a command of that kind is refused. */
-  private next<E extends SerfEvent>(
-    command: SerfCommand["kind"],
-    suits: (event: SerfEvent) => event is E,
-  ): Promise<E> {
-    return new Promise((resolve, reject) => {
-      const stop = this.onEvent((event) => {
-        if (event.kind === "commandRefused" && event.command === command) {
-          stop();
-          reject(new Error(event.reason));
-        } else if (suits(event)) {
-          stop();
-          resolve(event);
-        }
-      });
-    });
-  }
 }

@@ -1,7 +1,7 @@
 /** Reads the member lists and Raft configurations that a runbook needs from live agents. Joins nothing. */
 import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
-import type { PoolSource } from "../../observe/client/source.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
@@ -20,8 +20,9 @@ export interface AgentReadings {
 }
 
 /**
- * Sends all requests at once. If a gossip request may contact further members, this goes on until every agent was read,
- * or for `longestMs`. An address that doesn't answer is only a problem in the result: some steps stop servers.
+ * Sends all requests at once. If a gossip request may contact further members, this goes on until every agent
+ * was read, or for `longestMs`. An address that doesn't answer is only a problem in the result: some steps
+ * stop servers.
  */
 export async function readAgents(
   journal: Journal,
@@ -80,7 +81,10 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
   return attached;
 }
 
-/** A ring's runbook changes the labels. The likeliest comes first, because a wrong one leaves an error in a log. */
+/**
+ * A ring's runbook changes the labels. The likeliest comes first, because a wrong one leaves an error in a
+ * log.
+ */
 function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
   if (journal.case.poolKind !== "ring") return [label];
   const { a, b } = labelsOf(journal.case.names);

@@ -11,7 +11,7 @@ import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { known, type Source, type Location } from "../model/source.ts";
 import { memberRow, type MemberState, type PoolType, type PoolView } from "../../view/view.ts";
-import { durationText } from "../../view/words.ts";
+import { durationText } from "../../view/formatting.ts";
 
 export interface LiveFact {
   readonly at: Location;

@@ -13,8 +13,8 @@ import {
   type Cidr,
 } from "../../base/address.ts";
 import { joinMessages, listed, msg, term, textOf, type Message } from "../../base/message.ts";
-import { isConsulServer, type PoolLane } from "../../protocol/products/merge.ts";
-import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { isConsulServer, type PoolLane } from "../../protocol/products/mergeGuards.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { isObserver } from "../../protocol/products/tags.ts";
 import {
   memberRow,

@@ -24,8 +24,10 @@ import {
   isGone,
   isStaying,
   supersedes,
-} from "./belief.ts";
-import { datacenterOf, MemberLimit, SeenIdentities } from "./table.ts";
+} from "./stateRules.ts";
+import { datacenterOf } from "./viewTable.ts";
+import { SeenIdentities } from "./seenIdentities.ts";
+import { MemberLimit } from "./memberLimit.ts";
 import type { GuestEvent } from "./guest.ts";
 import { ViewBuilder } from "./viewBuilder.ts";
 import { LiveFindings } from "./liveFindings.ts";

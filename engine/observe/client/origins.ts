@@ -8,9 +8,9 @@ import { isPresent } from "../../diagnose/evidence/evidence.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
-import { isGone } from "./belief.ts";
+import { isGone } from "./stateRules.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
-import { Ticks } from "./ticks.ts";
+import { ApiOrigins } from "./apiOrigins.ts";
 
 /** The announcements that one event causes arrive within this time, ms. */
 const BURST_MS = 30_000;
@@ -149,23 +149,23 @@ export class Origins {
   /** When members of another pool were last present. */
   private mergedUntilMs = -Infinity;
 
-  private readonly ticks: Ticks;
+  private readonly apiOrigins: ApiOrigins;
 
   constructor(private readonly viewBuilder: ViewBuilder) {
-    this.ticks = new Ticks(viewBuilder);
+    this.apiOrigins = new ApiOrigins(viewBuilder);
   }
 
   /** A member came back, or is gone. */
   handleChange(nowMs: number, held: MemberState, state: MemberState): void {
     if (isGone(held) && state === "alive") {
       this.returnedAtMs = nowMs;
-      this.ticks.returned();
-    } else if (state !== "alive") this.ticks.gone();
+      this.apiOrigins.returned();
+    } else if (state !== "alive") this.apiOrigins.gone();
   }
 
   /** Handles the clock from an agent's API, if it reported one. Returns whether an origin became known. */
   handleClock(nowMs: number, clock: number | undefined): boolean {
-    return clock !== undefined && this.ticks.read(nowMs, clock);
+    return clock !== undefined && this.apiOrigins.read(nowMs, clock);
   }
 
   /** Gossip has named a new member before any answer listed it. */

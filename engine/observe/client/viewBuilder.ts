@@ -17,8 +17,8 @@ import {
   type PoolView,
 } from "../../view/view.ts";
 import { RTT_BUCKETS, rttBucket, type Vitals } from "../../view/vitals.ts";
-import { EVENTS_KEPT_MAX } from "./source.ts";
-import { ViewTable } from "./table.ts";
+import { EVENTS_KEPT_MAX } from "./poolSource.ts";
+import { ViewTable } from "./viewTable.ts";
 
 type Lists = Pick<
   PoolView,

@@ -13,7 +13,7 @@ import {
   type LineReporter,
   type LineSentence,
   type ViewLine,
-} from "./line.ts";
+} from "./lineSchemas.ts";
 import { fromPublicKind, fromPublicFields } from "../../view/publicNames.ts";
 
 /** Remembers how many texts, tag sets and members there are so far, because later lines refer to them. */

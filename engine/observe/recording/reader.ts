@@ -13,7 +13,7 @@ import {
   RECORDING_VERSION,
   type AnyLine,
   type HeaderLine,
-} from "./line.ts";
+} from "./lineSchemas.ts";
 import { decodeSentence, LineDecoder } from "./decode.ts";
 import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
 

@@ -1,5 +1,5 @@
 /** A recording as a `PoolSource`. It yields its updates in order, as fast as the caller advances it. */
-import type { PoolSource } from "../client/source.ts";
+import type { PoolSource } from "../client/poolSource.ts";
 import { ViewFold, type ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 

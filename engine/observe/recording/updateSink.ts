@@ -3,7 +3,7 @@
  * recording.
  */
 import { t, type Message } from "../../base/message.ts";
-import type { PoolSource } from "../client/source.ts";
+import type { PoolSource } from "../client/poolSource.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";

@@ -18,7 +18,7 @@ import {
   type LineReporter,
   type LineSentence,
   type ViewLine,
-} from "./line.ts";
+} from "./lineSchemas.ts";
 import type { Redactor } from "./redact.ts";
 import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";

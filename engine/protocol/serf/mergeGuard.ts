@@ -1,6 +1,6 @@
 /**
  * The interface for deciding who may be in a pool, before any member is merged. The rules are in
- * `products/merge.ts`. Source: serf merge_delegate.go.
+ * `products/mergeGuards.ts`. Source: serf merge_delegate.go.
  */
 import type { ReceivedAlive, PushPullNode, Versions } from "../wire/messages.ts";
 import { decodeTags, type Tags } from "./tags.ts";

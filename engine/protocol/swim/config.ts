@@ -144,8 +144,8 @@ export function retransmitLimit(retransmitMult: number, n: number): number {
 }
 
 /**
- * The shortest suspicion, in ms: suspicionMult · max(1, log10 n) · probeInterval, the logarithm cut to three
- * decimals.
+ * The shortest suspicion, in ms: suspicionMult · max(1, log10 n) · probeInterval, the logarithm truncated to
+ * three decimals.
  */
 export function suspicionTimeoutMs(suspicionMult: number, n: number, probeIntervalMs: number): number {
   const scale = Math.max(1, rounded(Math.log10(Math.max(1, n))));

@@ -95,6 +95,7 @@ export interface Aead {
   open(key: Secret, sealed: Uint8Array, additional: Uint8Array): Uint8Array | undefined;
 }
 
+/** Gossip keys in order: the first encrypts, all are tried to decrypt. Source: memberlist keyring.go. */
 export class Keyring {
   private keys: Secret[];
 

@@ -1,7 +1,7 @@
 /** When a cut must not be generated, and what to do instead. The first reason that applies is returned. */
 import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
-import { nodeOfWanName } from "../../protocol/products/names.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { ipOf } from "../../diagnose/detectors/raftState.ts";
 import { FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";

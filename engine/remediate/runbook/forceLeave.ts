@@ -4,7 +4,7 @@
  * Source: test/netns on real agents: serfCut (the order and waits), serfTraps and serfReturns (what goes wrong).
  */
 import { msg, series, t, type Message } from "../../base/message.ts";
-import { nodeOfWanName, wanName } from "../../protocol/products/names.ts";
+import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";

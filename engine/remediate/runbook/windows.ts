@@ -78,7 +78,7 @@ function configOf(poolType: PoolType): SwimConfig {
   return poolType === "lan" ? lan() : wan();
 }
 
-/** `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of `view/words.ts`. */
+/** `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of `view/formatting.ts`. */
 export function waitText(ms: number): string {
   const seconds = Math.max(0, Math.ceil(ms / 1_000));
   const parts = [

@@ -1,6 +1,6 @@
 /** The agents of a fleet as gossip members: one in the LAN pool, another in the WAN pool, and one for each segment. */
 import type { Address } from "../../base/address.ts";
-import { lanGuard, nomadGuard, wanGuard } from "../../protocol/products/merge.ts";
+import { lanGuard, nomadGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../../protocol/products/tags.ts";
 import { agentName, lanPortOf, segmentsOf, whyNoWanPool, type Agent } from "../../lint/model/agent.ts";
 import { allowListOf, allows } from "../../lint/model/allowList.ts";

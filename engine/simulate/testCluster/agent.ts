@@ -1,8 +1,8 @@
 /** One agent of a cluster: its plan, its state, and its nodes while it runs. */
 import { formatAddress } from "../../base/address.ts";
 import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
-import { lanGuard, wanGuard } from "../../protocol/products/merge.ts";
-import { wanName } from "../../protocol/products/names.ts";
+import { lanGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
+import { wanName } from "../../protocol/products/wanNames.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../../protocol/products/tags.ts";
 import { consulLan, consulWan, serfAgent } from "../../protocol/serf/config.ts";

@@ -9,7 +9,7 @@ import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool, ownTable, PoolFeed } from "../../io/network/poolFeed.ts";
 import { WireTap } from "../../io/network/wireTap.ts";
 import { Observer } from "../../observe/client/observer.ts";
-import { buildVitals, type PoolSource } from "../../observe/client/source.ts";
+import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";

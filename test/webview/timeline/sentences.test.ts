@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { clockText } from "../../../engine/view/words.ts";
+import { clockText } from "../../../engine/view/formatting.ts";
 import {
   eventsText,
   markSentence,

@@ -1,5 +1,5 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
-import type { PoolSource } from "../../../observe/client/source.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";

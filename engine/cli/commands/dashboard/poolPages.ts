@@ -1,7 +1,7 @@
 /** Feeds a watched pool to browser pages: a snapshot on request, then deltas a few times a second. */
 import { ok, type Result } from "../../../base/result.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
-import type { PoolSource } from "../../../observe/client/source.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import type { PoolInfo } from "../../../view/view.ts";
 import { answerRequest, encodePush } from "../../../../webview/channel.ts";

@@ -17,7 +17,7 @@ import { isMerge } from "../../../diagnose/verdict/finding.ts";
 import { sideArguments } from "../../../diagnose/census/sides.ts";
 import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
-import type { PoolSource } from "../../../observe/client/source.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isRingView } from "../../../view/ring.ts";

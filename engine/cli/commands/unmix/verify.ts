@@ -10,7 +10,7 @@ import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { splitMembers, type Split } from "../../../remediate/firewall/sides.ts";
 import type { GuestPool } from "../../../io/network/guestPool.ts";
 import { readScale } from "../../../observe/client/budget.ts";
-import type { PoolSource } from "../../../observe/client/source.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { observeView, readLists, type SidedList } from "../../../remediate/runbook/observation.ts";
 import type { ListsSay } from "../../../remediate/runbook/brokenCuts.ts";
 import { caseSplit } from "../../../remediate/runbook/case.ts";

@@ -1,12 +1,13 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, it } from "vitest";
+import { expect, it, describe } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { attachPool } from "../../../../engine/io/network/attach.ts";
+import { attachPool, preflightReport } from "../../../../engine/io/network/attach.ts";
 import type { ApiAccess } from "../../../../engine/view/poolProtocol.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { worded } from "../../../support/worded.ts";
+import { samplePool } from "../../../webview/samplePool.ts";
 
 const ANSWERS: Readonly<Record<string, unknown>> = {
   "/v1/agent/members": {
@@ -109,4 +110,19 @@ it("gives no token to an address that is too busy to say whose it is", async () 
     { logins },
   );
   expect({ ok: attached.ok, heard }).toEqual({ ok: false, heard: [undefined] });
+});
+
+describe("the preflight report", () => {
+  it.each(["dc1", "dc2"])(
+    "puts the datacenter of whoever answered first, however many the others are: %s",
+    (own) => {
+      const view = samplePool(500);
+      const asked = Array.from({ length: view.count }, (_, id) => id).find(
+        (id) => view.strings[view.columns.datacenter[id] ?? 0] === own,
+      );
+      const reporters = view.reporters.map((reporter) => ({ ...reporter, member: asked }));
+      const { datacenters } = preflightReport({ ...view, reporters });
+      expect(datacenters.map(({ name }) => name)).toEqual([own, own === "dc1" ? "dc2" : "dc1"]);
+    },
+  );
 });

@@ -1,17 +1,19 @@
 /** The HTTP client against servers that behave badly, each in its own way. */
+import path from "node:path";
 import { createServer as createHttp } from "node:http";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import path from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, describe } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
 import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
-import { HttpClient } from "../../../../engine/io/network/http.ts";
-import { greet, RpcConnection, SerfAgent } from "../../../../engine/io/network/serfAgent.ts";
+import { HttpClient, tlsProblem } from "../../../../engine/io/network/http.ts";
+import { SerfAgent } from "../../../../engine/io/network/serfAgent.ts";
+import { greet, RpcConnection } from "../../../../engine/io/network/serfRpc.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { worded } from "../../../support/worded.ts";
+import { execFileSync } from "node:child_process";
 
 const IP = `${LOOPBACK}.1.1`;
 const servers: Server[] = [];
@@ -264,4 +266,40 @@ it.each([
   const address = { ip: IP, port: await raw(answer) };
   const greeted = await greet(new RpcConnection(address, traffic, 300), undefined);
   expect(greeted).toMatchObject({ ok: false, error: { kind } });
+});
+
+describe("the files for an HTTPS address", () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "lk-tls-"));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  function made(name: string): { clientCertificate: string; clientKey: string } {
+    const [key, certificate] = [`${name}.key`, `${name}.pem`].map((file) => path.join(folder, file));
+    const words = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=${name}`;
+    execFileSync("openssl", [...words.split(" "), "-keyout", key ?? "", "-out", certificate ?? ""], {
+      stdio: "ignore",
+    });
+    return {
+      clientCertificate: readFileSync(certificate ?? "", "utf8"),
+      clientKey: readFileSync(key ?? "", "utf8"),
+    };
+  }
+
+  const [own, other] = [made("own"), made("other")];
+  const DAY_MS = 86_400_000;
+
+  it.each([
+    ["nothing", {}, 0, undefined],
+    ["a whole pair", own, 0, undefined],
+    ["an expired certificate", own, 3, /client certificate has expired/],
+    ["one that begins later", own, -1, /not valid before/],
+    ["the key of another", { ...own, clientKey: other.clientKey }, 0, /does not belong/],
+    ["no key", { clientCertificate: own.clientCertificate }, 0, /without its key/],
+    ["no certificate", { clientKey: own.clientKey }, 0, /without its certificate/],
+    ["a key as certificate", { ...own, clientCertificate: own.clientKey }, 0, /no PEM certificate/],
+    ["a CA file without one", { ca: "hello" }, 0, /CA file has no PEM/],
+  ])("says of %s what is wrong", (_, tls, days, words) => {
+    const problem = tlsProblem(tls, Date.now() + days * DAY_MS);
+    if (words === undefined) expect(problem).toBeUndefined();
+    else expect(worded(problem?.message)).toMatch(words);
+  });
 });

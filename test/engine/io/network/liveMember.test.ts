@@ -1,7 +1,7 @@
 /** A member on real sockets, as an application uses it: data and events. */
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
-import { LiveMember } from "../../../../engine/io/network/memberPool.ts";
+import { LiveMember } from "../../../../engine/io/network/liveMember.ts";
 import { freePort } from "../../../../engine/io/network/addresses.ts";
 import { serfAgent } from "../../../../engine/protocol/serf/config.ts";
 import { local } from "../../../../engine/protocol/swim/config.ts";

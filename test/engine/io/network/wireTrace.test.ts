@@ -1,7 +1,7 @@
 /** What a trace writes about packets and streams; of a flood it only counts the rest. */
 import { expect, it } from "vitest";
 import type { WireNote } from "../../../../engine/protocol/wire/tracedMachine.ts";
-import { WireTrace } from "../../../../engine/io/network/wireTap.ts";
+import { WireTrace } from "../../../../engine/io/network/wireTrace.ts";
 
 const PEER = { ip: "10.1.0.4", port: 8301 };
 /** A ping: type 0, then a map of two. */

@@ -5,6 +5,8 @@ import {
   laneOf,
   refusalToJoin,
   type JoinIdentity,
+  coveringRanges,
+  missingRanges,
 } from "../../../../engine/observe/client/admission.ts";
 import { OBSERVER_TAGS } from "../../../../engine/protocol/products/tags.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
@@ -153,3 +155,10 @@ function viewOf(rows: readonly Row[], info: Partial<PoolInfo> = {}, left: readon
   observer.handleState(1, "10.0.0.1:8301", columns.value, undefined);
   return observer.viewBuilder.snapshot(2);
 }
+
+it("covers addresses by ranges that a person can judge, and says which were not confirmed", () => {
+  const ips = ["10.1.0.4", "10.1.0.9", "10.2.0.4", "fd00:1::4", ""];
+  expect(coveringRanges(ips)).toEqual(["10.1.0.0/24", "10.2.0.0/24", "fd00:1::/64"]);
+  expect(missingRanges(ips, ["10.1.0.0/16", "fd00::/16"])).toEqual(["10.2.0.0/24"]);
+  expect(missingRanges(ips, ["10.0.0.0/8", "::/0"])).toEqual([]);
+});

@@ -4,7 +4,7 @@ import { PoolWords } from "../../../../../engine/cli/input/accessArguments.ts";
 import { pageHandlers } from "../../../../../engine/cli/commands/dashboard/pageHandlers.ts";
 import { servePages, type PageServer } from "../../../../../engine/cli/commands/dashboard/pageServer.ts";
 import { typedJson } from "../../../../../engine/cli/commands/dashboard/poolPages.ts";
-import type { PoolSource } from "../../../../../engine/observe/client/source.ts";
+import type { PoolSource } from "../../../../../engine/observe/client/poolSource.ts";
 import { parseFilter } from "../../../../../engine/view/filter.ts";
 import { readTypedJson } from "../../../../../webview/browser/typedJson.ts";
 import { encodePush } from "../../../../../webview/channel.ts";

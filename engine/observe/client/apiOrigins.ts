@@ -22,7 +22,7 @@ const MEMBERS_LAG_MS = 60_000;
  */
 const READINGS_MAX = 4;
 
-export class Ticks {
+export class ApiOrigins {
   /** The last reading before newcomers appeared, then all since. Without newcomers, only the last one. */
   private readings: readonly Reading[] = [];
   /** How many members left or failed during these readings. */

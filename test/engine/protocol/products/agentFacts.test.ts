@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { nodeOfWanName, wanName } from "../../../../engine/protocol/products/names.ts";
+import { nodeOfWanName, wanName } from "../../../../engine/protocol/products/wanNames.ts";
 import { agentFacts } from "../../../../engine/protocol/products/agentFacts.ts";
 
 // As a server of 1.8.7 sets them in the LAN.

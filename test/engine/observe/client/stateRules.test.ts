@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { supersedes, type Rumor } from "../../../../engine/observe/client/belief.ts";
+import { supersedes, type Rumor } from "../../../../engine/observe/client/stateRules.ts";
 import { MEMBER_STATES } from "../../../../engine/view/view.ts";
 
 const belief = (state: Rumor["state"], incarnation: number): Rumor => ({ state, incarnation });

@@ -4,8 +4,13 @@
  */
 import { beforeEach, describe, expect, it } from "vitest";
 import { parseCidr, type Address, type Cidr } from "../../../../engine/base/address.ts";
-import { laneGuard, lanGuard, type PoolLane, wanGuard } from "../../../../engine/protocol/products/merge.ts";
-import { wanName } from "../../../../engine/protocol/products/names.ts";
+import {
+  laneGuard,
+  lanGuard,
+  type PoolLane,
+  wanGuard,
+} from "../../../../engine/protocol/products/mergeGuards.ts";
+import { wanName } from "../../../../engine/protocol/products/wanNames.ts";
 import { clientTags, serverLanTags, serverWanTags } from "../../../../engine/protocol/products/tags.ts";
 import type { MergeGuard } from "../../../../engine/protocol/serf/mergeGuard.ts";
 import { allOf } from "../serf/allOf.ts";

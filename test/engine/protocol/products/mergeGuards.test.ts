@@ -6,8 +6,8 @@ import {
   lanGuard,
   type PoolLane,
   wanGuard,
-} from "../../../../engine/protocol/products/merge.ts";
-import { wanName } from "../../../../engine/protocol/products/names.ts";
+} from "../../../../engine/protocol/products/mergeGuards.ts";
+import { wanName } from "../../../../engine/protocol/products/wanNames.ts";
 import {
   clientTags,
   OBSERVER_TAGS,

@@ -1,6 +1,6 @@
 /** Who re-adds a dead name: hashicorp/consul issues 9962 and 21633. */
 import { describe, expect, it } from "vitest";
-import { Returns } from "../../../../engine/observe/client/liveFindings.ts";
+import { Returns } from "../../../../engine/observe/client/returningNames.ts";
 import { stateCode, type MemberState } from "../../../../engine/view/view.ts";
 
 /** Answers of members, one after the other, about one name. */

@@ -7,7 +7,7 @@
 import { type Cidr, cidrContains } from "../../base/address.ts";
 import type { Candidate, MergeGuard, MergeRefusal } from "../serf/mergeGuard.ts";
 import { tagValue, type Tags } from "../serf/tags.ts";
-import { nodeOfWanName } from "./names.ts";
+import { nodeOfWanName } from "./wanNames.ts";
 import { isObserver } from "./tags.ts";
 
 /** The agent that a guard protects. */

@@ -1,9 +1,11 @@
 /** Which changes of a member make an event, and which happened before we heard of it. */
-import { expect, it } from "vitest";
+import { expect, it, describe } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
-import type { PoolInfo } from "../../../../engine/view/view.ts";
+import { type PoolInfo, memberRow, stateOf } from "../../../../engine/view/view.ts";
+import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
+import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
 
 const INFO: PoolInfo = {
   id: "p",
@@ -49,4 +51,43 @@ it("reports no second leave of a reaped member when another pool still remembers
   news(observer, 1_000, { a: "alive", web: "left" });
   expect(news(observer, 2_000, { a: "alive" })).toEqual(["memberReaped web"]);
   expect(news(observer, 3_000, { a: "alive", web: "left" })).toEqual([]);
+});
+
+describe("members that only Serf remembers", () => {
+  const A = "10.1.0.1:7946";
+
+  it("lists members that Serf still remembers and memberlist has forgotten, from the first answer on", () => {
+    const info = { id: "p", name: "p", kind: "serf", poolType: "lan", environment: "unknown" } as const;
+    const observer = new Observer({ ...info, attach: "shadow", encrypted: false });
+    const [meta, versions] = [new Uint8Array(0), [1, 5, 2, 2, 5, 4] as const];
+    const alive = {
+      name: "a",
+      ip: "10.1.0.1",
+      port: 7946,
+      meta,
+      incarnation: 1,
+      state: "alive",
+      versions,
+    } as const;
+    const rows = decodePushPullColumns(
+      encodePushPull({ kind: "pushPull", join: false, nodes: [alive], userState: meta }),
+    );
+    if (!rows.ok) throw new Error(rows.error.message);
+    const known = new Map(["a", "dead-1", "dead-2", "gone"].map((name) => [name, 1]));
+    const serf = { time: 2, known, left: new Set(["gone"]) };
+    for (const atMs of [0, 5_000]) {
+      observer.handleState(atMs, A, rows.value, serf);
+      const view = observer.viewBuilder.snapshot(atMs);
+      const states = Array.from({ length: view.count }, (_, id) => memberRow(view, id)).map(
+        ({ name, state }) => `${name} ${state}`,
+      );
+      expect(states).toEqual(["a alive", "dead-1 failed", "dead-2 failed", "gone left"]);
+      expect(Array.from(view.reporters[0]?.states ?? [], stateOf)).toEqual([
+        "alive",
+        "failed",
+        "failed",
+        "left",
+      ]);
+    }
+  });
 });

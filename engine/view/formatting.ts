@@ -5,7 +5,7 @@ export { jsonText } from "../base/json.ts";
 export * from "../base/message.ts";
 export { escapeControlChars } from "../base/controlChars.ts";
 
-export const CERTAINTY_WORDS = {
+export const CERTAINTY_TEXTS = {
   certain: msg`certain`,
   likely: msg`likely`,
   possible: msg`possible`,

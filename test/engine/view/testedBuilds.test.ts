@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { stateCode, type PoolView } from "../../../engine/view/view.ts";
-import { untestedBuilds } from "../../../engine/view/measured.ts";
+import { untestedBuilds } from "../../../engine/view/testedBuilds.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 /** The sample pool with other words in its tags. */

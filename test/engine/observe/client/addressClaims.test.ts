@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Claims } from "../../../../engine/observe/client/liveFindings.ts";
+import { Claims } from "../../../../engine/observe/client/addressClaims.ts";
 
 const [X, Y] = ["10.1.0.1:8301", "10.2.0.1:8301"];
 const lasting = (claims: Claims): readonly string[][] =>

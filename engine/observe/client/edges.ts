@@ -1,0 +1,77 @@
+/** The connections between a pool's datacenters: normal in a WAN pool, a sign of a merge in a LAN pool. */
+import { formatAddress } from "../../base/address.ts";
+import { isPresent, sidesByOrigin, type SeenMember } from "../../diagnose/evidence/evidence.ts";
+import {
+  byDatacenter,
+  byRegion,
+  grouped,
+  isWanSelf,
+  ownDatacenter,
+  type Pool,
+} from "../../diagnose/verdict/pools.ts";
+import type { EdgeRow, PoolType } from "../../view/view.ts";
+
+/** Most edges in one view. */
+const EDGES_MAX = 500;
+
+/**
+ * The connections between datacenters. In a LAN pool they go from its own datacenter to each foreign one, in
+ * a WAN pool between every two. If two pools of the same name have merged, the edge goes from that name to
+ * itself.
+ */
+export function edgesOf(pool: Pool): EdgeRow[] {
+  const groups = groupsOf(pool);
+  const own = ownDatacenter(pool, groups);
+  const names = [...groups.keys()].sort((a, b) => (a === own ? -1 : b === own ? 1 : a < b ? -1 : 1));
+  const edges = namesakeEdges(pool, groups);
+  for (const from of names) {
+    for (const to of names.slice(names.indexOf(from) + 1)) {
+      if ((pool.poolType === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
+      edges.push(edge(pool.poolType, from, to, groups.get(to) ?? []));
+    }
+  }
+  return edges;
+}
+
+function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): EdgeRow[] {
+  const sides = sidesByOrigin(pool.members.filter(isThere));
+  if (sides === undefined) return [];
+  const names = groups.size === 0 ? [""] : [...groups.keys()];
+  return names.flatMap((name) => {
+    const isOfName = (member: SeenMember): boolean =>
+      name === "" || groups.get(name)?.includes(member) === true;
+    const came = sides.came.filter(isOfName);
+    if (came.length === 0 || !sides.own.some(isOfName)) return [];
+    return [{ ...edge(pool.poolType, name, name, came), expected: false }];
+  });
+}
+
+function isThere(member: SeenMember): boolean {
+  return isPresent(member) || member.state === "failed";
+}
+
+/** Members by datacenter, in Nomad by region, in a ring by product. */
+function groupsOf(pool: Pool): ReadonlyMap<string, readonly SeenMember[]> {
+  const there = pool.members.filter(isThere);
+  if (pool.ring !== undefined) return grouped(there, ({ system = "" }) => system);
+  return pool.product === "nomad"
+    ? byRegion(there)
+    : byDatacenter(there.filter(({ known }) => known !== "nothing"));
+}
+
+function edge(poolType: PoolType, from: string, to: string, members: readonly SeenMember[]): EdgeRow {
+  const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
+  // A Consul server under its LAN name does not belong in a WAN pool.
+  const isExpected =
+    poolType === "wan" && members.every((member) => member.agent.product === "nomad" || isWanSelf(member));
+  return {
+    id: `edge/${poolType}/${from}/${to}`,
+    poolType,
+    from,
+    to,
+    members: members.flatMap(({ id }) => (id === undefined ? [] : [id])),
+    firstSeenMs: first?.firstSeenMs ?? 0,
+    address: first === undefined || first.ip === "" ? "" : formatAddress(first),
+    expected: isExpected,
+  };
+}
