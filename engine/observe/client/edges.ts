@@ -40,9 +40,9 @@ function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMemb
   return names.flatMap((name) => {
     const isOfName = (member: SeenMember): boolean =>
       name === "" || groups.get(name)?.includes(member) === true;
-    const came = sides.came.filter(isOfName);
-    if (came.length === 0 || !sides.own.some(isOfName)) return [];
-    return [{ ...edge(pool.poolType, name, name, came), expected: false }];
+    const arrived = sides.came.filter(isOfName);
+    if (arrived.length === 0 || !sides.own.some(isOfName)) return [];
+    return [{ ...edge(pool.poolType, name, name, arrived), expected: false }];
   });
 }
 
