@@ -5,8 +5,6 @@
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { ReadableStream } from "node:stream/web";
-import { createTarDecoder } from "modern-tar";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
@@ -83,6 +81,8 @@ function joined(pastes: readonly Paste[]): Paste | undefined {
 
 /** Streams the archive: the caller reads each file's text before it asks for the next file. */
 async function* readWantedFiles(bytes: AsyncIterable<Uint8Array>) {
+  const { ReadableStream } = await import("node:stream/web");
+  const { createTarDecoder } = await import("modern-tar");
   const entries = ReadableStream.from(bytes).pipeThrough(createTarDecoder({ strict: true }));
   for await (const { header, body } of explainDamage(entries)) {
     if (header.type === "file" && WANTED.test(header.name))
