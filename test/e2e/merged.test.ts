@@ -191,10 +191,10 @@ describe.skipIf(isSkipped)("a runbook of a pool that was confirmed before it was
     await workbench.run("Lanekeeper: Start Unmix Runbook…");
     for (const answer of ["dc1 LAN", "nftables", "Include These Members"])
       await workbench.quickInput.locator(".monaco-list-row", { hasText: answer }).first().click();
-    await workbench.row("1 of 10: Remove what rejoins the pools").waitFor();
+    await workbench.row("1 of 9: Remove what rejoins the pools").waitFor();
     await workbench.run("Lanekeeper: Next Step of Runbook…");
     await workbench.quickInput.locator(".monaco-list-row", { hasText: "Mark as Done" }).click();
-    await workbench.row("4 of 10: Isolate").waitFor();
+    await workbench.row("4 of 9: Isolate").waitFor();
     await workbench.screenshot("mixed-runbook");
   });
 });

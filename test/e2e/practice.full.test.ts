@@ -37,7 +37,7 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
       .locator("..")
       .getByText("Apply to Test Cluster")
       .click();
-  const step = (number: number) => page.getByText(`Step ${number} of 10`).waitFor();
+  const step = (number: number) => page.getByText(`Step ${number} of 9`).waitFor();
   await button("Separate Pools").click();
   await button("Start Unmix Runbook").click();
   await choose("nftables");
@@ -51,12 +51,12 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await step(6);
   await apply(/on dc1\b/);
   await apply(/on dc2\b/);
-  await step(8);
+  await step(7);
   await button("Mark as Done").click();
-  await step(9);
+  await step(8);
   await apply(/Remove the rules/);
   await button("Mark as Done").click();
-  await step(10);
+  await step(9);
   await page.getByText("All steps are done").waitFor({ timeout: 2 * PATIENCE_MS });
   await page.getByRole("button", { name: "Save Incident Report…" }).click();
   await choose("With real names");

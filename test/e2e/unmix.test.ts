@@ -190,7 +190,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await workbench.choice("nftables").waitFor();
     await workbench.quickInput.locator(".action-label[aria-label^=Back]").click();
     for (const answer of ["dc1 | dc2", "nftables"]) await workbench.choice(answer).click();
-    await workbench.row("1 of 10: Remove what rejoins the pools").waitFor();
+    await workbench.row("1 of 9: Remove what rejoins the pools").waitFor();
     await workbench.row("1 Remove what rejoins the pools").first().waitFor();
     const page = await workbench.webview(".remediate-page");
     await page.locator("h2", { hasText: "Now: Remove what rejoins the pools" }).waitFor();
@@ -210,7 +210,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
   it("needs a person's word only for what it cannot observe, and does the other steps by itself", async () => {
     await workbench.run("Lanekeeper: Next Step of Runbook…");
     await workbench.quickInput.locator(".monaco-list-row", { hasText: "Mark as Done" }).click();
-    await workbench.row("4 of 10: Isolate").waitFor();
+    await workbench.row("4 of 9: Isolate").waitFor();
     await workbench.run("Lanekeeper: Next Step of Runbook…");
     await workbench.quickInput.locator(".monaco-list-row", { hasText: "Verify Isolation" }).waitFor();
     await workbench.screenshot("unmix-next");
@@ -251,7 +251,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
 
   it("is still there after the window was loaded anew", async () => {
     await workbench.page.reload();
-    await workbench.row("4 of 10: Isolate").waitFor();
+    await workbench.row("4 of 9: Isolate").waitFor();
     await workbench.row("3 Give every member a side").first().waitFor();
     // VS Code may or may not restore the tab of the page, so open the page again.
     await workbench.run("Lanekeeper: Open Runbook");
@@ -267,7 +267,7 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
 
     await workbench.run("Lanekeeper: Start Unmix Runbook…");
     await workbench.choice("nftables").click();
-    await workbench.row("1 of 10: Remove what rejoins the pools").waitFor();
+    await workbench.row("1 of 9: Remove what rejoins the pools").waitFor();
     await workbench.run("Lanekeeper: Detach from Pool");
     await workbench.row("not observed").first().waitFor();
     // Restart the agents as after a cut: each side knows only its own members.
@@ -281,14 +281,14 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
     await observeSerf(workbench, `${LOOPBACK}.31.1:7946`, 2);
     await workbench.run("Lanekeeper: Next Step of Runbook…");
     await workbench.quickInput
-      .locator(".monaco-list-row", { hasText: "1 of 10: Remove what rejoins the pools" })
+      .locator(".monaco-list-row", { hasText: "1 of 9: Remove what rejoins the pools" })
       .click();
     await workbench.quickInput.locator(".monaco-list-row", { hasText: "Mark as Done" }).click();
-    await workbench.row("2 of 10: Read every agent").waitFor();
+    await workbench.row("2 of 9: Read every agent").waitFor();
     await workbench.screenshot("unmix-one-side");
     await observeSerf(workbench, `${LOOPBACK}.32.1:7946`, 2);
-    await workbench.row("2 of 10: Read every agent").waitFor({ state: "detached" });
-    await workbench.row("4 of 10: Isolate").first().waitFor();
+    await workbench.row("2 of 9: Read every agent").waitFor({ state: "detached" });
+    await workbench.row("4 of 9: Isolate").first().waitFor();
     await workbench.screenshot("unmix-both-sides");
   });
 });

@@ -1,10 +1,13 @@
 /** Merged Raft, taken apart by the runbook of kind R: soon after the join, or when everybody votes. */
+import { copyFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
-import { Drive } from "./drive.ts";
+import { Drive, type Driven } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
+import { fileOn, runAsAdvised, saveAsAdvised, snapshotContents } from "./savedData.ts";
 
 const obstacle = labObstacle(["consul"], ["nft", "curl"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
@@ -14,21 +17,30 @@ export interface RaftRunbook {
   readonly id: "R1" | "R2";
   /** The runbook is driven until this step is open; `end` also watches for two minutes. */
   readonly until: StepId | "end";
-  readonly env?: Readonly<Record<string, string>>;
 }
 
-export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): void {
+export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
   const when = id === "R1" ? "seconds after the join" : "when everybody votes";
 
   describe.skipIf(isSkipped)(`one Raft of two sites, ${when}`, () => {
     const raft = new RaftLab(prefix);
     const site = (host: string): string[] => SERVERS.filter((other) => other[0] === host[0]);
+    let driven: Driven;
     let drive: Drive;
+    const loser = (): "a" | "b" => (drive.journal.survivor === "a" ? "b" : "a");
 
     beforeAll(async () => {
-      await raft.merge();
+      await raft.apart();
+      // With logs of different lengths, the longer one is spliced onto the other, or the other is cut short.
+      await raft.lab.exec("a1", "sh", [
+        "-c",
+        "for n in $(seq 60); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done",
+      ]);
+      for (const host of ["a1", "b1"]) await raft.consul(host, "snapshot", "save", "nightly.snap");
+      await raft.join();
       if (id === "R2") await raft.voters();
-      drive = new Drive(await raft.driven(SERVERS, "lan", env), await raft.roster("a1"), SITES, {
+      driven = await raft.driven(SERVERS);
+      drive = new Drive(driven, await raft.roster("a1"), SITES, {
         firewallFormat: "nftables",
         kind: "raft",
         findings: [],
@@ -36,8 +48,15 @@ export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): vo
     }, 300_000);
     afterAll(() => raft.remove());
 
+    it(`has each side's own key saved by the first advice (${id})`, async () => {
+      for (const side of ["a", "b"])
+        expect(await saveAsAdvised(driven, `${side}2`, FIRST.saveRaft)).toContain(`of-${side}`);
+    });
+
     it(`goes on with one site, whose writes work after each of its steps (${id})`, async () => {
       await drive.run("isolate");
+      for (const side of ["a", "b"])
+        expect(snapshotContents(fileOn(driven, `${side}1`, `side-${side}.snap`))).toContain(`of-${side}`);
       const leader = drive.journal.survivor === "a" ? "a1" : "b1";
       for (const step of ["waitFailed", "leaveServers", "cutRpc", "recover"] as const) {
         await drive.run(step);
@@ -47,11 +66,38 @@ export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): vo
       expect((await raft.consul(other, "kv", "put", "x", "y")).code).not.toBe(0);
     }, 300_000);
 
+    it(`can go back from the second rules to the first (${id})`, async () => {
+      const goBack = drive.board.steps.find(({ step }) => step.id === "cutRpc")?.step.goBack ?? "";
+      const rules = async (): Promise<string> =>
+        (await raft.lab.exec("a1", "nft", ["list", "ruleset"])).stdout;
+      expect(await rules()).toContain("8300");
+      await runAsAdvised(driven, "a1", goBack, "apply");
+      expect(await rules()).not.toContain("8300");
+      expect(await rules()).toContain("8301");
+      await raft.lab.exec("a1", "sh", ["rules-rpc.sh", "apply", "--confirm-within", "0"]);
+    });
+
+    it(`is restored from ${id === "R1" ? "the snapshot" : "a backup"}, and what that replaces is saved (${id})`, async () => {
+      await drive.run("restore");
+      const [side, host] = [loser(), `${loser()}1`];
+      await eventually("a write", () => raft.put(host, "since-recovery", "x"));
+      if (id === "R2")
+        copyFileSync(fileOn(driven, host, "nightly.snap"), fileOn(driven, host, `side-${side}.snap`));
+      await drive.run("leaveOther");
+      expect(await raft.get(host, "since-recovery")).toBe("");
+      expect(snapshotContents(fileOn(driven, host, "-replaced.snap"))).toContain("since-recovery");
+      const keys = (await raft.consul(host, "kv", "get", "-keys")).stdout.trim().split("\n");
+      const own = keys.filter((key) => key.startsWith(`of-${side}`));
+      expect(own).toHaveLength(side === "a" ? 61 : 1);
+      // Only a backup from before the merge is promised to hold nothing of the other side.
+      expect(id === "R2" ? keys : own).toEqual(own);
+    }, 300_000);
+
     it(`is two Rafts, each with its own leader, peers and keys, and two WAN pools (${id})`, async () => {
       await drive.run(until);
-      const other = drive.journal.survivor === "a" ? "b" : "a";
+      const other = loser();
       expect(drive.ran.filter((each) => !each.includes("forceLeave"))).toEqual([
-        "evidence: saveSnapshots",
+        "backup: saveSnapshots",
         "isolate: cut gossip",
         "cutRpc: cut gossipAndRpc",
         `recover: recoverPeers ${other}`,
@@ -63,6 +109,12 @@ export function describeRaftRunbook({ prefix, id, until, env }: RaftRunbook): vo
         expect((await raft.peers(host)).map(({ name }) => name).sort()).toEqual(site(host));
         expect(site(host)).toContain(await raft.leader(host));
         expect(await raft.get(host, `of-${host[0] ?? ""}`)).toBe(`of-${host[0] ?? ""}`);
+      }
+      for (const side of ["a1", "b1"]) {
+        const exported = await Promise.all(
+          site(side).map((host) => raft.consul(host, "kv", "export", "-stale", "")),
+        );
+        expect(new Set(exported.map(({ stdout }) => stdout)).size).toBe(1);
       }
       // A restarted server looks for its own site's WAN names once a minute (Consul's SerfFloodInterval).
       for (const host of SERVERS) {

@@ -142,10 +142,12 @@ export class Drive {
   }
 
   /** A block of lines is done on all its hosts before the next begins. */
-  private async runPrinted({ where, files, lines }: ActionCommands): Promise<Outcome[]> {
+  private async runPrinted({ where, files, lines, afterwards }: ActionCommands): Promise<Outcome[]> {
     const { lab, env } = this.driven;
     const outcomes: Outcome[] = [];
-    for (const block of blocksOf(lines, where, this.driven)) {
+    for (const block of [lines, afterwards?.lines ?? []].flatMap((part) =>
+      blocksOf(part, where, this.driven),
+    )) {
       const results = await Promise.all(
         block.hosts.map((host) => {
           for (const { name, text } of files) lab.write(host, name, text);

@@ -9,6 +9,8 @@ import { Units } from "./units.ts";
 export interface NomadRole {
   readonly region: string;
   readonly bootstrapExpect: number;
+  /** Addresses for `server_join`. */
+  readonly joins?: readonly string[];
 }
 
 export class NomadLab {
@@ -32,7 +34,12 @@ export class NomadLab {
       advertise: { http: this.lab.ip(host) },
       disable_update_check: true,
       consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
-      server: { enabled: true, bootstrap_expect: role.bootstrapExpect, raft_multiplier: 1 },
+      server: {
+        enabled: true,
+        bootstrap_expect: role.bootstrapExpect,
+        raft_multiplier: 1,
+        server_join: { retry_join: role.joins ?? [] },
+      },
     };
     const file = this.lab.write(host, "agent.json", JSON.stringify(config));
     this.lab.start(host, host, this.binary(), ["agent", `-config=${file}`, "-log-level=debug"]);
@@ -49,6 +56,16 @@ export class NomadLab {
   /** Asks the HTTP API of the host's server. */
   api(host: string, path: string): Promise<Outcome> {
     return this.lab.exec(host, "curl", ["-sS", "--fail", `http://127.0.0.1:4646/v1/${path}`]);
+  }
+
+  /** Creates a namespace, which stands for a cluster's own data. */
+  async put(host: string, name: string): Promise<boolean> {
+    return (await this.nomad(host, "namespace", "apply", name)).code === 0;
+  }
+
+  /** Whether this very server has the namespace. */
+  async has(host: string, name: string): Promise<boolean> {
+    return (await this.api(host, "namespaces?stale")).stdout.includes(`"${name}"`);
   }
 
   /** Name to status, as that host's server says. */

@@ -1,10 +1,12 @@
 /** Two Nomad clusters of one region whose Rafts became one are taken apart by the runbook of kind R: scenario R4. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { SERVERS, SITES } from "./consulRaft.ts";
-import { Drive } from "./drive.ts";
+import { Drive, type Driven } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
 import { NomadLab } from "./nomadLab.ts";
+import { fileOn, saveAsAdvised, snapshotContents } from "./savedData.ts";
 
 const obstacle = labObstacle(["nomad"], ["nft", "curl"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
@@ -13,8 +15,7 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
   const nomad = new NomadLab("lkn2");
   const { lab } = nomad;
   const site = (host: string): string[] => SERVERS.filter((other) => other[0] === host[0]);
-  const namespaces = async (host: string): Promise<string> =>
-    (await nomad.api(host, "namespaces?stale")).stdout;
+  let driven: Driven;
 
   beforeAll(async () => {
     await lab.build(SERVERS);
@@ -28,11 +29,17 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
       );
     await nomad.nomad("a1", "server", "join", lab.ip("b1"));
     await eventually("one Raft", async () => (await nomad.peers("a1")).length === 6);
+    driven = await nomad.driven(SERVERS);
   });
   afterAll(() => nomad.remove());
 
+  it("each have their own namespace saved by the first advice (R4)", async () => {
+    for (const side of ["a", "b"])
+      expect(await saveAsAdvised(driven, `${side}2`, FIRST.saveNomadRaft)).toContain(`of-${side}1`);
+  });
+
   it("are two Rafts, each with its own servers and its own state (R4)", async () => {
-    const drive = new Drive(await nomad.driven(SERVERS), await nomad.roster("a1"), SITES, {
+    const drive = new Drive(driven, await nomad.roster("a1"), SITES, {
       firewallFormat: "nftables",
       kind: "raft",
       findings: [],
@@ -42,7 +49,9 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
       expect((await nomad.peers(host)).map(({ name }) => name).sort()).toEqual(
         site(host).map((name) => `${name}.global`),
       );
-      expect(await namespaces(host)).toContain(`of-${host[0] ?? ""}1`);
+      expect(await nomad.has(host, `of-${host[0] ?? ""}1`)).toBe(true);
     }
+    for (const side of ["a", "b"])
+      expect(snapshotContents(fileOn(driven, `${side}1`, `side-${side}.snap`))).toContain(`of-${side}1`);
   });
 });

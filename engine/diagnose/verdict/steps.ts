@@ -7,6 +7,17 @@ export function listPeers(kind: PoolKind): string {
   return `${kind === "nomad" ? "nomad" : "consul"} operator raft list-peers -stale`;
 }
 
+/**
+ * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft that is
+ * the other side's data. The time in the name keeps a second run from replacing the first, better snapshot.
+ */
+function saveSnapshot(kind: PoolKind): string {
+  return `${kind === "nomad" ? "nomad operator" : "consul"} snapshot save -stale saved-$(date +%s).snap`;
+}
+
+/** A write that changes nothing. After servers were added, Raft takes no snapshot until something is written. */
+export const NOMAD_WRITE = "nomad system reconcile summaries";
+
 /** What to type to learn what a text lacks. */
 export interface Ask {
   readonly command: string;
@@ -89,10 +100,10 @@ export const FIRST = {
   readRaft: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul operator raft list-peers -stale\` on a server of each side.`,
   readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
   askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
-  saveRaft: msg`Run \`consul snapshot save backup.snap\` on a server of each side. Don't block port 8300 and don't force-leave a server yet, because that can cost both sides their quorum.`,
-  saveNomadRaft: msg`Run \`nomad operator snapshot save backup.snap\` on a server of each side. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
-  keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`consul snapshot save backup.snap\` on each of them, and keep the server that has your data. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`retry_join\`.`,
-  keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`nomad operator snapshot save backup.snap\` on each of them, and keep the server that has your jobs. Then, one at a time, stop each of the others, move its data directory away, and start it with an empty one, the same \`bootstrap_expect\` as the rest, and the kept server in \`server_join\`.`,
+  saveRaft: msg`Keep a backup from before the merge, if you have one. Then run \`${saveSnapshot("consul")}\` on a server of each side, at once: the leader may be overwriting one side's data. Don't block port 8300 and don't force-leave a server yet, because that can cost both sides their quorum.`,
+  saveNomadRaft: msg`Keep a backup from before the merge, if you have one. Then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side, at once: the leader may be overwriting one side's data. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
+  keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
+  keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
   compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key: restart it with the current one. If it doesn't, correct the join addresses that connect them, and keep the keys different.`,
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
   removeJoin: msg`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,

@@ -128,6 +128,7 @@ const member = v.object({
 const runbookCase = v.object({
   // It becomes part of a file's name.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
+  edition: v.exactOptional(v.literal(2)),
   kind: v.picklist(Object.values(KIND_LETTERS)),
   certainty: v.picklist(["certain", "likely", "possible"]),
   pool: v.string(),

@@ -1,5 +1,5 @@
 /**
- * Commands for an agent's own machine: save Raft's state, stop and start, delete files, join an own peer.
+ * Commands for an agent's own machine: stop and start, delete files, join an own peer.
  * Source: test/netns runs them on real agents: consulRaftRunbook, consulMingle, consulFederation, nomadRaft and serfReturns.
  */
 import { formatAddress } from "../../base/address.ts";
@@ -13,7 +13,6 @@ import {
   hostNames,
   onEach,
   RUN_NOTE,
-  serverTools,
   startLine,
   stopLine,
   unitOf,
@@ -24,17 +23,13 @@ import { partitionsOf } from "./forceLeave.ts";
 import { downMembers, type Journal } from "./journal.ts";
 import type { Action, ActionCommands } from "./step.ts";
 
-type AgentAction = Exclude<
+type AgentAction = Extract<
   Action,
-  { kind: "cut" | "forceLeave" | "lift" | "rollBack" | "recoverPeers" | "restart" | "forget" }
+  { kind: "rejoin" | "stopAll" | "clean" | "startServers" | "startClients" | "forgetWan" | "readSnapshots" }
 >;
 
 export function agentCommands(journal: Journal, action: AgentAction): ActionCommands {
   switch (action.kind) {
-    case "saveSnapshots":
-      return saveCommands(journal);
-    case "restoreSnapshot":
-      return restoreCommands(journal, action.on);
     case "rejoin":
       return rejoinCommands(journal, action.members);
     case "stopAll":
@@ -52,52 +47,6 @@ export function agentCommands(journal: Journal, action: AgentAction): ActionComm
     default:
       return unreachable(action);
   }
-}
-
-function saveCommands({ case: runbookCase }: Journal): ActionCommands {
-  const sides = sidesOf(runbookCase);
-  const { snapshot, folder, beforeRetry } = serverTools(runbookCase.poolKind);
-  return {
-    title: t`Save a snapshot of Raft`,
-    where:
-      sides.length === 1
-        ? t`On one server of ${runbookCase.names.a}, with a token that may (ACL: management).`
-        : t`On one server of ${runbookCase.names.a}, and on one of ${runbookCase.names.b}, with a token that may (ACL: management).`,
-    files: [],
-    lines: sides.flatMap((side) => [
-      ...onEach(hosts(runbookCase, side).filter(isServer), t`one of them is enough`),
-      `for try in 1 2 3 4 5 6; do ${snapshot} save -stale ${snapshotName(runbookCase, side)} && break; ${beforeRetry}; done`,
-      `${snapshot} inspect ${snapshotName(runbookCase, side)}`,
-      `cat ${folder}/node-id"`,
-    ]),
-    notes: [
-      t`\`-stale\` lets that very server answer, with a leader or without; note the index that \`inspect\` prints.`,
-      t`The command is tried for half a minute: \`cannot take snapshot now\` means that servers were just added or removed. If this continues, there is no leader. Open the RPC port between the sites again first.`,
-      t`The file has all keys and tokens of the datacenter. Keep it where only its operators can read it.`,
-      DATA_DIR_NOTE,
-    ],
-  };
-}
-
-function restoreCommands({ case: runbookCase }: Journal, on: SideKey): ActionCommands {
-  const servers = hosts(runbookCase, on).filter(isServer);
-  const file = snapshotName(runbookCase, on);
-  const { snapshot, stateSum } = serverTools(runbookCase.poolKind);
-  return {
-    title: t`Restore the state of ${runbookCase.names[on]}`,
-    where: t`On the servers of ${runbookCase.names[on]} only: ${hostNames(servers)}.`,
-    files: [],
-    lines: [
-      ...onEach(servers, t`on each, before and after; all sums must be equal`),
-      stateSum,
-      ...onEach(servers, t`on one of them`),
-      `${snapshot} restore ${file}`,
-    ],
-    notes: [
-      t`${file} is the snapshot that this runbook had saved on a server of this site.`,
-      t`Everything that was written on this site after that snapshot is lost.`,
-    ],
-  };
 }
 
 function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommands {
@@ -142,7 +91,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
 }
 
 function stopCommands({ case: runbookCase }: Journal): ActionCommands {
-  const all = hosts(runbookCase, "a");
+  const all = hostsOf(runbookCase, "a");
   const unit = unitOf(runbookCase.poolKind);
   return {
     title: t`Stop all agents of the datacenter`,
@@ -171,13 +120,16 @@ function cleanCommands({ case: runbookCase }: Journal): ActionCommands {
     title: t`Delete the agents' snapshot files`,
     where: t`Root on every host, while its agent is stopped.`,
     files: [],
-    lines: [...onEach(hosts(runbookCase, "a")), `rm -f ${folder}/local.snapshot" ${folder}/remote.snapshot"`],
+    lines: [
+      ...onEach(hostsOf(runbookCase, "a")),
+      `rm -f ${folder}/local.snapshot" ${folder}/remote.snapshot"`,
+    ],
     notes: [DATA_DIR_NOTE, t`Raft's data stays. Nothing else is deleted.`],
   };
 }
 
 function startCommands({ case: runbookCase }: Journal, servers: boolean): ActionCommands {
-  const which = hosts(runbookCase, "a").filter((member) => member.isServer === servers);
+  const which = hostsOf(runbookCase, "a").filter((member) => member.isServer === servers);
   return {
     title: servers ? t`Start the servers` : t`Start the clients`,
     where:
@@ -211,10 +163,10 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,
     files: [],
     lines: (["a", "b"] as const).flatMap((side) => {
-      const others = hosts(runbookCase, side === "a" ? "b" : "a").filter(({ ip }) => ip !== "");
+      const others = hostsOf(runbookCase, side === "a" ? "b" : "a").filter(({ ip }) => ip !== "");
       const addresses = others.map((member) => formatAddress(member).replace(/[.[\]]/g, "\\$&"));
       return [
-        ...onEach(hosts(runbookCase, side)),
+        ...onEach(hostsOf(runbookCase, side)),
         `file=${file}`,
         `[ -r "$file" ] || echo "$file is not there, or can't be read"`,
         `[ ! -r "$file" ] || ${REJOINS} "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
@@ -231,7 +183,7 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
 
 /** Restarts one server at a time, and the next one only after this one follows a leader again. */
 function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
-  const servers = sidesOf(runbookCase).flatMap((side) => hosts(runbookCase, side).filter(isServer));
+  const servers = sidesOf(runbookCase).flatMap((side) => hostsOf(runbookCase, side).filter(isServer));
   return {
     title: t`Restart the servers without their snapshot of the WAN pool`,
     where: t`Root on ${servers.length} servers, never two of one side at a time.`,
@@ -252,13 +204,13 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
   };
 }
 
-/** Kind `lan-wan` has one side only. */
-function sidesOf({ kind }: RunbookCase): SideKey[] {
+/** Kind M has one side only. */
+export function sidesOf({ kind }: RunbookCase): SideKey[] {
   return kind === "lan-wan" ? ["a"] : ["a", "b"];
 }
 
 /** Each machine once: in a mingle a server is in the list twice. */
-function hosts({ members }: RunbookCase, side: SideKey): CaseMember[] {
+export function hostsOf({ members }: RunbookCase, side: SideKey): CaseMember[] {
   const seen = new Set<string>();
   return members.filter(({ side: at, ip, name }) => {
     const place = ip === "" ? name : ip;
@@ -270,8 +222,4 @@ function hosts({ members }: RunbookCase, side: SideKey): CaseMember[] {
 
 function isServer(member: CaseMember): boolean {
   return member.isServer;
-}
-
-function snapshotName({ id }: RunbookCase, side: SideKey): string {
-  return `lanekeeper_${id}_${side}.snap`;
 }

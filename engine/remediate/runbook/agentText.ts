@@ -1,6 +1,7 @@
 /** Text that the commands for an agent's own machine share. How the agent is run there is not known from here. */
 import { joinMessages, listed, msg, t, textOf } from "../../base/message.ts";
 import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { NOMAD_WRITE } from "../../diagnose/verdict/steps.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { CaseMember } from "./case.ts";
@@ -46,6 +47,8 @@ export interface ServerTools {
    * Consul that happens by itself, an idle Nomad needs a write, such as this one that changes nothing.
    */
   readonly beforeRetry: string;
+  /** Lists the data that this very server has: top-level keys, or jobs. */
+  readonly listData: string;
   /** Prints a sum of the state that this very server has. It is the same on all servers of one Raft. */
   readonly stateSum: string;
   /** The folder with `node-id`, `raft` and `serf`, as a word of shell without its closing quote. */
@@ -57,7 +60,8 @@ export function serverTools(kind: PoolKind): ServerTools {
   return kind === "nomad"
     ? {
         snapshot: "nomad operator snapshot",
-        beforeRetry: "nomad system reconcile summaries; sleep 5",
+        beforeRetry: `${NOMAD_WRITE}; sleep 5`,
+        listData: `nomad operator api '/v1/jobs?stale&namespace=*&pretty' </dev/null | sed -n '/"ID"/p'`,
         stateSum: "nomad operator api '/v1/jobs?stale&namespace=*' </dev/null | cksum",
         folder: `"\${${DATA_DIR}:?}/server`,
         rpcPort: NOMAD_PORTS.rpc,
@@ -65,6 +69,7 @@ export function serverTools(kind: PoolKind): ServerTools {
     : {
         snapshot: "consul snapshot",
         beforeRetry: "sleep 5",
+        listData: "consul kv get -stale -keys",
         stateSum: "consul kv export -stale '' | cksum",
         folder: `"\${${DATA_DIR}:?}`,
         rpcPort: CONSUL_PORTS.rpc,

@@ -28,6 +28,8 @@ export interface CaseMember extends RosterMember {
 
 export interface RunbookCase {
   readonly id: string;
+  /** Decides which steps the runbook has, so that a stored one keeps them. Absent in those of the first edition. */
+  readonly edition?: 2;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
@@ -86,6 +88,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   }
   return ok({
     id: `${slug(`${rule.a.name}_${rule.b.name}`, 16)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
+    edition: 2,
     ...told,
     pool: lineText(roster.name),
     poolKind: roster.kind,

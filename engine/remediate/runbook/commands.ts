@@ -2,16 +2,14 @@
  * The exact commands of an action: files to save, lines to type, where to run them, and what is not known from here.
  * Nothing is run. Tokens come from the operator's environment.
  */
-import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { joinMessages, msg, t, textOf } from "../../base/message.ts";
-import type { FirewallFormat } from "../firewall/format.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
+import type { FirewallFormat, RuleFile } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
-import { mayRun, type SideKey } from "../firewall/sides.ts";
-import type { PoolKind } from "../../view/view.ts";
+import { mayRun } from "../firewall/sides.ts";
 import { agentCommands } from "./agentCommands.ts";
-import { hostNames, onEach, serverTools, startLine, stopLine } from "./agentText.ts";
+import { hostNames } from "./agentText.ts";
 import { caseRoster, caseSplit, otherSide, type CaseMember } from "./case.ts";
 import { memberNames, readingsSince } from "./checks.ts";
 import { LEAVE_DEFAULTS, planForceLeave, type LeaveSet } from "./forceLeave.ts";
@@ -20,8 +18,10 @@ import { downMembers, offeredAt, type Journal } from "./journal.ts";
 import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
 import type { ListReading } from "./observation.ts";
-import { cutsRpc, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
+import { recoverCommands, restoreCommands, saveCommands } from "./raftCommands.ts";
+import { cutsRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
+import { scriptSettleMs } from "./steps/leave.ts";
 import { freshMs } from "./windows.ts";
 
 /** Unlike `actionKey`, it differs for force-leaves of different members. */
@@ -43,19 +43,22 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
     case "cut":
       return cutCommands(journal, action.ports);
     case "lift":
-    case "rollBack":
       return undoCommands(journal, action.kind);
+    case "rollBack":
+      return isRpcBlocked(journal) ? reopenRpcCommands(journal) : undoCommands(journal, action.kind);
     case "forceLeave":
       return ok(leaveCommands(context, action));
     case "recoverPeers":
       return ok(recoverCommands(journal, action.on));
+    case "saveSnapshots":
+      return ok(saveCommands(journal));
+    case "restoreSnapshot":
+      return ok(restoreCommands(journal, action.on));
     case "restart":
       return ok(restartCommands(journal.case, action.round));
     case "forget":
       return ok(forgetCommands(journal.case, action.on, action.instances));
     case "rejoin":
-    case "saveSnapshots":
-    case "restoreSnapshot":
     case "stopAll":
     case "clean":
     case "startServers":
@@ -72,18 +75,19 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
   const { format, policy, files } = set.value;
-  const isRun = format.isScript;
   const hasRpc = cutsRpc(journal.case, ports);
-
+  const script = `sh ${ruleFileName("rules.sh", ports)}`;
+  const afterwards = {
+    check: t`Within ${policy.confirmWithinSeconds} s, check on each that you can still log in, and that its agent shows its own side as alive. If not, wait: the timer takes the new rules back. If so, keep them:`,
+    lines: [`${script} confirm`, `${script} verify`],
+  };
   return ok({
     title: hasRpc
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
     where: appliedWhere(format),
-    files,
-    lines: isRun
-      ? ["sh rules.sh check", "sh rules.sh apply", "sh rules.sh confirm", "sh rules.sh verify"]
-      : [],
+    files: [...files, ...(ports === "gossip" ? [] : firstRuleFiles(journal))],
+    ...(format.isScript ? { lines: [`${script} check`, `${script} apply`], afterwards } : { lines: [] }),
     notes: [
       hasRpc
         ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
@@ -91,14 +95,35 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
       ...(format.isMeasured
         ? []
         : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
-      ...(isRun
-        ? [
-            t`Before you run \`confirm\`, check that your shell still works and that agents still show their own side as alive. If not, wait: the timer removes the rules.`,
-            t`A verification counts only after \`confirm\`, because until then a timer may undo the rules.`,
-          ]
-        : []),
       ...policy.warnings,
     ],
+  });
+}
+
+/** The rules that block gossip only. They come with the second set too, as its way back. */
+function firstRuleFiles(journal: Journal): RuleFile[] {
+  const set = ruleSetOf(journal.case, "gossip");
+  return set.ok ? set.value.files.filter(({ name }) => name !== "undo.sh" && name !== "README.md") : [];
+}
+
+/** Whether the rules that were shown last block the RPC port too. */
+function isRpcBlocked(journal: Journal): boolean {
+  const shownAtMs = (ports: BlockedPorts): number =>
+    offeredAt(journal, actionKey({ kind: "cut", ports })) ?? 0;
+  return shownAtMs("gossipAndRpc") > shownAtMs("gossip");
+}
+
+/** Goes back from the second rule set to the first. Removing all rules would merge the pools again. */
+function reopenRpcCommands(journal: Journal): Result<ActionCommands, string> {
+  const set = ruleSetOf(journal.case, "gossip");
+  if (!set.ok) return set;
+  const { format } = set.value;
+  return ok({
+    title: t`Open the RPC port again, and keep gossip blocked`,
+    where: appliedWhere(format),
+    files: firstRuleFiles(journal),
+    lines: format.isScript ? ["sh rules.sh apply --confirm-within 0"] : [],
+    notes: [t`These are the first rules again. They replace the second ones.`],
   });
 }
 
@@ -160,13 +185,16 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   const set = restricted(first.on === on ? first : second, context, action);
   const name = `force-leave-${on}${prune ? "-prune" : ""}.sh`;
   const whom = memberNames(membersOf(context, action));
+  const settleSeconds = scriptSettleMs(context.journal) / 1_000;
   const style = defaultStyle(runbookCase.poolKind);
   return {
     title: prune
       ? t`Forget ${whom} on ${runbookCase.names[on]}`
       : t`Force-leave ${whom} on ${runbookCase.names[on]}`,
     where: whereText(context, action, readings),
-    files: [{ name, languageId: "shellscript", text: forceLeaveScript(plan, set, style) }],
+    files: [
+      { name, languageId: "shellscript", text: forceLeaveScript({ ...plan, settleSeconds }, set, style) },
+    ],
     lines: set.targets.length === 0 ? [] : [`sh ${name}`],
     notes: [
       ...(prune ? [t`This is optional. It tidies the lists, and the pools are separate without it.`] : []),
@@ -226,60 +254,4 @@ function whereText(context: Context, { on, members }: ForceLeave, readings: read
       t`Not on ${names[otherSide(on)]}.`,
     ]),
   );
-}
-
-// Kind `raft`: peers.json for the site that lost its quorum, from the Raft ids that were read before anything was changed.
-// Source: test/netns/consulRaftRunbook recovers real servers with it.
-
-/** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */
-const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
-
-const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sites. On each client, of both sites: \`nomad node config -update-servers\` with the servers of its own site.`;
-
-/** One file for all servers of the side; no file if the id or address of any of them is not known. */
-function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
-  const { members, names, poolKind } = journal.case;
-  const down = downMembers(journal);
-  const { folder, rpcPort: usualPort } = serverTools(poolKind);
-  const servers = members.filter(({ side, isServer, id }) => side === on && isServer && !down.has(id));
-  const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
-  const unknown = servers.filter((server) => !NODE_ID.test(idOf(server)) || server.ip === "");
-  const isKnown = servers.length > 0 && unknown.length === 0;
-  const peers = servers.map((server) => ({
-    id: idOf(server),
-    address: formatAddress({ ip: server.ip, port: server.rpcPort > 0 ? server.rpcPort : usualPort }),
-    non_voter: false,
-  }));
-  const byDefault = servers.filter(({ rpcPort }) => rpcPort === 0);
-  return {
-    title: t`Recover Raft of ${names[on]}`,
-    where: t`Root on every server of ${names[on]}: ${hostNames(servers)}. The same file goes to each.`,
-    files: isKnown
-      ? [{ name: "peers.json", languageId: "plaintext", text: `${JSON.stringify(peers, null, 2)}\n` }]
-      : [],
-    lines: [
-      ...onEach(servers, t`first all of them`),
-      stopLine(poolKind),
-      ...onEach(servers, t`then, while all are stopped`),
-      `cp peers.json ${folder}/raft/peers.json"`,
-      `chown --reference=${folder}/raft" ${folder}/raft/peers.json"`,
-      ...onEach(servers, t`then all of them`),
-      startLine(poolKind),
-    ],
-    notes: [
-      ...(isKnown ? [] : [unknownText(servers, unknown, poolKind)]),
-      ...(byDefault.length === 0
-        ? []
-        : [t`The RPC port of ${memberNames(byDefault)} is not known from here; ${usualPort} was taken.`]),
-      t`Every server is written as a voter; what was a read replica before has to be made one again.`,
-      ...(poolKind === "nomad" ? [NOMAD_CLIENTS] : []),
-      ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
-    ],
-  };
-}
-
-function unknownText(servers: readonly CaseMember[], unknown: readonly CaseMember[], kind: PoolKind): string {
-  if (servers.length === 0) return t`This side has no server that is known and not stopped.`;
-  const { folder, rpcPort } = serverTools(kind);
-  return t`No peers.json was written: the node id (Raft protocol 3) or the address of ${memberNames(unknown)} was not read before. Read \`${folder}/node-id"\` there and write an array of {"id": NODE_ID, "address": "IP:${rpcPort}", "non_voter": false}, one entry a server.`;
 }

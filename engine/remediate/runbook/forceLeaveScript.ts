@@ -26,7 +26,9 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
     `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}: ${count} of the other side.`,
     `Run on ONE agent of ${set.sideName} that shows another member of its own side as alive, while the firewall rules are in place.`,
     "Read ALL agents of both sides first: each must show every member of the other side as failed and its own side as alive.",
-    `The script waits until this agent shows every name as failed or left, and ${plan.settleSeconds} s longer. Earlier commands are partly lost on failed members.`,
+    plan.settleSeconds === 0
+      ? "The script waits until this agent shows every name as failed or left."
+      : `The script waits until this agent shows every name as failed or left, and ${plan.settleSeconds} s longer. Earlier commands are partly lost on failed members.`,
     `After gossip is blocked, that takes up to ${failureText(plan.poolType, set)}.`,
     "Read all agents again afterwards, and run this again on each that still shows a name as failed.",
     "Keep the firewall rules for 20 s more: a connection attempt that is still in progress overrides a force-leave.",

@@ -17,6 +17,7 @@ export const JOURNAL_VERSION = 1;
 
 /** The steps of all runbooks. */
 export const STEP_IDS = [
+  "backup",
   "freeze",
   "evidence",
   "lanes",

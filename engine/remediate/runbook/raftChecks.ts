@@ -61,18 +61,24 @@ export function isLeaderless(context: Context, sinceMs: number): boolean {
   return read.length > 0 && read.every(({ peers }) => peers.every(({ leader }) => !leader));
 }
 
-/** The one leader that all servers which were read after `sinceMs` agree on. */
+/**
+ * The server that reports itself as the leader, if no server that was read after `sinceMs` names another one. Servers
+ * that name none don't object: one whose log is longer than the leader's keeps its old peers, and can't show the leader
+ * that it follows.
+ */
 export function agreedLeader(context: Context, sinceMs: number): CaseMember | undefined {
-  const leaders = new Set(
-    [...raftSince(context, sinceMs).values()].map(({ peers }) => peers.find(({ leader }) => leader)?.id),
-  );
-  const [leader] = leaders;
-  return leaders.size === 1 && leader !== undefined ? context.journal.case.members[leader] : undefined;
+  const read = raftSince(context, sinceMs);
+  const named = [...read.values()].flatMap(({ peers }) => peers.filter(({ leader }) => leader));
+  const [id, ...others] = new Set(named.map((peer) => peer.id));
+  if (id === undefined || others.length > 0) return undefined;
+  return read.get(id)?.peers.some(({ leader }) => leader) === true
+    ? context.journal.case.members[id]
+    : undefined;
 }
 
 /**
  * Whether `peer` may be removed from Raft now. Of the voters that stay, those that answered must be
- * a majority with one to spare, since one may die before the command has run. All must agree on the leader.
+ * a majority with one to spare, since one may die before the command has run.
  */
 export function keepsQuorum(context: Context, side: SideKey, peer: number, sinceMs: number): boolean {
   const leader = agreedLeader(context, sinceMs);

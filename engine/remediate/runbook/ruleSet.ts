@@ -42,7 +42,17 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
     languageId: "markdown",
     text: setReadme(policy.value, format),
   } as const;
-  return ok({ policy: policy.value, format, files: [...format.render(policy.value), readme] });
+  const files = [...format.render(policy.value), readme].map((file) => ({
+    ...file,
+    name: ruleFileName(file.name, ports),
+    text: file.text.replaceAll("sh rules.sh ", `sh ${ruleFileName("rules.sh", ports)} `),
+  }));
+  return ok({ policy: policy.value, format, files });
+}
+
+/** The second rule set has file names of its own, because the first one is its way back. One undo.sh removes either. */
+export function ruleFileName(name: string, ports: BlockedPorts): string {
+  return ports === "gossip" || name === "undo.sh" ? name : name.replace(/(?=\.\w+$)/, "-rpc");
 }
 
 /** Kind `federation` closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */

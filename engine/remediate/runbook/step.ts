@@ -2,7 +2,6 @@
 import { msg, type Message } from "../../base/message.ts";
 import type { RuleFile } from "../firewall/format.ts";
 import type { SideKey } from "../firewall/sides.ts";
-import type { MergeKind } from "../../diagnose/verdict/finding.ts";
 import type { Journal, StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";
@@ -88,6 +87,8 @@ export interface Relapse {
 export interface Step {
   readonly id: StepId;
   readonly title: Message;
+  /** The step has nothing to do or to check in this case. */
+  readonly isNeedless?: boolean;
   /** The one thing to do. For the open step, show `currentInstruction` instead. */
   readonly instruction: Message;
   /** Who loses service once the instruction is followed. It is shown before the commands, and never folded. */
@@ -102,14 +103,13 @@ export interface Step {
   /** How long it takes, where that can be computed. */
   readonly window?: (journal: Journal) => Window;
   /** Actions that may be run now; none while something that they need is missing. */
-  readonly actions?: (context: Context) => readonly Action[];
+  readonly actions?: ((context: Context) => readonly Action[]) | undefined;
   readonly check: (context: Context) => Check;
   /** Changes to the journal when the step is done. */
   readonly record?: (context: Context) => Partial<Journal>;
 }
 
 export interface Runbook {
-  readonly kind: MergeKind;
   readonly steps: readonly Step[];
   /** Called with each observation, before the check of the current step. */
   readonly relapse: (context: Context) => Relapse | undefined;

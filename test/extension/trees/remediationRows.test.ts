@@ -10,7 +10,7 @@ it("names both sides and the current step, and lists all steps in order", () => 
   const journal = sampleJournal();
   const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
   expect(row.label).toBe(`${journal.case.names.a} | ${journal.case.names.b}`);
-  expect(row.description).toBe("1 of 10: Remove what rejoins the pools");
+  expect(row.description).toBe("1 of 9: Remove what rejoins the pools");
   expect(row.children?.map(({ label }) => label)).toEqual([
     "1 Remove what rejoins the pools",
     "2 Read every agent",
@@ -18,10 +18,9 @@ it("names both sides and the current step, and lists all steps in order", () => 
     "4 Isolate",
     "5 Wait until failed",
     "6 Force-leave",
-    "7 Check the Raft peers",
-    "8 Fix the cause",
-    "9 Remove the rules",
-    "10 Check that no member returns",
+    "7 Fix the cause",
+    "8 Remove the rules",
+    "9 Check that no member returns",
   ]);
   expect(row.children?.filter(({ icon }) => icon === "current")).toHaveLength(1);
 });
@@ -32,13 +31,13 @@ it("shows done steps, the progress of the current one, and that the pool is not 
   const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: false });
   expect(row.children?.[0]).toMatchObject({ icon: "done", description: "done" });
   expect(row.children?.[1]?.description).toBe("0 of 12 agents were read");
-  expect(row.description).toBe("2 of 10: Read every agent · pool not observed");
+  expect(row.description).toBe("2 of 9: Read every agent · pool not observed");
 });
 
 it("puts an alarm before everything else", () => {
   const journal = { ...sampleJournal(), alarm: "The cut is too wide." };
   const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
-  expect(row).toMatchObject({ icon: "alarm", description: "stop · 1 of 10: Remove what rejoins the pools" });
+  expect(row).toMatchObject({ icon: "alarm", description: "stop · 1 of 9: Remove what rejoins the pools" });
   expect(row.tooltip).toContain("The cut is too wide.");
 });
 

@@ -116,7 +116,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
     weight: "act",
     means:
       "The servers no longer know this client, or refuse its identity. Its jobs keep running, but no server manages them.",
-    todo: "Check whether a merge with another cluster of this region replaced the servers' state. If it did, they know this client again once their own snapshot is restored.",
+    todo: "Check whether a merge with another cluster of this region replaced the servers' state. If it did, they know this client again once their own data is restored. The runbook of `lanekeeper unmix plan` has the commands.",
     source: "nomad client/client.go, updateNodeStatus; nomad/node_endpoint.go, UpdateStatus",
   },
   {

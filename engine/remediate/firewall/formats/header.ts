@@ -1,10 +1,12 @@
 /** The header of every generated file: what it does, where it runs, what stays open, what to know. */
+import { formatCidr, type Cidr } from "../../../base/address.ts";
 import { comments, lineText } from "../plainText.ts";
 import type { Policy, Side } from "../policy.ts";
 import { trafficText } from "../ports.ts";
 
 /** Members of a side that are named; the rest is only counted. */
 const NAMED_MAX = 12;
+const RANGES_SHOWN_MAX = 3;
 const NOTHING_TRIED = "this format was never used on a real cluster";
 
 export interface HeaderParts {
@@ -37,8 +39,8 @@ export function header(
       : ["Know before you apply:", ...warnings.map((each) => `  ! ${each}`), ""]),
     WHAT[runsOn ?? "elsewhere"],
     ...statements.map(
-      ({ number, on, family, from, traffic, reason }) =>
-        `  ${number}. ${runsOn === "routers" ? "to" : "on"} side ${on.toUpperCase()}, IPv${family}: drop ${trafficText(traffic)} from ${from.length === 1 ? "1 range" : `${from.length} ranges`}. ${reason}`,
+      ({ number, on, from, traffic, reason }) =>
+        `  ${number}. ${runsOn === "routers" ? "to" : "on"} side ${on.toUpperCase()}: drop ${trafficText(traffic)} from ${rangesText(from)}. ${reason}`,
     ),
     ...(runsOn === undefined ? [] : [leftAlone(policy)]),
     ...[a, b].flatMap(sideLines),
@@ -53,6 +55,11 @@ const WHAT = {
     "Drops forwarded packets. Apply it on EVERY router between the two sides. Members that reach each other without these routers (in one subnet, through a tunnel) are not separated:",
   elsewhere: "Blocks the following. Apply it on BOTH sides. On one side alone it doesn't separate the pools:",
 } as const;
+
+function rangesText(ranges: readonly Cidr[]): string {
+  const shown = ranges.slice(0, RANGES_SHOWN_MAX).map(formatCidr).join(", ");
+  return ranges.length <= RANGES_SHOWN_MAX ? shown : `${shown} and ${ranges.length - RANGES_SHOWN_MAX} more`;
+}
 
 function leftAlone({ statements }: Policy): string {
   return statements.some(({ traffic }) => traffic === "everything")
@@ -73,7 +80,8 @@ function sideLines({ key, name, members }: Side): string[] {
     );
   const more = members.length > NAMED_MAX ? [`    and ${members.length - NAMED_MAX} more`] : [];
   const count = members.length === 1 ? "one member" : `${members.length} members`;
-  return [`  Side ${key.toUpperCase()}, ${name}: ${count}`, ...shown, ...more];
+  // A side that was picked by hand may be named after its size.
+  return [`  Side ${key.toUpperCase()}${name === count ? "" : `, ${name}`}: ${count}`, ...shown, ...more];
 }
 
 // Pieces of POSIX shell: functions, literal text, lists of words.

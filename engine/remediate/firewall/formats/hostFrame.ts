@@ -92,6 +92,9 @@ const rollbackTimer = (isRouter: boolean): string[] => [
   ]),
 ];
 
+/** A person needs longer than this to check anything between `apply` and `confirm`. */
+const PASTED_WITHIN_SECONDS = 3;
+
 const TASKS = [
   ...fn("check", [
     "find_side",
@@ -118,6 +121,10 @@ const TASKS = [
   ...fn("confirm", [
     "find_side",
     'in_place || refuse "nothing to confirm: revision $revision is not in place"',
+    "# In a terminal, a confirm right after apply was pasted with it, so nothing was checked in between.",
+    `if [ -t 0 ] && [ -f "$pending" ] && [ $(($(date +%s) - $(cut -d. -f2 "$pending"))) -le ${PASTED_WITHIN_SECONDS} ]; then`,
+    '  refuse "NOT confirmed: this came right after apply. Check that you can still log in, then run again: sh $0 confirm"',
+    "fi",
     "keep",
     'say "$here: kept until undo"',
   ]),

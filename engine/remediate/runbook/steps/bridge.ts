@@ -1,20 +1,21 @@
 /** Kind `bridge`: an agent that belongs to neither pool is a member of one or both. Source: test/netns/consulKinds (B1). */
 import { msg } from "../../../base/message.ts";
+import { unitOf } from "../agentText.ts";
+import type { RunbookCase } from "../case.ts";
 import type { Runbook } from "../step.ts";
 import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
 import { leaveStep } from "./leave.ts";
 
-export const bridge: Runbook = {
-  kind: "bridge",
+export const bridgeRunbook = (runbookCase: RunbookCase): Runbook => ({
   steps: [
-    freeze,
-    evidence,
+    freeze(runbookCase),
+    evidence(runbookCase),
     lanes,
     written("stopBridge", {
       title: msg`Stop the bridging agent`,
       why: msg`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
-      instruction: msg`On the host of the bridging agent: stop it, delete its snapshot, and remove the pools' addresses from its start script.`,
-      doneWhen: msg`it is stopped and does not start by itself.`,
+      instruction: msg`Stop the bridging agent for good. With systemd, on its host: \`systemctl disable --now ${unitOf(runbookCase.poolKind)}\`, or the unit that runs it.`,
+      doneWhen: msg`it is stopped and doesn't start by itself. Before it ever starts again, its snapshot and the pools' addresses in its start script must be gone.`,
       otherwise: msg`If you can't stop it, block its address on every member, as in the runbook for merged pools (\`--kind=pools\`).`,
       goBack: msg`Start it again.`,
     }),
@@ -28,4 +29,4 @@ export const bridge: Runbook = {
     watch,
   ],
   relapse: () => undefined,
-};
+});

@@ -1,8 +1,8 @@
 /** Steps that several kinds of mix share. Source: test/netns on real agents, such as serfTraps and serfReturns. */
-import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
-import { hasSharedRaft } from "../case.ts";
+import { hasSharedRaft, otherSide, type RunbookCase } from "../case.ts";
 import {
   agentsToRead,
   everyAgentShows,
@@ -18,6 +18,7 @@ import {
 } from "../checks.ts";
 import { isSaid, offeredAt, type Journal, type StepId } from "../journal.ts";
 import { raftSince, serversOf } from "../raftChecks.ts";
+import { ruleFileName } from "../ruleSet.ts";
 import {
   actionKey,
   saidCheck,
@@ -28,44 +29,63 @@ import {
   type Step,
 } from "../step.ts";
 import { freshMs, HOLD_MS, waitText, WATCH_MS } from "../windows.ts";
+import {
+  findJoinsCommand,
+  hasRuleScripts,
+  joinSettingsText,
+  listMembersCommand,
+  undoRulesText,
+} from "./productWords.ts";
 import { neverFailed } from "./waitFailed.ts";
 
-export const freeze: Step = {
-  id: "freeze",
-  title: msg`Remove what rejoins the pools`,
-  why: msg`A retry loop, a deployment, or a snapshot file that names the other side merges the pools again within a second after the firewall rules of a later step are removed.`,
-  instruction: msg`Remove the other side's addresses from retry_join, retry_join_wan, start_join, -join, auto-join tags, and DNS names, on both sides. Pause deployments of agents. To find the entries, run \`lanekeeper lint\` on your configs.`,
-  doneWhen: msg`no retry_join, retry_join_wan, start_join, -join, auto-join tag, or DNS name of either side names the other (lint the configuration), and nothing deploys agents until the end.`,
-  otherwise: msg`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
-  goBack: msg`Nothing was changed.`,
-  check: ({ journal }) =>
-    saidCheck(
-      isSaid(journal, "freeze"),
-      msg`Confirm that no configuration on either side names the other side.`,
-    ),
-};
+export function freeze(runbookCase: RunbookCase): Step {
+  return {
+    id: "freeze",
+    title: msg`Remove what rejoins the pools`,
+    instruction: msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}. To find them: \`${findJoinsCommand(runbookCase)}\`. If the merge came from a join that was typed by hand, there is nothing to remove.`,
+    why: msg`One leftover entry merges the pools again within a second after the firewall rules are removed. Start scripts, auto-join tags, and DNS names can lead to the other side too.`,
+    doneWhen: msg`no config or script of either side names the other, and deployments of agents are paused until the last step.`,
+    otherwise: msg`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
+    goBack: msg`Put the entries back.`,
+    check: ({ journal }) =>
+      saidCheck(
+        isSaid(journal, "freeze"),
+        msg`Confirm that no configuration on either side names the other side.`,
+      ),
+  };
+}
 
 /** Needs the list of every agent, and Raft of every server if it could be merged. */
-export const evidence: Step = {
-  id: "evidence",
-  title: msg`Read every agent`,
-  why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
-  instruction: msg`Read the member list of every agent on both sides, and Raft on every server.`,
-  doneWhen: msg`the list of every agent was read, or the agent is known to be stopped. If both sides have servers of one datacenter name, or of one Nomad region, Raft of every server must be read too.`,
-  otherwise: msg`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
-  goBack: msg`Nothing was changed.`,
-  check: (context) => {
-    const since = context.journal.case.openedAtMs - freshOf(context);
-    const agents = agentsToRead(context.journal);
-    const unread = agents.filter(({ id }) => !readingsSince(context, since).has(id));
-    const raft = unreadRaft(context, since);
-    return {
-      isDone: unread.length === 0 && raft.length === 0,
-      progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
-      missing: [...unreadText(unread), ...raft],
-    };
-  },
-};
+export function evidence(runbookCase: RunbookCase): Step {
+  const list = listMembersCommand(runbookCase);
+  const needsRaft = hasSharedRaft(runbookCase);
+  return {
+    id: "evidence",
+    title: msg`Read every agent`,
+    instruction: needsRaft
+      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${listPeers(runbookCase.poolKind)}\` from each server.`
+      : msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each.`,
+    why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
+    doneWhen: needsRaft
+      ? msg`the list of every agent and Raft of every server were read, except on agents that are known to be stopped.`
+      : msg`the list of every agent was read, except on agents that are known to be stopped.`,
+    otherwise: msg`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
+    goBack: msg`Nothing was changed.`,
+    check: checkAllRead,
+  };
+}
+
+export function checkAllRead(context: Context): Check {
+  const since = context.journal.case.openedAtMs - freshOf(context);
+  const agents = agentsToRead(context.journal);
+  const unread = agents.filter(({ id }) => !readingsSince(context, since).has(id));
+  const raft = unreadRaft(context, since);
+  return {
+    isDone: unread.length === 0 && raft.length === 0,
+    progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
+    missing: [...unreadText(unread), ...raft],
+  };
+}
 
 /** Maximum age of a reading for a pool of this size, ms. */
 export function freshOf({ journal }: Pick<Context, "journal">): number {
@@ -87,9 +107,9 @@ export const lanes: Step = {
   id: "lanes",
   title: msg`Give every member a side`,
   why: msg`A single missing member keeps the pools connected.`,
-  instruction: msg`Give every member a side, by a fact and not by a guess.`,
+  instruction: msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`,
   doneWhen: msg`no list names a member that is on neither side.`,
-  otherwise: msg`Start a new runbook that has the new members on a side, because the rules must include them.`,
+  otherwise: msg`A runbook can't take in new members, because its rules must name them all.`,
   goBack: msg`Nothing was changed.`,
   check: ({ seen }) => ({
     isDone: seen.newcomers.length === 0,
@@ -101,27 +121,55 @@ export const lanes: Step = {
 
 const CUT_GOSSIP: Action = { kind: "cut", ports: "gossip" };
 
-export const isolate: Step = {
-  id: "isolate",
-  title: msg`Isolate`,
-  why: msg`While the two sides can exchange packets, a member that you force-leave comes back at once. The rules drop incoming packets, on both sides. Don't drop outgoing packets instead: older agents whose sends are refused never suspect any member.`,
-  instruction: msg`Copy the rules to every host of both sides, and run them there as root. If the rules are for routers, use every router between the sides instead.`,
-  doneWhen: msg`you confirm that \`sh rules.sh verify\` passed on every host after the rules were confirmed, and no verification between the members found an open pair. Pings alone can't prove it, because they are UDP and need both directions.`,
-  otherwise: msg`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
-  goBack: msg`Run \`sh undo.sh\` on every host. No member was force-left yet, so the pools merge again within 31 s.`,
-  actions: () => [CUT_GOSSIP],
-  check: ({ journal }) => isolationCheck(journal, actionKey(CUT_GOSSIP), "isolate"),
-};
+export function isolate(runbookCase: RunbookCase): Step {
+  return {
+    id: "isolate",
+    title: msg`Isolate`,
+    instruction: msg`Apply the firewall rules for both sides.`,
+    outage: isolationOutage,
+    why: msg`While the two sides can exchange packets, a member that you force-leave comes back at once. The rules drop incoming packets, on both sides. Don't drop outgoing packets instead: older agents whose sends are refused never suspect any member.`,
+    doneWhen: msg`you confirm that the rules are in place for good on both sides, and no verification between the members found an open pair.`,
+    otherwise: msg`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
+    goBack: msg`${undoRulesText(runbookCase)} No member was force-left yet, so the pools merge again within 31 s.`,
+    actions: () => [CUT_GOSSIP],
+    check: ({ journal }) => isolationCheck(journal, actionKey(CUT_GOSSIP), "isolate"),
+  };
+}
 
-const SAY_VERIFIED = msg`Confirm that \`sh rules.sh verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;
+/** Who loses service once gossip between the sides is blocked. */
+function isolationOutage({ case: runbookCase, survivor }: Journal): Message | undefined {
+  const { kind, poolKind, names, members } = runbookCase;
+  if (kind === "raft") {
+    const loser =
+      survivor === undefined ? msg`the side that doesn't have the leader` : names[otherSide(survivor)];
+    return msg`An outage of ${loser} begins with this step. As soon as 20 s after the rules, it has no leader: its writes and its ordinary reads fail until its Raft is recovered, five steps and several minutes later. Warn its users first.`;
+  }
+  if (kind === "federation")
+    return msg`Requests from ${names.a} to ${names.b}, and back, fail from this step on.`;
+  if (poolKind !== "consul") return undefined;
+  const [served, ...others] = new Set(
+    members.flatMap(({ side, isServer }) => (isServer && side !== "apart" ? [side] : [])),
+  );
+  return served === undefined || others.length > 0
+    ? undefined
+    : msg`${names[otherSide(served)]} has no server in this pool. Its agents can't answer requests from this step on, until they join servers of their own.`;
+}
+
+function confirmRulesText(runbookCase: RunbookCase, step: "isolate" | "cutRpc"): Message {
+  const script = ruleFileName("rules.sh", step === "isolate" ? "gossip" : "gossipAndRpc");
+  return hasRuleScripts(runbookCase)
+    ? msg`Confirm that \`sh ${script} verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`
+    : msg`Confirm that the rules are in place for both sides. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;
+}
 
 /**
- * Pings can only show that a cut does not hold: they are UDP and need both directions, so a cut of UDP only, or on one
- * side only, blocks them too. That it holds is shown by `rules.sh verify` on every host, and a person has to say so.
+ * Pings can only disprove isolation: they are UDP and need both directions, so rules for UDP only, or on one side only,
+ * block them too. So a person has to confirm that the rules are in place everywhere.
  */
 export function isolationCheck(journal: Journal, cut: string, step: "isolate" | "cutRpc"): Check {
   const rulesAtMs = offeredAt(journal, cut);
   const { isolation } = journal;
+  const confirm = confirmRulesText(journal.case, step);
   const rows = isolation !== undefined && isolation.atMs > journal.stepSinceMs ? isolation.rows : [];
   const count = (verdict: string): number => rows.filter((row) => row.verdict === verdict).length;
   const isSaidSo = isSaid(journal, step) && count("open") === 0;
@@ -140,11 +188,9 @@ export function isolationCheck(journal: Journal, cut: string, step: "isolate" | 
     missing: isDone
       ? []
       : [
-          ...(rulesAtMs === undefined ? [msg`The rules were not generated yet.`] : []),
-          ...(rows.length === 0 || isVoid
-            ? [msg`Run \`confirm\` on every host, then verify the isolation.`]
-            : []),
-          ...(rulesAtMs === undefined || isSaidSo ? [] : [SAY_VERIFIED]),
+          ...(rulesAtMs === undefined ? [msg`The commands of this step were not shown yet.`] : []),
+          ...(isVoid ? [msg`Run \`confirm\` on every host, then verify the isolation.`] : []),
+          ...(rulesAtMs === undefined || isSaidSo ? [] : [confirm]),
           ...rows
             .filter(({ verdict }) => verdict === "open")
             .slice(0, 10)
@@ -152,7 +198,7 @@ export function isolationCheck(journal: Journal, cut: string, step: "isolate" | 
               ({ helper, target }) => msg`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`,
             ),
         ],
-    ...(rulesAtMs === undefined || isSaidSo ? {} : { confirm: SAY_VERIFIED }),
+    ...(rulesAtMs === undefined || isSaidSo ? {} : { confirm }),
   };
 }
 
@@ -164,17 +210,14 @@ function nameOf({ case: { members } }: Journal, id: number): Message {
 export const cause: Step = {
   id: "cause",
   title: msg`Fix the cause`,
-  why: msg`What let the pools merge once does it again.`,
-  instruction: msg`Correct the configs of both sides: different gossip keys, distinct datacenter names, and allowed IP ranges.`,
-  doneWhen: msg`the lint findings that explain the merge are gone: different gossip keys, distinct datacenter names, and allowed IP ranges on both sides. No host has a Serf snapshot that names the other side.`,
+  why: msg`An agent that starts joins the members in its Serf snapshot, whatever its config says. A mistyped join needs no other fix. To make the next one fail, you can give each side its own gossip key later: the firewall format \`gossip-keys\` has the commands.`,
+  instruction: msg`Check on every host that the Serf snapshot names no member of the other side.`,
+  doneWhen: msg`no snapshot names the other side, and no config or script has the join that caused the merge.`,
   otherwise: msg`Keep the rules permanently instead of lifting them.`,
   goBack: msg`Nothing to undo.`,
   actions: () => [{ kind: "readSnapshots" }],
   check: ({ journal }) =>
-    saidCheck(
-      isSaid(journal, "cause"),
-      msg`Confirm that the cause is fixed, or that the rules stay until it is.`,
-    ),
+    saidCheck(isSaid(journal, "cause"), msg`Confirm that no snapshot and no config names the other side.`),
 };
 
 const SAY_LIFTED = msg`Confirm that undo was run on every host, or that the rules stay.`;
@@ -183,10 +226,11 @@ export const lift: Step = {
   id: "lift",
   title: msg`Remove the rules`,
   why: msg`A connection attempt that is still in progress retries for 10 s and overrides a force-leave. Wait for 20 quiet seconds before you lift the rules.`,
-  instruction: msg`Remove the rules host by host, as root. It is safer to keep them permanently.`,
+  instruction: msg`Remove the rules, host by host. Or keep them, which is safer.`,
+  meanwhile: msg`Keep the rules for now. The command that removes them is offered once it is safe.`,
   doneWhen: msg`undo was run on every host, or you decided that the rules stay.`,
   otherwise: msg`If a member of the other side is seen again, the runbook goes back to the step Isolate.`,
-  goBack: msg`Apply the rules again.`,
+  goBack: msg`Apply the rules again. Use the same files as before.`,
   actions: (context) => (liftObstacle(context) === undefined ? [{ kind: "lift" }] : []),
   check: (context) => {
     const { journal } = context;
@@ -304,8 +348,15 @@ export function leavingRelapse(context: Context): Relapse | undefined {
   };
 }
 
-// A step that only has instructions: nothing can be observed, so it is done when a person says so.
+/** A side with fewer than three servers has no quorum while one of them restarts. */
+export function restartOutage(journal: Journal): Message | undefined {
+  const small = (["a", "b"] as const).filter((side) => [1, 2].includes(serversOf({ journal }, side).length));
+  return small.length === 0
+    ? undefined
+    : msg`With fewer than three servers, there is no leader while one restarts. Requests fail for some seconds in ${listed(small.map((side) => journal.case.names[side]))}.`;
+}
 
+/** A step whose result can't be observed. It is done when a person confirms it. */
 export function written(id: StepId, words: Omit<Step, "id" | "check" | "actions" | "window">): Step {
   return {
     id,

@@ -1,39 +1,38 @@
-/** The runbook of each kind of mix. */
+/** Chooses the runbook of a case: its steps, in the words of its product. */
+import { memoize } from "../../../base/collections.ts";
 import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
+import { isAlertmanager } from "../../../view/ring.ts";
 import type { RunbookCase } from "../case.ts";
 import type { Runbook } from "../step.ts";
-import { isAlertmanager } from "../../../view/ring.ts";
-import { bridge } from "./bridge.ts";
+import { bridgeRunbook } from "./bridge.ts";
 import { federationRunbook } from "./federation.ts";
-import { half } from "./oneSided.ts";
 import { alertmanagerLabels, ringLabels } from "./labels.ts";
 import { lanWanRunbook } from "./lanWan.ts";
-import { plain } from "./pools.ts";
-import { raft } from "./raft.ts";
+import { oneSidedRunbook } from "./oneSided.ts";
+import { poolsRunbook } from "./pools.ts";
+import { raftRunbook } from "./raft.ts";
 
-const RUNBOOKS: Readonly<Record<MergeKind, Runbook>> = {
-  pools: plain,
-  raft: raft,
+const RUNBOOKS: Readonly<Record<MergeKind, (runbookCase: RunbookCase) => Runbook>> = {
+  pools: poolsRunbook,
+  raft: raftRunbook,
   federation: federationRunbook,
   "lan-wan": lanWanRunbook,
-  "one-sided": half,
-  bridge: bridge,
+  "one-sided": oneSidedRunbook,
+  bridge: bridgeRunbook,
 };
 
-export function runbookOf({
-  kind,
-  poolKind,
-  members = [],
-}: Pick<RunbookCase, "kind" | "poolKind"> & Partial<Pick<RunbookCase, "members">>): Runbook {
+/** The same case always gets the same objects, so steps can be compared by identity. */
+export const runbookOf = memoize((runbookCase: RunbookCase): Runbook => {
+  const runbook = withAllSteps(runbookCase);
+  // A runbook of the first edition keeps its needless steps, so that the others keep their numbers.
+  if (runbookCase.edition === undefined) return runbook;
+  return { ...runbook, steps: runbook.steps.filter(({ isNeedless }) => isNeedless !== true) };
+});
+
+function withAllSteps(runbookCase: RunbookCase): Runbook {
+  const { kind, poolKind, members } = runbookCase;
   if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
-  if (poolKind === "nomad" && kind === "raft") return nomadRaft;
-  if (poolKind === "nomad" && kind === "federation") return nomadFederation;
-  return RUNBOOKS[kind];
+  // Nomad's servers of all regions share one pool, so regions are separated like any two pools.
+  if (poolKind === "nomad" && kind === "federation") return poolsRunbook(runbookCase);
+  return RUNBOOKS[kind](runbookCase);
 }
-
-// Nomad's servers of all regions are in one pool. So regions are taken apart as plain pools are, with the RPC port closed
-// too, and after a merged Raft there is no second pool to clean. Source: test/netns/nomadRegions (W2) and nomadRaft (R4).
-
-const nomadFederation: Runbook = { ...plain, kind: "federation" };
-
-const nomadRaft: Runbook = { ...raft, steps: raft.steps.filter(({ id }) => id !== "rollingRestart") };

@@ -191,6 +191,7 @@ const forget: Step = {
   title: msg`Forget the other side's instances`,
   why: msg`Only the member list forgets the other side by itself. The rings keep its instances, and writes to them fail.`,
   instruction: msg`On each side, forget every instance of the other side in every ring.`,
+  meanwhile: msg`There is nothing to run: no instance of the other side is known.`,
   doneWhen: msg`no ring that a side uses has an instance of the other side, or an unhealthy one.`,
   otherwise: msg`Each ring has its own page, and only members that use the ring serve it. Give the script such a member too.`,
   goBack: msg`An instance that runs in the pool enters the ring again with its next heartbeat.`,
@@ -235,7 +236,6 @@ const ROLL = msg`Restart all members, one at a time, because the sides share the
 const UNDO = msg`Restore the previous settings, and restart again.`;
 
 export const ringLabels: Runbook = {
-  kind: "pools",
   steps: [
     round("acceptLabels", {
       title: msg`Accept any label, and rejoin regularly`,
@@ -255,6 +255,8 @@ export const ringLabels: Runbook = {
       title: msg`Verify labels`,
       why: msg`This separates the pools. A minute later, the other side's instances are unhealthy, and writes fail unless you forget them.`,
       instruction: msg`Set \`cluster_label_verification_disabled: false\`. ${ROLL} Alternate between the sides, so that both finish together. Run the forget scripts as soon as the last member has started.`,
+      outage: () =>
+        msg`About a minute after the last restart, writes fail on both sides until you have run the forget scripts.`,
       otherwise: msg`Wait two minutes after the last restart. If the other side is still listed, a member has the wrong label or doesn't verify it.`,
       goBack: UNDO,
       actions: (context) => [{ kind: "restart", round: "verifyLabels" }, ...forgetActions(context)],
@@ -265,7 +267,6 @@ export const ringLabels: Runbook = {
 };
 
 export const alertmanagerLabels: Runbook = {
-  kind: "pools",
   steps: [
     round("verifyLabels", {
       title: msg`Give each cluster its own label`,

@@ -4,7 +4,7 @@
  * Source: test/netns/consulMingle (M1).
  */
 import { msg } from "../../../base/message.ts";
-import { secondNames } from "../case.ts";
+import { secondNames, type RunbookCase } from "../case.ts";
 import { agentsToRead, isHeard, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { isSaid, offeredAt } from "../journal.ts";
 import type { MemberState } from "../../../view/view.ts";
@@ -14,9 +14,11 @@ import { evidence, freshOf, watch } from "./common.ts";
 
 const freeze: Step = {
   id: "freeze",
-  title: msg`Announce a stop`,
+  title: msg`Prepare the stop`,
   why: msg`All agents of the datacenter stop for some seconds. An agent that keeps running sends the duplicate names to all others again.`,
-  instruction: msg`Announce the stop to all users of the datacenter, and to the people who run federated datacenters whose WAN list shows port 8301.`,
+  instruction: msg`Save a snapshot of Raft before the stop.`,
+  outage: () =>
+    msg`Two steps from now, the whole datacenter stops. Announce that to its users now, and to the people who run federated datacenters whose WAN list shows port 8301.`,
   doneWhen: msg`the stop is agreed on, a snapshot of Raft is on disk, and nothing restarts agents by itself during the stop.`,
   otherwise: msg`Don't begin yet. After 72 h, reaping does the same harm as a force-leave, but until then there is time.`,
   goBack: msg`Nothing was changed.`,
@@ -29,7 +31,9 @@ const stopAll: Step = {
   id: "stopAll",
   title: msg`Stop all agents`,
   why: msg`Each agent that still runs sends the duplicate names to the others again.`,
-  instruction: msg`On every host: stop the agent, clients first, then servers. Don't let it leave.`,
+  instruction: msg`Stop every agent, clients first, without letting it leave.`,
+  outage: () =>
+    msg`The whole datacenter is down from this step until its agents are started again: no DNS, no KV, no health checks.`,
   doneWhen: msg`no agent answers, and you confirm that all are stopped.`,
   otherwise: msg`Find the agent that still answers. Stop it before you delete anything.`,
   goBack: msg`Start the agents again. Everything is as before.`,
@@ -62,7 +66,8 @@ const clean: Step = {
   id: "clean",
   title: msg`Delete the agents' snapshot files`,
   why: msg`serf/local.snapshot and serf/remote.snapshot have the duplicate names and the wrong port.`,
-  instruction: msg`On every host, while its agent is stopped, delete the snapshot files. Raft's data stays.`,
+  instruction: msg`Delete the Serf snapshot files on every host. Raft's data stays.`,
+  meanwhile: msg`Don't delete anything yet. The command is offered once no agent answers.`,
   doneWhen: msg`both files are gone on every host, as you confirm.`,
   otherwise: msg`A single missed file brings the names back when its agent starts. If that happens, begin with the stop again.`,
   goBack: msg`Nothing to undo: the files are written again.`,
@@ -98,7 +103,7 @@ const startServers: Step = {
   id: "startServers",
   title: msg`Start the servers`,
   why: msg`Clients that start first would find no servers.`,
-  instruction: msg`Start the servers. Let them join each other by port 8301 only.`,
+  instruction: msg`Start the servers.`,
   doneWhen: msg`Raft of every server names its peers and a leader, and no list shows a name twice.`,
   otherwise: msg`Wait. On a busy machine, a start takes minutes. Stop all agents again only if this runbook goes back to that step, which happens if a server that came back lists a name twice.`,
   goBack: msg`Stop them again.`,
@@ -166,12 +171,12 @@ function doublesSeen(
 
 const guard: Step = {
   id: "cause",
-  title: msg`Protect the WAN port`,
-  why: msg`After that, the same mistake ends in an i/o timeout.`,
-  instruction: msg`On the servers, as root, accept port 8302 (TCP and UDP) from servers' addresses only. Then correct retry_join in the configs.`,
-  doneWhen: msg`no join of the datacenter names port 8302, and servers accept packets at it from servers only.`,
-  otherwise: msg`Keep checking the lists: without this rule, one join is enough to merge the pools again.`,
-  goBack: msg`Remove the rule.`,
+  title: msg`Correct the join to the WAN port`,
+  why: msg`A LAN join to port 8302 caused the merge. To make the next one fail, you can let the servers accept port 8302, TCP and UDP, from other servers only.`,
+  instruction: msg`Replace port 8302 with 8301 in every retry_join and start_join. To find them: \`grep -rn 8302 /etc/consul.d\`. If the join was typed by hand, there is nothing to change.`,
+  doneWhen: msg`no LAN join of the datacenter names port 8302.`,
+  otherwise: msg`Look in start scripts and deployment templates too.`,
+  goBack: msg`Nothing to undo.`,
   check: ({ journal }) => saidCheck(isSaid(journal, "cause"), msg`Confirm that no join names port 8302.`),
 };
 
@@ -218,8 +223,9 @@ function relapse(context: Context): Relapse | undefined {
       };
 }
 
-export const lanWanRunbook: Runbook = {
-  kind: "lan-wan",
-  steps: [freeze, evidence, stopAll, clean, startServers, startClients, guard, lanWanWatch],
-  relapse,
-};
+export function lanWanRunbook(runbookCase: RunbookCase): Runbook {
+  return {
+    steps: [freeze, evidence(runbookCase), stopAll, clean, startServers, startClients, guard, lanWanWatch],
+    relapse,
+  };
+}

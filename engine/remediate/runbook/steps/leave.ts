@@ -1,7 +1,7 @@
 /** The step that forces one side's members out of the other's lists. It is done when every agent shows them as left. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import { largerFirst, unaddressable, type RunbookCase } from "../case.ts";
+import { largerFirst, unaddressable } from "../case.ts";
 import {
   everyAgentShows,
   foreign,
@@ -13,7 +13,7 @@ import {
   sightingText,
 } from "../checks.ts";
 import { LEAVE_DEFAULTS } from "../forceLeave.ts";
-import { offeredAt, type StepId } from "../journal.ts";
+import { offeredAt, type Journal, type StepId } from "../journal.ts";
 import { actionKey, type Action, type Context, type Relapse, type Step } from "../step.ts";
 import { settleMs, type Window } from "../windows.ts";
 import { freshOf } from "./common.ts";
@@ -34,11 +34,12 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
     id,
     title,
     why: msg`Agents keep trying to reconnect to a failed member for one to three days. Force-leave stops that.`,
-    instruction: msg`Run the commands on ONE agent of each side that shows another member of its own side as alive. Then run them again on each agent that still shows a member as failed.`,
+    instruction: msg`Run each force-leave script on the one agent that is named with it.`,
+    meanwhile: msg`Don't run anything yet. A script is offered once a new reading shows members of the other side as failed, and none as alive.`,
     doneWhen: msg`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
     otherwise: msg`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
     goBack: msg`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,
-    window: ({ case: runbookCase }) => leaveWindow(runbookCase),
+    window: leaveWindow,
     actions: (context) =>
       largerFirst(context.journal.case)
         .filter(({ key }) => on(context).includes(key))
@@ -51,12 +52,17 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
   };
 }
 
-/** The script waits once more for quiet, then pauses between batches; the last names reach everybody within a minute. */
-function leaveWindow(runbookCase: RunbookCase): Window {
+/** How long a force-leave script waits for gossip to failed members to end. The step `waitFailed` has waited for that. */
+export function scriptSettleMs({ case: runbookCase, verified }: Journal): number {
+  return verified.waitFailed === undefined ? settleMs(runbookCase.poolType) : 0;
+}
+
+/** The script pauses between batches. The last force-leaves reach all agents within a minute. */
+function leaveWindow(journal: Journal): Window {
   const { batchSize, pauseSeconds } = LEAVE_DEFAULTS;
-  const [{ count }] = largerFirst(runbookCase);
+  const [{ count }] = largerFirst(journal.case);
   const pausesMs = Math.max(0, Math.ceil(count / batchSize) - 1) * pauseSeconds * 1_000;
-  const fromMs = settleMs(runbookCase.poolType) + pausesMs;
+  const fromMs = scriptSettleMs(journal) + pausesMs;
   return { fromMs, toMs: fromMs + 60_000 };
 }
 

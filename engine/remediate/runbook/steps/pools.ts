@@ -4,11 +4,12 @@
  */
 import { msg } from "../../../base/message.ts";
 import type { PoolKind } from "../../../view/view.ts";
-import { hasSharedRaft } from "../case.ts";
+import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { isMerged, serversOf } from "../raftChecks.ts";
-import type { Context, Relapse, Runbook, Step } from "../step.ts";
+import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
 import {
   cause,
+  checkAllRead,
   cutRelapse,
   evidence,
   freeze,
@@ -20,6 +21,7 @@ import {
   unreadRaft,
   watch,
 } from "./common.ts";
+import { readRaftText } from "./productWords.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, pruneActions, stragglerRelapse } from "./leave.ts";
 
@@ -31,15 +33,11 @@ const forceLeave: Step = leaveStep({
 });
 
 /** If both sides share a Raft, a cut takes the leader from one of them. So Raft must be read before. */
-const plainEvidence: Step = {
-  ...evidence,
-  otherwise: msg`${evidence.otherwise} If Raft has servers of both sides, start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`,
-  check: (context) => {
-    const check = evidence.check(context);
-    if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
-    return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
-  },
-};
+function checkAllReadAndSeparate(context: Context): Check {
+  const check = checkAllRead(context);
+  if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
+  return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+}
 
 const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`;
 
@@ -59,11 +57,14 @@ function mergedRelapse(context: Context): Relapse | undefined {
     : undefined;
 }
 
-export const raftPeers: Step = {
+const raftPeers = (runbookCase: RunbookCase): Step => ({
   id: "raftPeers",
+  isNeedless: !hasSharedRaft(runbookCase),
   title: msg`Check the Raft peers`,
   why: msg`If one side's Raft still has a server of the other side, lifting the rules forms one Raft cluster again over the RPC port, although gossip stays separate.`,
-  instruction: msg`Run \`consul operator raft list-peers -stale\`, or \`nomad operator raft list-peers -stale\`, on every server of both sides.`,
+  instruction: hasRaft(runbookCase.poolKind)
+    ? readRaftText(runbookCase)
+    : msg`There is nothing to do in this pool.`,
   doneWhen: msg`no server's configuration names a server of the other side.`,
   otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft (\`--kind=raft\`). Don't block anything more.`,
   goBack: msg`Nothing was changed.`,
@@ -78,24 +79,39 @@ export const raftPeers: Step = {
       missing: [...unread, ...(merged ? [msg`Raft has servers of both sides.`] : [])],
     };
   },
-};
+});
 
 /** Also offers to forget names that all agents show as left. This is optional. */
 const liftTidily: Step = {
   ...lift,
-  actions: (context) => [...(lift.actions?.(context) ?? []), ...pruneActions(context)],
+  actions: (context) => {
+    const lifting = lift.actions?.(context) ?? [];
+    return lifting.length === 0 ? [] : [...lifting, ...pruneActions(context)];
+  },
 };
 
 function hasRaft(kind: PoolKind): boolean {
   return kind === "consul" || kind === "nomad";
 }
 
-export const plain: Runbook = {
-  kind: "pools",
-  steps: [freeze, plainEvidence, lanes, isolate, waitFailed, forceLeave, raftPeers, cause, liftTidily, watch],
-  relapse: (context: Context) =>
-    cutRelapse(context) ??
-    mergedRelapse(context) ??
-    leavingRelapse(context) ??
-    stragglerRelapse(context, "forceLeave"),
-};
+export function poolsRunbook(runbookCase: RunbookCase): Runbook {
+  return {
+    steps: [
+      freeze(runbookCase),
+      { ...evidence(runbookCase), check: checkAllReadAndSeparate },
+      lanes,
+      isolate(runbookCase),
+      waitFailed(runbookCase),
+      forceLeave,
+      raftPeers(runbookCase),
+      cause,
+      liftTidily,
+      watch,
+    ],
+    relapse: (context) =>
+      cutRelapse(context) ??
+      mergedRelapse(context) ??
+      leavingRelapse(context) ??
+      stragglerRelapse(context, "forceLeave"),
+  };
+}

@@ -1,14 +1,14 @@
 /**
- * Kind `raft`: two sites of servers with one datacenter name, or of one region of Nomad, that share a Raft. First gossip is cut
- * and Raft mended on the site that has the leader; only then is the RPC port cut. The other site is recovered with a
+ * Kind R: two sides of servers with one datacenter name, or of one region of Nomad, that share a Raft. First gossip is cut
+ * and Raft mended on the side that has the leader; only then is the RPC port cut. The other side is recovered with a
  * peers.json.
  * Source: test/netns/consulRaftRunbook (R1, R2), consulRaft (R3) and nomadRaft (R4).
  */
-import { distinct, joinMessages, msg } from "../../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import { otherSide, unaddressable } from "../case.ts";
+import { otherSide, unaddressable, type RunbookCase } from "../case.ts";
 import { foreign, isHeard } from "../checks.ts";
-import { isSaid } from "../journal.ts";
+import { isSaid, type Journal } from "../journal.ts";
 import {
   agreedLeader,
   foreignPeers,
@@ -39,55 +39,73 @@ import {
   lanes,
   leavingRelapse,
   lift,
-  unreadRaft,
+  restartOutage,
   watch,
   written,
 } from "./common.ts";
+import { hasRuleScripts, readRaftText } from "./productWords.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, readSinceMs, stragglerRelapse } from "./leave.ts";
 
-const SAY_SAVED = msg`Confirm that a snapshot of each site is on disk.`;
+const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the merge, and that a snapshot of each side is on disk.`;
 
-const snapshots: Step = {
-  ...evidence,
-  doneWhen: msg`the list of every agent and Raft of every server were read, and a snapshot of each site is on disk, with its index noted.`,
+const backup: Step = {
+  id: "backup",
+  title: msg`Save each side's data`,
+  instruction: msg`First keep a backup of each side from before the merge, if you have one. Then save a snapshot on a server of each side, now.`,
+  why: msg`The servers of one side follow the other side's leader, which overwrites their log. Their own data may be only in memory by now. A snapshot saves it, but may also hold writes of the other side. Only a backup from before the merge is sure to hold none.`,
+  doneWhen: msg`a snapshot of each side is on disk, and shows that side's own data.`,
+  otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
+  goBack: msg`Nothing was changed.`,
   actions: () => [{ kind: "saveSnapshots" }],
-  check: (context) => {
-    const read = evidence.check(context);
-    const isSaved = isSaid(context.journal, "evidence");
-    const raft = unreadRaft(context, context.journal.case.openedAtMs - freshOf(context));
-    const missing = distinct([...read.missing, ...raft, ...(isSaved ? [] : [SAY_SAVED])]);
-    return {
-      ...read,
-      isDone: missing.length === 0,
-      missing,
-      ...(isSaved ? {} : { confirm: SAY_SAVED }),
-    };
-  },
-  record: ({ seen }) => ({
-    raftIds: Object.fromEntries(
-      seen.raft.flatMap(({ peers }) =>
-        peers.flatMap(({ id, raftId }) => (id === undefined ? [] : [[String(id), raftId]])),
-      ),
-    ),
-  }),
+  check: ({ journal }) => saidCheck(isSaid(journal, "backup"), CONFIRM_SAVED),
 };
+
+/** Also records the servers' Raft ids, which peers.json needs after the leader has removed those servers. */
+function raftEvidence(runbookCase: RunbookCase): Step {
+  return {
+    ...evidence(runbookCase),
+    record: ({ seen }) => ({
+      raftIds: Object.fromEntries(
+        seen.raft.flatMap(({ peers }) =>
+          peers.flatMap(({ id, raftId }) => (id === undefined ? [] : [[String(id), raftId]])),
+        ),
+      ),
+    }),
+  };
+}
+
+/** A runbook of the first edition has no step `backup`. It saves the data in the step that reads the agents. */
+function withBackup(step: Step): Step {
+  return {
+    ...step,
+    instruction: joinMessages([backup.instruction, step.instruction]),
+    why: backup.why,
+    actions: backup.actions,
+    check: (context) => {
+      const read = step.check(context);
+      return isSaid(context.journal, step.id)
+        ? read
+        : { ...read, isDone: false, missing: [...read.missing, CONFIRM_SAVED], confirm: CONFIRM_SAVED };
+    },
+  };
+}
 
 const QUORUM_LOST: Check = {
   isDone: false,
   progress: msg`the quorum is lost on both sides`,
   missing: [
-    msg`No server names a leader. Open the RPC port between the sites again, or undo all rules, and wait for a leader. If that is not possible, both sites need peers.json.`,
+    msg`No server names a leader. Open the RPC port between the sides again, or undo all rules, and wait for a leader. If that is not possible, both sides need peers.json.`,
   ],
 };
 
-const survivor: Step = {
+const survivor = (runbookCase: RunbookCase): Step => ({
   id: "survivor",
-  title: msg`Find the site that keeps Raft`,
-  why: msg`The site with the leader keeps Raft as it is. The other site is recovered from its own snapshot afterwards.`,
-  instruction: msg`There is nothing to run. The site with the leader keeps Raft.`,
-  doneWhen: msg`all servers that were read agree on one leader.`,
-  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sites need peers.json.`,
+  title: msg`Find the side that keeps Raft`,
+  why: msg`The side with the leader keeps Raft as it is, with everything that either side wrote since the merge. The other side is recovered afterwards.`,
+  instruction: readRaftText(runbookCase),
+  doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
+  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json.`,
   goBack: msg`Nothing was changed.`,
   check: (context) => {
     const leader = agreedLeader(context, context.journal.stepSinceMs);
@@ -99,7 +117,7 @@ const survivor: Step = {
       ? {
           isDone: false,
           progress: msg`no leader is agreed on`,
-          missing: [msg`Read Raft on every server. All must name one leader.`],
+          missing: [msg`Read Raft on every server. Exactly one of them must be the leader.`],
         }
       : {
           isDone: true,
@@ -111,16 +129,17 @@ const survivor: Step = {
     const side = agreedLeader(context, context.journal.stepSinceMs)?.side;
     return side === undefined || side === "apart" ? {} : { survivor: side };
   },
-};
+});
 
 const leaveServers: Step = {
   id: "leaveServers",
-  title: msg`Force-leave the other site's servers`,
+  title: msg`Force-leave the other side's servers`,
   why: msg`Before Consul 1.9, Autopilot refuses to remove half of the servers. Since then it removes them bit by bit. One at a time keeps the quorum.`,
-  instruction: msg`Run the commands on ONE agent of the site that keeps Raft, one server at a time. Read Raft after each.`,
-  doneWhen: msg`Raft on every server of that site names only its own peers, and a leader.`,
+  instruction: msg`Force-leave one server of the other side with the script. The next one is offered after a new reading.`,
+  meanwhile: msg`Don't run anything yet. A script is offered once a new reading of the lists and of Raft shows that a server can leave without costing the quorum.`,
+  doneWhen: msg`Raft on every server of that side names only its own peers, and a leader.`,
   otherwise: msg`If one of your own servers is down, bring it back before you remove the next one.`,
-  goBack: msg`Nothing to do on the site that keeps Raft.`,
+  goBack: msg`There is no way back for this side, and none is needed: it keeps its leader and its data.`,
   actions: (context) => {
     const side = context.journal.survivor;
     return side === undefined ? [] : nextServer(context, side);
@@ -158,14 +177,28 @@ const leaveClients = leaveStep({
 
 const CUT_ALL: Action = { kind: "cut", ports: "gossipAndRpc" };
 
-const cutRpc: Step = {
+const HELD_BACK = msg`Don't run anything yet: the commands need a new reading of Raft.`;
+
+function recoveredName({ survivor: side, case: { names } }: Journal): Message {
+  return side === undefined ? msg`The side that doesn't have the leader` : names[otherSide(side)];
+}
+
+function continuingOutage(journal: Journal): Message {
+  return msg`${recoveredName(journal)} is down until its servers have restarted with peers.json.`;
+}
+
+const cutRpc = (runbookCase: RunbookCase): Step => ({
   id: "cutRpc",
   title: msg`Block the RPC port too`,
-  why: msg`Over the open RPC port, the two sites would form one Raft cluster again.`,
-  instruction: msg`Copy the rules to every machine that has the first ones, and run them there as root.`,
-  doneWhen: msg`\`sh rules.sh verify\` was read on every host. The site that keeps Raft has its leader. The other site has none, as expected.`,
-  otherwise: msg`If the site that keeps Raft loses its leader, apply the rule set of the step Isolate again at once. It opens the RPC port and keeps gossip blocked. Don't run \`undo.sh\`, which removes both.`,
-  goBack: msg`Apply the rule set of the step Isolate again. It has the same name and replaces this one.`,
+  why: msg`Over the open RPC port, the two sides would form one Raft cluster again.`,
+  instruction: msg`Apply the second set of rules wherever you applied the first.`,
+  meanwhile: msg`${HELD_BACK} ${readRaftText(runbookCase)}`,
+  outage: continuingOutage,
+  doneWhen: msg`you confirm that the second rules are in place for good on both sides, and the side that keeps Raft still has its leader.`,
+  otherwise: msg`If the side that keeps Raft loses its leader, go back at once. Don't remove all rules, because the pools would merge again.`,
+  goBack: hasRuleScripts(runbookCase)
+    ? msg`Run \`sh rules.sh apply --confirm-within 0\` wherever you applied the rules. That opens the RPC port and keeps gossip blocked.`
+    : msg`Replace the second set of rules with the first. That opens the RPC port and keeps gossip blocked.`,
   actions: (context) =>
     ownPeersOnly(context, context.journal.survivor ?? "a", freshSince(context)).isDone ? [CUT_ALL] : [],
   check: (context) => {
@@ -174,54 +207,61 @@ const cutRpc: Step = {
     const raft = ownPeersOnly(context, journal.survivor ?? "a", journal.stepSinceMs);
     return { ...rules, isDone: rules.isDone && raft.isDone, missing: [...rules.missing, ...raft.missing] };
   },
-};
+});
 
-const recover: Step = {
+const recover = (runbookCase: RunbookCase): Step => ({
   id: "recover",
-  title: msg`Recover the other site`,
-  why: msg`Its servers still have the other site's voters in their configuration and can't elect a leader.`,
-  instruction: msg`On the other site: stop all its servers, put the same peers.json into the raft folder of each, and start them.`,
-  doneWhen: msg`Raft on every server of that site names only its own peers, and a leader. Their logs say \`deleted peers.json file after successful recovery\`.`,
+  title: msg`Recover the other side`,
+  why: msg`Its servers still have the other side's voters in their configuration and can't elect a leader.`,
+  instruction: msg`Restart all servers of the side without a leader together, with a peers.json that names only them.`,
+  meanwhile: msg`${HELD_BACK} ${readRaftText(runbookCase)}`,
+  outage: continuingOutage,
+  doneWhen: msg`Raft on every server of that side names only its own peers, and a leader. Their logs say \`deleted peers.json file after successful recovery\`.`,
   otherwise: msg`Look for \`found peers.json file\` in the log. If it isn't there, the file is in the wrong folder.`,
-  goBack: msg`Only with the saved snapshot of that site.`,
+  goBack: msg`This can't be undone, and the restart drops what these servers have only in memory. The next step restores their data from the snapshot, so check first that it is on disk.`,
   window: () => ({ fromMs: 20_000, toMs: 30_000 }),
   actions: (context) => {
     const side = context.journal.survivor;
-    // With the RPC port still open, a recovered site could vote with the other one.
+    // With the RPC port still open, a recovered side could vote with the other one.
     return side === undefined || !ownPeersOnly(context, side, freshSince(context)).isDone
       ? []
       : [{ kind: "recoverPeers", on: otherSide(side) }];
   },
   check: (context) =>
     ownPeersOnly(context, otherSide(context.journal.survivor ?? "a"), context.journal.stepSinceMs),
-};
+});
 
 const restore: Step = {
   id: "restore",
-  title: msg`Restore its state`,
-  why: msg`If any of its servers accepted Raft entries of the other site, the logs are spliced without an error, because indexes may match by accident.`,
-  instruction: msg`On the other site: compare the checksum of each server's state, then restore its own snapshot.`,
-  doneWhen: msg`the state is equal on all servers of that site and as it was before.`,
-  otherwise: msg`Restore again, from the snapshot of its own server.`,
-  goBack: msg`Only with the saved snapshot.`,
+  title: msg`Restore its data`,
+  why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
+  instruction: msg`Restore the recovered side from a backup from before the merge. If you have none, use the snapshot that this runbook saved.`,
+  outage: (journal) =>
+    msg`${recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
+  doneWhen: msg`the servers of each side print one checksum, and have that side's own data. They may also have data that the other side wrote, unless they were restored from a backup.`,
+  otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore an older backup.`,
+  goBack: msg`Restore the file whose name ends in \`-replaced.snap\`. The commands save it before they restore.`,
   actions: ({ journal: { survivor: side } }) =>
     side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
   check: ({ journal }) =>
-    saidCheck(isSaid(journal, "restore"), msg`Confirm that the state of the other site is its own again.`),
+    saidCheck(
+      isSaid(journal, "restore"),
+      msg`Confirm that each side has its own data, with one checksum on all its servers.`,
+    ),
 };
 
 const leaveOther: Step = leaveStep({
   id: "leaveOther",
-  title: msg`Force-leave on the other site`,
+  title: msg`Force-leave on the other side`,
   on: ({ journal: { survivor: side } }) => (side === undefined ? [] : [otherSide(side)]),
   isLast: true,
 });
 
-const bothRafts: Step = {
+const bothRafts = (runbookCase: RunbookCase): Step => ({
   id: "raftPeers",
   title: msg`Check the Raft peers of both sides`,
-  why: msg`Otherwise the sites form one Raft cluster again over the RPC port when the rules are lifted, although gossip stays separate.`,
-  instruction: msg`Read Raft on every server of both sides.`,
+  why: msg`Otherwise the sides form one Raft cluster again over the RPC port when the rules are lifted, although gossip stays separate.`,
+  instruction: readRaftText(runbookCase),
   doneWhen: msg`Raft on every server of each side names only its own peers, and a leader.`,
   otherwise: msg`Go back to the step that names the server.`,
   goBack: msg`Nothing was changed.`,
@@ -235,22 +275,23 @@ const bothRafts: Step = {
       missing: [...(a?.missing ?? []), ...(b?.missing ?? [])],
     };
   },
-};
+});
 
 /** Servers with one datacenter name also join each other's WAN pool by themselves, as scenario R1 shows. */
 const forgetWan: Step = {
   ...written("rollingRestart", {
     title: msg`Clean the WAN lists`,
-    why: msg`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other site is failed by now, or not even that. A minute after the rules are gone, both sites are one WAN pool again.`,
-    instruction: msg`On every server, one after the other, while the rules are in place: stop it, delete serf/remote.snapshot, start it, and wait for a leader and all healthy peers. From Consul 1.11 on, \`consul force-leave -wan\` does it.`,
-    doneWhen: msg`\`consul members -wan\` on every server shows the other site's servers only as left, and within a minute its own site again. Or the rules stay permanently.`,
-    otherwise: msg`A server that was missed keeps the names. Repeat this step there. Never restart two servers of a site at a time.`,
+    why: msg`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other side is failed by now, or not even that. A minute after the rules are gone, both sides are one WAN pool again.`,
+    instruction: msg`Restart the servers one after the other, each without its snapshot of the WAN pool.`,
+    outage: restartOutage,
+    doneWhen: msg`\`consul members -wan\` on every server shows the other side's servers only as left, or not at all. A restarted server lists its own side again within a minute.`,
+    otherwise: msg`A server that was missed keeps the names. Repeat this step there. Never restart two servers of a side at a time.`,
     goBack: msg`Nothing to undo: the file is written again.`,
   }),
   actions: () => [{ kind: "forgetWan" }],
 };
 
-/** The site that has no leader on purpose, between the cut of its RPC port and its recovery. */
+/** The side that has no leader on purpose, between the cut of its RPC port and its recovery. */
 function stoppedSide({ journal: { survivor: side, verified } }: Context): SideKey | undefined {
   return side !== undefined && verified.cutRpc !== undefined && verified.recover === undefined
     ? otherSide(side)
@@ -261,7 +302,7 @@ function freshSince({ journal, nowMs }: Context): number {
   return Math.max(journal.stepSinceMs, nowMs - freshOf({ journal }));
 }
 
-/** Problems on the site that keeps its Raft: the quorum is lost, or foreign peers are back after it was mended. */
+/** Problems on the side that keeps its Raft: the quorum is lost, or foreign peers are back after it was mended. */
 function raftRelapse(context: Context): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
   if (side === undefined) return undefined;
@@ -275,7 +316,7 @@ function raftRelapse(context: Context): Relapse | undefined {
   if (own.length > 0 && leaderless.length === own.length)
     return {
       backTo: undefined,
-      reason: msg`There is no leader on the site that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
+      reason: msg`There is no leader on the side that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
     };
   const mended = verified.leaveServers;
   const again =
@@ -289,34 +330,37 @@ function raftRelapse(context: Context): Relapse | undefined {
     ? undefined
     : {
         backTo: "leaveServers",
-        reason: msg`The site that keeps Raft has servers of the other site in Raft again.`,
+        reason: msg`The side that keeps Raft has servers of the other side in Raft again.`,
       };
 }
 
-export const raft: Runbook = {
-  kind: "raft",
-  steps: [
-    freeze,
-    snapshots,
-    lanes,
-    survivor,
-    isolate,
-    waitFailed,
-    leaveServers,
-    leaveClients,
-    cutRpc,
-    recover,
-    restore,
-    leaveOther,
-    bothRafts,
-    cause,
-    forgetWan,
-    lift,
-    watch,
-  ],
-  relapse: (context) =>
-    raftRelapse(context) ??
-    cutRelapse(context, stoppedSide(context)) ??
-    leavingRelapse(context) ??
-    stragglerRelapse(context, "leaveOther"),
-};
+export function raftRunbook(runbookCase: RunbookCase): Runbook {
+  return {
+    steps: [
+      ...(runbookCase.edition === undefined
+        ? [freeze(runbookCase), withBackup(raftEvidence(runbookCase))]
+        : [backup, freeze(runbookCase), raftEvidence(runbookCase)]),
+      lanes,
+      survivor(runbookCase),
+      isolate(runbookCase),
+      waitFailed(runbookCase),
+      leaveServers,
+      leaveClients,
+      cutRpc(runbookCase),
+      recover(runbookCase),
+      restore,
+      leaveOther,
+      bothRafts(runbookCase),
+      cause,
+      // Nomad has one pool only.
+      ...(runbookCase.poolKind === "nomad" ? [] : [forgetWan]),
+      lift,
+      watch,
+    ],
+    relapse: (context) =>
+      raftRelapse(context) ??
+      cutRelapse(context, stoppedSide(context)) ??
+      leavingRelapse(context) ??
+      stragglerRelapse(context, "leaveOther"),
+  };
+}

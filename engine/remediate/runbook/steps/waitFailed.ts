@@ -5,16 +5,17 @@ import { largerFirst, type RunbookCase } from "../case.ts";
 import { everyAgentShows, foreign, isHeard, sightingText } from "../checks.ts";
 import type { Check, Context, Step } from "../step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
+import { undoRulesText } from "./productWords.ts";
 
-export const waitFailed: Step = {
+export const waitFailed = (runbookCase: RunbookCase): Step => ({
   id: "waitFailed",
   title: msg`Wait until failed`,
   why: msg`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
   instruction: msg`Wait, and keep reading all agents. There is nothing to run.`,
   doneWhen: msg`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
   otherwise: msg`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
-  goBack: msg`Run \`sh undo.sh\` on every host. The pools merge again within 31 s.`,
-  window: ({ case: runbookCase }) => {
+  goBack: msg`${undoRulesText(runbookCase)} The pools merge again within 31 s.`,
+  window: () => {
     const { fromMs, toMs } = bothFailedWindow(runbookCase);
     const calmMs = settleMs(runbookCase.poolType);
     return { fromMs: fromMs + calmMs, toMs: toMs + calmMs };
@@ -44,7 +45,7 @@ export const waitFailed: Step = {
       bySide,
     };
   },
-};
+});
 
 /** Time from the cut until each side shows the other one as failed: the smaller one takes longest. */
 function bothFailedWindow(runbookCase: RunbookCase): Window {

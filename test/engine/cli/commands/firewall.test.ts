@@ -44,7 +44,7 @@ describe("lanekeeper firewall", () => {
     expect(asked).toMatchObject({ status: 1, stdout: "" });
     expect(asked.stderr).toContain("10.1.0.11 (joined by dc1), 10.2.0.11 (joined by dc2)");
     const { stdout, stderr } = run(...from, "--a", "dc1,10.1.0.0/16", "--assign", "10.2.0.11=b");
-    expect(stdout).toContain("IPv4: drop tcp+udp to port 8101 from 1 range.");
+    expect(stdout).toContain("drop tcp+udp to port 8101 from 10.");
     expect(stdout).toContain("10.2.0.10/31");
     expect(stderr).toContain("A single missing host keeps the pools connected");
     expect(run(...from, "--a", "dc9").stderr).toContain("there are dc1 (consul), dc2 (consul)");

@@ -12,7 +12,7 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { everyAgentShows, isOut } from "../../../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
-import { evidence as evidenceStep, lanes } from "../../../../engine/remediate/runbook/steps/common.ts";
+import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/common.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 
 const NOW = 1_790_000_000_000;
@@ -203,7 +203,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
             nowMs: NOW + 1_000,
           };
           return [
-            evidenceStep.check(context).isDone,
+            checkAllRead(context).isDone,
             lanes.check(context).isDone,
             allFailed(context).isDone,
             everyAgentShows(context, NOW, "out", isOut).isDone,

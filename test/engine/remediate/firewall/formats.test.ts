@@ -386,6 +386,29 @@ describe("the rollback timer", () => {
     expect(told).toContain("Otherwise the revision that was confirmed before comes back");
     expect(told).toContain("side A: 2 rules in place");
   });
+
+  it.skipIf(!mayTry || !has(["script", "--version"]))(
+    "keeps running if confirm is pasted into a terminal with apply",
+    () => {
+      write("rules.sh", filesOf("nftables", policyOf(mergedRoster()))[0]?.text);
+      const inTerminal = (lines: string): string => `script -qc '${lines}' /dev/null </dev/null`;
+      const isRunning = "if [ -e lanekeeper-*.pending ]; then echo running; else echo stopped; fi";
+      // The clock stands still, so that a busy machine doesn't look like a person who checks.
+      const clockAt = (seconds: number): string =>
+        `printf '#!/bin/sh\\necho ${seconds}\\n' >date; chmod +x date`;
+      const printed = inside([
+        'export PATH="$PWD:$PATH"',
+        clockAt(1_000),
+        inTerminal("sh rules.sh apply --confirm-within 30; sh rules.sh confirm"),
+        isRunning,
+        clockAt(1_010),
+        inTerminal("sh rules.sh confirm"),
+        isRunning,
+        "rm date",
+      ]);
+      expect(printed).toMatch(/NOT confirmed.*\nrunning\n.*kept until undo.*\nstopped\n/su);
+    },
+  );
 });
 
 describe("the formats' own parsers", () => {

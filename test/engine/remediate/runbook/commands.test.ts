@@ -46,16 +46,12 @@ function reading(agent: number, foreign: MemberState): ListReading {
 
 describe("a cut", () => {
   it("is the whole set of the firewall, and closes the gossip port only", () => {
-    const { files, lines } = made(journalOf("pools"), { kind: "cut", ports: "gossip" });
+    const { files, lines, afterwards } = made(journalOf("pools"), { kind: "cut", ports: "gossip" });
     expect(files.map(({ name }) => name)).toEqual(["rules.sh", "undo.sh", "README.md"]);
     expect(files[0]?.text).toContain("8301");
     expect(files[0]?.text).not.toMatch(/\b830[02]\b/);
-    expect(lines).toEqual([
-      "sh rules.sh check",
-      "sh rules.sh apply",
-      "sh rules.sh confirm",
-      "sh rules.sh verify",
-    ]);
+    expect(lines).toEqual(["sh rules.sh check", "sh rules.sh apply"]);
+    expect(afterwards?.lines).toEqual(["sh rules.sh confirm", "sh rules.sh verify"]);
   });
 
   it("of kind R closes both gossip ports first and RPC later, under one name", () => {
@@ -67,6 +63,24 @@ describe("a cut", () => {
     expect(all.files[0]?.text).toMatch(/\b8300\b/);
     const setId = (text = ""): string | undefined => /Set (\S+),/.exec(text)?.[1];
     expect(setId(worded(all.notes[0]))).toBe(setId(worded(gossip.notes[0])));
+  });
+
+  it("of the RPC port leaves the first rules as they are, and goes back to them", () => {
+    const first = withOffer(journalOf("raft"), "cut gossip", NOW);
+    const [rules] = made(first, { kind: "cut", ports: "gossip" }).files;
+    const second = made(first, { kind: "cut", ports: "gossipAndRpc" });
+    expect(second.files.map(({ name }) => name)).toEqual([
+      "rules-rpc.sh",
+      "undo.sh",
+      "README-rpc.md",
+      "rules.sh",
+    ]);
+    expect(second.files.at(-1)).toEqual(rules);
+    expect(jsonText([second.lines, second.afterwards, second.files.slice(0, -1)])).not.toContain("rules.sh");
+    expect(made(withOffer(first, "cut gossipAndRpc", LATER), { kind: "rollBack" })).toMatchObject({
+      files: [rules],
+      lines: ["sh rules.sh apply --confirm-within 0"],
+    });
   });
 
   it("is undone by the script that needs nothing else", () => {

@@ -45,7 +45,7 @@ describe("the record", () => {
     expect(text).toContain("- [ ] **5. Wait until failed**\n");
     expect(text).toContain("  - Takes: 35 s to 1 min 28 s");
     expect(text).toContain("~~~sh\nsh rules.sh check\n");
-    expect(stepText({ journal, seen, nowMs: NOW + 2_000 }, board)).toContain("Step 4 of 10: Isolate");
+    expect(stepText({ journal, seen, nowMs: NOW + 2_000 }, board)).toContain("Step 4 of 9: Isolate");
   });
 
   it("shows foreign names as they are, not as markup", () => {

@@ -123,7 +123,7 @@ describe("unmix plan", () => {
       "runbook.md",
       "undo.sh",
     ]);
-    expect(stdout).toContain("Step 1 of 10: Remove what rejoins the pools");
+    expect(stdout).toContain("Step 1 of 9: Remove what rejoins the pools");
     expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
       "**Merged pools, Raft separate**",
     );
@@ -270,7 +270,7 @@ describe("unmix next", () => {
     await untilForceLeave();
     pass(1_000);
     const text = await next(lists("alive"));
-    expect(text).toContain("Step 4 of 10: Isolate");
+    expect(text).toContain("Step 4 of 9: Isolate");
     expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
       "The rules don't isolate the sides",
     );

@@ -53,16 +53,16 @@ describe("a runbook that is followed", () => {
     const text = told(rehearsal);
     expect(text.match(/forceLeave a: b[123]\./g)).toHaveLength(3);
     expect(text.indexOf("cut gossipAndRpc")).toBeGreaterThan(
-      text.indexOf("Force-leave the other site's servers: done"),
+      text.indexOf("Force-leave the other side's servers: done"),
     );
-    expect(text).toContain("Recover the other site: done, 3 of 3 servers of site b have own peers only");
+    expect(text).toContain("Recover the other side: done, 3 of 3 servers of site b have own peers only");
   });
 
   it("mends merged Raft of one region of Nomad, whose members fail as slowly as in a WAN", () => {
     const rehearsal = rehearsed(nomadRaftCase());
     expect(rehearsal).toMatchObject({ holds: true, kind: "raft" });
     expect(told(rehearsal)).toContain(
-      "Recover the other site: done, 3 of 3 servers of site b have own peers only",
+      "Recover the other side: done, 3 of 3 servers of site b have own peers only",
     );
     expect(rehearsal.assumptions.join("\n")).toContain("the defaults of Nomad's profile");
   });

@@ -1,0 +1,157 @@
+/**
+ * Commands that save a side's data, give it a Raft of its own, and restore the data.
+ * test/netns/consulRaftRunbook and nomadRaft run them, as printed, on merged clusters.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { msg, t } from "../../base/message.ts";
+import type { PoolKind } from "../../view/view.ts";
+import type { SideKey } from "../firewall/sides.ts";
+import { DATA_DIR_NOTE, hostNames, onEach, RUN_NOTE, serverTools, startLine, stopLine } from "./agentText.ts";
+import { hostsOf, sidesOf } from "./agentCommands.ts";
+import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
+import { memberNames } from "./checks.ts";
+import { downMembers, type Journal } from "./journal.ts";
+import type { ActionCommands } from "./step.ts";
+
+export function saveCommands(journal: Journal): ActionCommands {
+  const { names, poolKind } = journal.case;
+  const sides = sidesOf(journal.case);
+  const { snapshot, listData } = serverTools(poolKind);
+  return {
+    title: t`Save a snapshot of Raft`,
+    where:
+      sides.length === 1
+        ? t`On one server of ${names.a}. With ACLs, use a management token.`
+        : t`On one server of ${names.a}, and on one of ${names.b}. With ACLs, use a management token.`,
+    files: [],
+    lines: sides.flatMap((side) => {
+      const file = snapshotName(journal.case, side);
+      return [
+        ...onEach(runningServers(journal, side), t`one of them is enough`),
+        ...saveLines(poolKind, file),
+        `${snapshot} inspect ${file}`,
+        listData,
+      ];
+    }),
+    notes: [
+      t`The last line lists the data of that server. Check that it is its own side's.`,
+      t`Run this against the server itself, not a client or a load balancer. \`-stale\` makes that server answer instead of the leader.`,
+      t`The first line tries for half a minute, and never replaces a file. \`cannot take snapshot now\` means that servers were just added or removed. If that continues, there is no leader: open the RPC port between the sides first.`,
+      t`The file holds all data and tokens of the cluster. Keep it where only its operators can read it.`,
+    ],
+  };
+}
+
+/** An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own. */
+function saveLines(kind: PoolKind, file: string): string[] {
+  const { snapshot, beforeRetry } = serverTools(kind);
+  return [
+    `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${beforeRetry}; done`,
+    `chmod 600 ${file}`,
+  ];
+}
+
+export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
+  const { names, poolKind } = journal.case;
+  const servers = runningServers(journal, on);
+  const file = snapshotName(journal.case, on);
+  const otherServers = runningServers(journal, otherSide(on));
+  const leaderFile = snapshotName(journal.case, otherSide(on), "-leader");
+  const [own, other] = [names[on], names[otherSide(on)]];
+  const { snapshot, listData, stateSum } = serverTools(poolKind);
+  return {
+    title: t`Restore the data of ${own}`,
+    where: t`Restore on a server of ${own} only. Then compare the data on the servers of both sides.`,
+    files: [],
+    lines: [
+      ...onEach(servers, t`the one of them that has the file`),
+      ...saveLines(poolKind, snapshotName(journal.case, on, "-replaced")),
+      `${snapshot} restore ${file}`,
+      listData,
+      ...onEach(servers, t`then each, and their sums must be equal`),
+      stateSum,
+      ...onEach(otherServers, t`and each of the other side, whose sums must be equal too`),
+      stateSum,
+    ],
+    afterwards: {
+      check: t`Only if the sums of ${other} differ while nothing writes, some of its servers took entries of ${own}. Then pause its writers, and give all its servers the data of its leader:`,
+      lines: [
+        ...onEach(otherServers, t`one of them`),
+        `${snapshot} save ${leaderFile} && chmod 600 ${leaderFile} && ${snapshot} restore ${leaderFile}`,
+      ],
+    },
+    notes: [
+      t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
+      t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
+      t`${other} keeps everything that either side wrote while they were merged, so check its data too.`,
+    ],
+  };
+}
+
+function runningServers(journal: Journal, side: SideKey): CaseMember[] {
+  const down = downMembers(journal);
+  return hostsOf(journal.case, side).filter(({ isServer, id }) => isServer && !down.has(id));
+}
+
+/** Runbooks of the first edition may have saved a file under their longer name already. */
+function snapshotName({ id, edition }: RunbookCase, side: SideKey, suffix = ""): string {
+  const name = edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;
+  return `${name}${suffix}.snap`;
+}
+
+/** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */
+const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sides. On each client, of both sides: \`nomad node config -update-servers\` with the servers of its own side.`;
+
+/** Writes one peers.json for all servers of the side, or none if the id or address of any of them is unknown. */
+export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
+  const { members, names, poolKind } = journal.case;
+  const down = downMembers(journal);
+  const { snapshot, folder, rpcPort: usualPort } = serverTools(poolKind);
+  const servers = members.filter(({ side, isServer, id }) => side === on && isServer && !down.has(id));
+  const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
+  const unknown = servers.filter((server) => !NODE_ID.test(idOf(server)) || server.ip === "");
+  const isKnown = servers.length > 0 && unknown.length === 0;
+  const peers = servers.map((server) => ({
+    id: idOf(server),
+    address: formatAddress({ ip: server.ip, port: server.rpcPort > 0 ? server.rpcPort : usualPort }),
+    non_voter: false,
+  }));
+  const byDefault = servers.filter(({ rpcPort }) => rpcPort === 0);
+  return {
+    title: t`Recover Raft of ${names[on]}`,
+    where: t`Root on every server of ${names[on]}: ${hostNames(servers)}. The same file goes to each.`,
+    files: isKnown
+      ? [{ name: "peers.json", languageId: "plaintext", text: `${JSON.stringify(peers, null, 2)}\n` }]
+      : [],
+    lines: [
+      ...onEach(servers, t`go on only if this passes on the one of them that has the file`),
+      `${snapshot} inspect ${snapshotName(journal.case, on)}`,
+      ...onEach(servers, t`then all of them`),
+      stopLine(poolKind),
+      ...onEach(servers, t`then, while all are stopped`),
+      `cp peers.json ${folder}/raft/peers.json"`,
+      `chown --reference=${folder}/raft" ${folder}/raft/peers.json"`,
+      ...onEach(servers, t`then all of them`),
+      startLine(poolKind),
+    ],
+    notes: [
+      ...(isKnown ? [] : [unknownText(servers, unknown, poolKind)]),
+      ...(byDefault.length === 0
+        ? []
+        : [t`The RPC port of ${memberNames(byDefault)} is not known from here; ${usualPort} was taken.`]),
+      RUN_NOTE,
+      DATA_DIR_NOTE,
+      t`Every server is written as a voter; what was a read replica before has to be made one again.`,
+      ...(poolKind === "nomad" ? [NOMAD_CLIENTS] : []),
+      ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
+    ],
+  };
+}
+
+function unknownText(servers: readonly CaseMember[], unknown: readonly CaseMember[], kind: PoolKind): string {
+  if (servers.length === 0) return t`This side has no server that is known and not stopped.`;
+  const { folder, rpcPort } = serverTools(kind);
+  return t`No peers.json was written: the node id (Raft protocol 3) or the address of ${memberNames(unknown)} was not read before. Read \`${folder}/node-id"\` there and write an array of {"id": NODE_ID, "address": "IP:${rpcPort}", "non_voter": false}, one entry a server.`;
+}

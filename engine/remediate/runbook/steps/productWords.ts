@@ -1,0 +1,44 @@
+/** The settings and commands that steps name, which differ by product and by firewall format. */
+import { either, msg, type Message } from "../../../base/message.ts";
+import { ASK, listPeers } from "../../../diagnose/verdict/steps.ts";
+import { firewallFormatOf } from "../../firewall/formats/index.ts";
+import { unitOf } from "../agentText.ts";
+import type { RunbookCase } from "../case.ts";
+
+function joinSettings({ poolKind, poolType }: RunbookCase): string[] {
+  if (poolKind === "nomad") return ["retry_join", "start_join"];
+  const suffix = poolType === "wan" ? "_wan" : "";
+  return [`retry_join${suffix}`, `start_join${suffix}`];
+}
+
+/** `retry_join or start_join`. */
+export function joinSettingsText(runbookCase: RunbookCase): Message {
+  return either(joinSettings(runbookCase));
+}
+
+/** Prints the join settings of a host whose configs are in the product's usual folder. */
+export function findJoinsCommand(runbookCase: RunbookCase): string {
+  const unit = unitOf(runbookCase.poolKind);
+  return `grep -rnE '${joinSettings(runbookCase).join("|")}' /etc/${unit === "serf" ? unit : `${unit}.d`}`;
+}
+
+export function listMembersCommand({ poolKind, poolType }: RunbookCase): string {
+  if (poolKind === "nomad") return ASK.nomadMembers.command;
+  if (poolKind !== "consul") return ASK.serfMembers.command;
+  return poolType === "wan" ? "consul members -wan -detailed" : ASK.consulMembers.command;
+}
+
+export function readRaftText({ poolKind }: RunbookCase): Message {
+  return msg`Let Lanekeeper read Raft on every server, or give it the output of \`${listPeers(poolKind)}\` from each.`;
+}
+
+/** Whether the rules are scripts with a rollback timer, and not a file for another tool. */
+export function hasRuleScripts({ firewallFormat }: RunbookCase): boolean {
+  return firewallFormatOf(firewallFormat)?.isScript === true;
+}
+
+export function undoRulesText(runbookCase: RunbookCase): Message {
+  return hasRuleScripts(runbookCase)
+    ? msg`Run \`sh undo.sh\` wherever you applied the rules.`
+    : msg`Remove the rules again, for both sides.`;
+}

@@ -1,0 +1,45 @@
+/** Runs the commands that a text advises for saving data, and looks into the snapshots that they write. */
+import { readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { gunzipSync } from "node:zlib";
+import { textOf, type Message } from "../../engine/base/message.ts";
+import type { Driven } from "./drive.ts";
+import { complaints } from "./generated.ts";
+
+/** Runs the first command in backticks that has these words, as printed. */
+export async function runAsAdvised(
+  { lab, env }: Driven,
+  host: string,
+  advice: Message,
+  words: string,
+): Promise<void> {
+  const quoted = textOf(advice)
+    .split("`")
+    .filter((_, index) => index % 2 === 1);
+  const command = quoted.find((each) => each.includes(words));
+  if (command === undefined) throw new Error(`no ${words} in: ${textOf(advice)}`);
+  const [complaint] = complaints([await lab.exec(host, "sh", ["-c", command], env(host))]);
+  if (complaint !== undefined) throw new Error(`${command} on ${host}: ${complaint}`);
+}
+
+/** Saves a snapshot with the advice's command. Returns the contents of the file that it wrote. */
+export async function saveAsAdvised(driven: Driven, host: string, advice: Message): Promise<string> {
+  const folder = path.join(driven.lab.folder, host);
+  const before = readdirSync(folder);
+  await runAsAdvised(driven, host, advice, "snapshot save");
+  const [written = ""] = readdirSync(folder).filter((name) => !before.includes(name));
+  return snapshotContents(path.join(folder, written));
+}
+
+/** The file on the host whose name ends like this. */
+export function fileOn({ lab }: Driven, host: string, ending: string): string {
+  const folder = path.join(lab.folder, host);
+  const name = readdirSync(folder).find((each) => each.endsWith(ending));
+  if (name === undefined) throw new Error(`no file on ${host} ends in ${ending}`);
+  return path.join(folder, name);
+}
+
+/** A snapshot is a compressed tar archive, in which keys and names are plain text. */
+export function snapshotContents(file: string): string {
+  return gunzipSync(readFileSync(file)).toString("latin1");
+}
