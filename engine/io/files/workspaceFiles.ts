@@ -40,6 +40,7 @@ export interface Workspace {
 }
 
 export interface UnreadPath {
+  /** Relative to the root, except for a pipe that was named, such as /dev/stdin. */
   readonly path: string;
   readonly reason: string;
 }
@@ -102,10 +103,11 @@ class Walk {
       if (stats === undefined || stats.isDirectory()) this.visitFolder(file, depth);
       else if (stats.isFile()) this.visitFile(file, stats.size, isNamed);
       else if (isNamed || (stats.isFIFO() && mayMatter(this.relative(file))))
-        this.leaveOut(
-          file,
-          "it is a pipe or device, whose name doesn't tell the format. Use `lanekeeper lint - --stdin-filename NAME`",
-        );
+        this.unreadable.push({
+          path: isNamed ? file : this.relative(file),
+          reason:
+            "it is a pipe or device, whose name doesn't tell the format. Use `lanekeeper lint - --stdin-filename NAME`",
+        });
     } catch (cause) {
       const isDangling = ["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));
       if (isDangling && !isNamed) this.leaveOut(file, "leads nowhere", this.skipped);

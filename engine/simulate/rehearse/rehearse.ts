@@ -141,9 +141,7 @@ function sampleOf(
   });
 }
 
-/**
- * The refusals of Consul and memberlist in their own, untranslated words, and the barrier that each shows.
- */
+/** The barrier that each refusal of Consul or memberlist shows. It stays English, since JSON has it. */
 const REFUSALS: readonly (readonly [RegExp, Barrier])[] = [
   [/wrong datacenter/, "datacenter name"],
   [/wrong segment/, "segment"],

@@ -93,7 +93,7 @@ export function pathFormatter(folder: string, format: Format): (name: string) =>
     format === "stylish"
       ? path.relative(process.cwd(), folder).split(path.sep).join("/")
       : pathInRepository(folder);
-  return (name) => path.posix.join(place, name);
+  return (name) => (path.isAbsolute(name) ? name : path.posix.join(place, name));
 }
 
 /** The folder's path in its repository; outside of one, its path from the current folder if it is below that. */
