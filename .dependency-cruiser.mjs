@@ -32,7 +32,7 @@ const USES_PACKAGES = [
   "^engine/base/address\\.ts$",
   "^engine/protocol/serf/tagPattern\\.ts$",
   "^engine/lint/(parse/|report/|config/judge\\.ts$)",
-  "^engine/observe/recording/(line|reader)\\.ts$",
+  "^engine/observe/recording/(lineSchemas|reader)\\.ts$",
   "^engine/remediate/firewall/formats/",
 ];
 

@@ -18,7 +18,7 @@ const ENGLISH_ONLY = [
   /^engine\/io\/(network\/(apiAccess|attachRequest)|files\/(debugArchive|decodeText|readText|rulePages|runbookFolder|startFiles|workspaceFiles))\.ts/,
   /^engine\/workers\/(experimentThreads|parentPort)\.ts/,
   // Protocols and parsers: the words of agents, and of the wire.
-  /^engine\/(protocol\/(wire|swim|serf)|simulate\/(world|experiments)|diagnose\/(evidence|input))\/|\/products\/merge\.ts/,
+  /^engine\/(protocol\/(wire|swim|serf)|simulate\/(world|experiments)|diagnose\/(evidence|input))\/|\/products\/mergeGuards\.ts/,
   // What is written into files that others run or read.
   /\/firewall\/(formats\/|ports\.ts)|\/runbook\/(leaveStyles|forceLeaveScript)\.ts/,
   /\/recording\/(writer|redact)\.ts|\/testCluster\/export\.ts/,
