@@ -20,6 +20,7 @@ export {
   type SidesRule,
   type Split,
 } from "./remediate/firewall/sides.ts";
+export type { SideChoice } from "./remediate/firewall/sideChoices.ts";
 export type { PortChoice } from "./remediate/firewall/ports.ts";
 export type { Policy, PolicyOptions } from "./remediate/firewall/policy.ts";
 export type * from "./lint/editor/lintProtocol.ts";
@@ -60,7 +61,7 @@ export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, roleOf, TROUBLE_NONE, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
-export type { JoinLine, JoinLines, MergedPool, Remediation } from "./view/remediation.ts";
+export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
 
 export type * from "./view/cluster.ts";

@@ -9,6 +9,10 @@ export { SCENARIO_CHOICES } from "./simulate/testCluster/scenarios/index.ts";
 export { explain } from "./diagnose/explain/explain.ts";
 export { explainMarkdown } from "./diagnose/explain/explainText.ts";
 export { firewallFormatOf, FIREWALL_FORMATS } from "./remediate/firewall/formats/index.ts";
+export { parseSide, sideChoices } from "./remediate/firewall/sideChoices.ts";
+export { readPaste } from "./diagnose/input/paste.ts";
+export { serversOf } from "./remediate/runbook/raftChecks.ts";
+export { unreadAgents } from "./remediate/runbook/readingsView.ts";
 export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";
 export { setReadme } from "./remediate/runbook/ruleSet.ts";
 export { generatedFile } from "./io/files/generatedFiles.ts";
@@ -42,7 +46,7 @@ export {
   toStoredJournal,
 } from "./remediate/runbook/journal.ts";
 export { listsSay } from "./remediate/runbook/isolationReport.ts";
-export { NOTHING_SEEN } from "./remediate/runbook/observation.ts";
+export { combined, NOTHING_SEEN, observeEvidence } from "./remediate/runbook/observation.ts";
 export { isCutStep, needsPerson, wordsThatCount } from "./remediate/runbook/runbook.ts";
 export { runIsolation } from "./remediate/runbook/isolation.ts";
 export { runbookStatus, isolated, observe, offer, resume, stated } from "./remediate/runbook/runbook.ts";
@@ -50,6 +54,6 @@ export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { casePlan, runbookView } from "./remediate/runbook/runbookView.ts";
 export { inTime } from "./remediate/runbook/journal.ts";
-export { defaultStyle } from "./remediate/runbook/leaveStyles.ts";
+export { defaultStyle, forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";

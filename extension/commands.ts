@@ -14,6 +14,7 @@ import { registerSupport } from "./support.ts";
 import { registerClusterCommands } from "./testClusters/clusterCommands.ts";
 import type { PoolsView } from "./trees/views.ts";
 import { registerFirewall } from "./unmix/firewall.ts";
+import { registerForceLeave } from "./unmix/forceLeave.ts";
 import { registerRuleSetCommands } from "./unmix/ruleSetCommands.ts";
 import { registerRunbookCommands } from "./unmix/runbookCommands.ts";
 
@@ -32,6 +33,7 @@ export function addCommands(services: Services, dashboards: Dashboards, tree: Po
   registerLintCommands(services);
   registerDiagnose(services);
   registerFirewall(services);
+  registerForceLeave(services);
   registerRuleSetCommands(services);
   registerRunbookCommands(services, dashboards);
   registerClusterCommands(services.clusters, dashboards);

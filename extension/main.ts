@@ -16,7 +16,7 @@ import { registerStatusBar, registerStatusMenu } from "./statusBar.ts";
 import { agentConfigsView, poolsView, remediationView, testClustersView } from "./trees/views.ts";
 import type { LanekeeperApi } from "./types.d.ts";
 import { registerRuleLenses } from "./unmix/ruleSets.ts";
-import { registerRunbookCalls } from "./unmix/runbookCalls.ts";
+import { registerRunbookNotices } from "./unmix/runbookNotices.ts";
 
 /** Ends everything in good order; VS Code waits a few seconds for `deactivate`, so members can leave their pools. */
 let leaveAll: () => Promise<void> = () => Promise.resolve();
@@ -40,7 +40,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerRecordingEditor(recordings.open, (id, panel) => dashboards.fill(id, panel)),
     registerStatusBar(services.statuses, recordings.running),
     registerNotices(services, dashboards),
-    registerRunbookCalls(services, dashboards),
+    registerRunbookNotices(services, dashboards),
     registerRuleLenses(services.ruleSets),
     registerLastSession(sessions, services.workspaceState, log),
     registerExplain(services.reports),

@@ -10,7 +10,7 @@ import {
 } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
 
-/** The mixes that interrupt: pools that are merged now, or likely so. Whoever observes them first has to learn it. */
+/** The findings that interrupt the user: merges that are certain or likely, and not over. */
 export function urgentMerges(view: PoolView): readonly FindingRow[] {
   return view.findings.filter(
     (finding) => isAlarm(finding) && finding.certainty !== "possible" && !isOver(view, finding),
@@ -48,7 +48,7 @@ export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolea
 /** The most names that the status bar has room for. */
 const NAMED_MAX = 2;
 
-/** Two pools that show one mix from its two sides name the same sides: those are named once. */
+/** Removes duplicates, because two observed pools may show the same merge. */
 function named(all: readonly string[]): string {
   const names = [...new Set(all)];
   const more = names.length - NAMED_MAX;
@@ -56,7 +56,7 @@ function named(all: readonly string[]): string {
   return more > 0 ? t`${shown} and ${more} more` : shown;
 }
 
-/** Whether another pool's view has all members of the mix: then both show the same mix, from two sides. */
+/** Whether another pool's view has all members of the finding, so that both show the same merge. */
 export function isSameMerge(view: PoolView, { members }: FindingRow, other: PoolView): boolean {
   const there = new Set<string>();
   for (let id = 0; id < other.count; id += 1) there.add(identity(other, id));

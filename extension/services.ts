@@ -11,7 +11,8 @@ import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
 import { readSettings } from "./settings.ts";
 import { StoredState } from "./storedState.ts";
 import { TestClusters } from "./testClusters/testClusters.ts";
-import { MergeCauses, Remediations } from "./unmix/remediations.ts";
+import { MergeCauses } from "./unmix/mergeCauses.ts";
+import { Remediations } from "./unmix/remediations.ts";
 import { RuleSets } from "./unmix/ruleSets.ts";
 import { RunbookActions, RunbookPages } from "./unmix/runbookActions.ts";
 import { Runbooks } from "./unmix/runbooks.ts";
@@ -30,7 +31,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const sessions = own(new Sessions(script("poolWorker.mjs"), workspaceState, secrets, log));
   const startThread = recordingThreads(script("recordingWorker.mjs"));
   const linting = own(new Linting(script("lintWorker.mjs"), log));
-  const runbooks = own(new Runbooks(workspaceState, sessions));
+  const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
   const actions = new RunbookActions(runbooks, sessions, reports, own(new RunbookPages(runbooks)));
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks, actions },

@@ -48,6 +48,8 @@ export type Push =
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
   | { readonly kind: "select"; readonly members: readonly number[] }
+  /** What was selected before the page was hidden. Unlike `select`, it opens no page. */
+  | { readonly kind: "selection"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
 
 export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "faults" | "scenario">;
@@ -133,6 +135,9 @@ export function requestSchemas() {
     whoChanged: v.strictObject({ path: v.string(), line: index, address: shortText }),
     /** The two sides of a doubtful merge are meant to be one pool, or not after all. */
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean() }),
+    startRunbook: v.strictObject({ members: v.exactOptional(memberIds) }),
+    /** Adds what an agent of a runbook printed to its readings. */
+    addOutput: v.strictObject({ runbook: shortText, agent: index, text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     ...runbookSchemas(shortText),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),
@@ -146,8 +151,8 @@ export function requestSchemas() {
     steerCluster: v.strictObject({ action: v.picklist(["pause", "resume", "nextStep", "end"]) }),
     /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
     practice: v.strictObject({ runbook: shortText, action: shortText }),
-    /** The member whose details are open, for commands from the palette. */
-    noteSelected: v.strictObject({ member: v.exactOptional(index) }),
+    /** The selected members, for commands from the palette and for the page's next load. */
+    noteSelected: v.strictObject({ members: memberIds }),
     /** Moves all pages to another moment of a recording, or of the kept past of a live pool. */
     moveTo: v.strictObject({ atMs: v.pipe(v.number(), v.finite()) }),
     /** Live pools only: back to now. */
@@ -160,7 +165,8 @@ export function requestSchemas() {
 
 function runbookSchemas(shortText: v.GenericSchema<string>) {
   return {
-    startRunbook: v.strictObject({}),
+    /** Gives the runbook the access that its `missingAccess` names. */
+    grantAccess: v.strictObject({ runbook: shortText, kind: shortText }),
     /** Without `runbook`, the user chooses the two sides. The user must agree before anything is sent. */
     verifyIsolation: v.strictObject({ runbook: v.exactOptional(shortText) }),
     /** Shows the commands of an action that the runbook allows now, and records that they may have been run. */
@@ -172,7 +178,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>) {
     }),
     /** Plays the runbook on a simulated copy of the pool. */
     rehearseRunbook: v.strictObject({ runbook: shortText }),
-    /** Saves all files of the shown commands in a folder that the user picks. */
+    /** Saves all files of the shown commands in a new folder of the workspace. */
     saveRunbookFiles: v.strictObject({ runbook: shortText, commands: shortText }),
     openRunbookFile: v.strictObject({ runbook: shortText, commands: shortText, file: shortText }),
     /** Records what the user confirms about the open step. */

@@ -46,6 +46,8 @@ export interface RunbookView {
   readonly isAttached: boolean;
   /** `Read through dc1 LAN (10.1.0.4:8301).`; "" if nothing was read. */
   readonly through: string;
+  /** Undefined for a ring. */
+  readonly readings: ReadingsView | undefined;
   /** Why the only safe action now is to go back; "" if all is well. */
   readonly alarm: string;
   readonly steps: readonly StepView[];
@@ -92,11 +94,43 @@ export interface NowView {
   readonly longestMs: number;
   /** Actions that may be run now. Their commands are shown on request, and the record notes this. */
   readonly actions: readonly ActionView[];
-  /** The commands that are shown in this window. */
+  /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
   /** What a person may confirm now. */
   readonly words: readonly ("done" | "kept")[];
   readonly canVerify: boolean;
+  readonly missingAccess: MissingAccess | undefined;
+}
+
+/** What the user has to allow before Lanekeeper can read what the runbook needs. */
+export interface MissingAccess {
+  readonly kind: "gossip" | "ranges" | "api";
+  readonly text: string;
+  /** The IP ranges that `text` names. */
+  readonly ranges?: readonly string[];
+}
+
+/** The latest readings of a runbook. Times are ms since 1970, and 0 for what was never read. */
+export interface ReadingsView {
+  readonly lists: ReadingCount;
+  readonly raft: ReadingCount;
+  readonly agents: readonly {
+    readonly id: number;
+    readonly name: string;
+    readonly side: string;
+    readonly listAtMs: number;
+    /** Undefined if the runbook needs no Raft configuration of this agent. */
+    readonly raftAtMs: number | undefined;
+    readonly problem: string;
+  }[];
+  /** The commands whose output can be pasted. */
+  readonly commands: string;
+}
+
+export interface ReadingCount {
+  readonly read: number;
+  readonly of: number;
+  readonly oldestAtMs: number;
 }
 
 export interface SideProgress {
@@ -106,6 +140,8 @@ export interface SideProgress {
 }
 
 export interface ActionView {
+  /** The id of its commands. */
+  readonly id: string;
   /** Whether its commands are among those of `NowView`. */
   readonly isShown: boolean;
   readonly key: string;
@@ -117,6 +153,8 @@ export interface ActionView {
 
 export interface CommandsView {
   readonly id: string;
+  /** The key of their action. */
+  readonly action: string;
   readonly title: string;
   readonly where: string;
   readonly files: readonly string[];

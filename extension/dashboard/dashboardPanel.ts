@@ -97,8 +97,8 @@ export class DashboardPanel {
     else if (sessions.inFront === this.poolId) sessions.inFront = undefined;
   }
 
-  noteSelected(member: number | undefined): void {
-    if (this.session !== undefined) this.session.selected = member;
+  noteSelected(members: readonly number[]): void {
+    if (this.session !== undefined) this.session.selection = members;
   }
 
   reveal(target: DashboardTarget): void {
@@ -112,7 +112,7 @@ export class DashboardPanel {
     const playback = this.recording?.playback;
     if (playback !== undefined) this.push({ kind: "playback", playback });
     this.sendSnapshot();
-    this.noteSelected(undefined);
+    this.push({ kind: "selection", members: this.session?.selection ?? [] });
     if (this.state === "closed") return;
     this.state = "ready";
     this.sentPools = "";

@@ -17,6 +17,7 @@ import type { Services } from "../services.ts";
 import type { TestCluster } from "../testClusters/testCluster.ts";
 import type { TestClusters } from "../testClusters/testClusters.ts";
 import { loadTools } from "../tools.ts";
+import { grantAccess } from "../unmix/grantAccess.ts";
 import type { Remediations } from "../unmix/remediations.ts";
 
 /** The part of a panel that the handlers need. */
@@ -27,7 +28,7 @@ export interface PanelPort {
   agentMetrics(): Promise<AgentMetricsAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
-  noteSelected(member: number | undefined): void;
+  noteSelected(members: readonly number[]): void;
   /** Does nothing unless the panel shows a recording. */
   tellRecording(command: RecordingCommand): void;
 }
@@ -46,11 +47,12 @@ const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
 
 export function dashboardHandlers(
   panel: PanelPort,
-  { remediations, clusters, sessions, log }: Services,
+  services: Services,
 ): Handlers {
+  const { remediations, clusters, sessions, log } = services;
   const { poolId } = panel;
   return {
-    ...runbookHandlers(poolId, remediations),
+    ...runbookHandlers(poolId, services),
     ...clusterHandlers(poolId, clusters, remediations),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
@@ -64,7 +66,7 @@ export function dashboardHandlers(
     sayOnePool: ({ finding, isMeant }) => sessions.setMeant(poolId, finding, isMeant),
     showLog: () => Promise.resolve(log.show()),
     openCompatibility: () => run(COMMANDS.showCompatibility),
-    noteSelected: ({ member }) => Promise.resolve(panel.noteSelected(member)),
+    noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
     agentMetrics: () => panel.agentMetrics(),
     keyring: async () => panel.session?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
@@ -117,12 +119,18 @@ export function readOnlyHandlers(handlers: Handlers): Handlers {
 }
 
 /** Requests of the Remediate page. A page can act only on the runbooks of its own pool. */
-function runbookHandlers(poolId: string, remediations: Remediations) {
+function runbookHandlers(poolId: string, services: Services) {
+  const { remediations } = services;
   const on = (runbook: string) => remediations.actionsOn(poolId, runbook);
   return {
     openJoinLine: ({ removes, ...line }) => remediations.causes.open(poolId, line, removes),
     whoChanged: (line) => remediations.causes.whoChanged(poolId, line),
-    startRunbook: () => run(UNMIX_COMMANDS.start, { poolId }),
+    startRunbook: (selected) => run(UNMIX_COMMANDS.start, { poolId, ...selected }),
+    grantAccess: ({ runbook, kind }) => {
+      on(runbook);
+      return grantAccess(services, runbook, kind);
+    },
+    addOutput: ({ runbook, agent, text }) => on(runbook).addOutput(runbook, agent, text),
     verifyIsolation: ({ runbook }) =>
       runbook === undefined
         ? run(REMEDY_COMMANDS.verifyIsolation, { poolId })
@@ -137,8 +145,8 @@ function runbookHandlers(poolId: string, remediations: Remediations) {
       return run(UNMIX_COMMANDS.rehearse, { runbookId: runbook });
     },
     openRunbookFile: ({ runbook, commands, file }) => on(runbook).openFile(runbook, commands, file),
-    sayOfStep: ({ runbook, step, what }) => on(runbook).say(runbook, step, what),
-    sayStopped: ({ runbook }) => on(runbook).sayStopped(runbook),
+    sayOfStep: ({ runbook, step, what }) => on(runbook).confirm(runbook, step, what),
+    sayStopped: ({ runbook }) => on(runbook).markStopped(runbook),
     openRunbook: ({ runbook }) => on(runbook).openRecord(runbook),
   } satisfies Partial<Handlers>;
 }
@@ -178,7 +186,7 @@ function clusterHandlers(
       const { actionKey } = await loadTools();
       const actions = remediations.actionsOn(poolId, runbook);
       const open = actions.runbooks.get(runbook);
-      const action = open?.board.actions.find((each) => actionKey(each) === key);
+      const action = open?.status.actions.find((each) => actionKey(each) === key);
       const apply = open && action && practiceOf(action, open.journal.case, cluster());
       if (action !== undefined && apply === undefined)
         throw new Error(

@@ -131,7 +131,7 @@ function answerText(probe: MemberProbe, answer: ProbeAnswer, isInCluster: boolea
 /** The row's member, the one that is selected in the dashboard in front, or the one that the user picks. */
 async function choose(sessions: Sessions, row: TreeRow | undefined): Promise<Chosen | undefined> {
   const about = sessions.get(row?.poolId ?? sessions.inFront ?? "");
-  const id = row?.member ?? about?.selected;
+  const id = row?.member ?? (about?.selection.length === 1 ? about.selection[0] : undefined);
   const chosen =
     about !== undefined && id !== undefined
       ? { poolId: about.pool.id, id }

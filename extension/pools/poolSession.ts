@@ -77,8 +77,8 @@ export class PoolSession {
   readonly mirror = new MeteredPool(() => this.worker.send({ kind: "snapshot" }));
   /** By how much, ms, the pool's clock is ahead of the system's: it never goes back, and the system's may be set back. */
   aheadMs = 0;
-  /** The one member that is selected in the pool's dashboard. */
-  selected: MemberId | undefined;
+  /** The members that were selected last, in the dashboard or the tree. A hidden dashboard forgets them. */
+  selection: readonly MemberId[] = [];
   /** Called with a line for each message on the pool's sockets, if the setting `trace` is on. */
   onTrace: (line: string) => void = () => undefined;
   /** What the user said is no merge. */

@@ -143,6 +143,20 @@ export class Sessions implements vscode.Disposable {
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
+    const session = this.startSession(pool, secrets, continued);
+    this.adopt(session);
+    if (this.originOf(pool.id) === undefined) await this.remember(pool);
+    this.log.info(`Attached to ${pool.name} through ${seedText(pool)} (${secretsText(secrets)})`);
+    return session;
+  }
+
+  /** Observes an API for a caller that ends the session itself. The token is the one stored under `tokenId`. */
+  async observeUnlisted(pool: KnownPool, tokenId: string): Promise<PoolSession> {
+    requireNetwork();
+    return this.startSession(pool, await this.secretsOf({ ...pool, id: tokenId }));
+  }
+
+  private startSession(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
     const worker = startPoolWorker(
       this.workerPath,
       (reply) => session.hear(reply),
@@ -151,9 +165,6 @@ export class Sessions implements vscode.Disposable {
     const session = new PoolSession(pool, "guest", worker, continued?.observation);
     session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
     worker.send({ kind: "attach", request: requestOfPool(pool, secrets, readSettings()) });
-    this.adopt(session);
-    if (this.originOf(pool.id) === undefined) await this.remember(pool);
-    this.log.info(`Attached to ${pool.name} through ${seedText(pool)} (${secretsText(secrets)})`);
     return session;
   }
 

@@ -12,7 +12,7 @@ import type { BaseRow } from "./treeRow.ts";
 /** What the row of a runbook is made from. */
 export interface RunbookRowFacts {
   readonly journal: Journal;
-  readonly board: RunbookStatus;
+  readonly status: RunbookStatus;
   readonly isAttached: boolean;
 }
 
@@ -25,11 +25,11 @@ export interface RemediationRow extends BaseRow<
   readonly file?: string;
 }
 
-export function runbookRow({ journal, board, isAttached }: RunbookRowFacts): RemediationRow {
+export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): RemediationRow {
   const { id, kind, names, pool, certainty } = journal.case;
-  const { current, alarm, steps } = board;
+  const { current, alarm, steps } = status;
   const at = steps.findIndex(({ state }) => state === "current") + 1;
-  const stand =
+  const description =
     current === undefined
       ? t`done`
       : [
@@ -42,7 +42,7 @@ export function runbookRow({ journal, board, isAttached }: RunbookRowFacts): Rem
     id,
     runbookId: id,
     label,
-    description: stand,
+    description,
     icon: current === undefined ? "finished" : alarm === "" ? "runbook" : "alarm",
     contextValue: current === undefined ? "runbook.finished" : "runbook.open",
     expansion: current === undefined ? "collapsed" : "expanded",
@@ -50,7 +50,7 @@ export function runbookRow({ journal, board, isAttached }: RunbookRowFacts): Rem
       t`Runbook ${id} of ${pool}: ${KIND_LABELS[kind]} (${CERTAINTY_LABELS[certainty]})`,
       ...(alarm === "" ? [] : [alarm]),
     ].join("\n"),
-    children: steps.map((_, index) => stepRow(id, board, index)),
+    children: steps.map((_, index) => stepRow(id, status, index)),
   };
 }
 
@@ -86,7 +86,7 @@ export function ruleSetRow(set: RuleSetRecord): RemediationRow {
     id: `set/${id}`,
     ruleSetId: id,
     label,
-    description: `${firewallFormat} · ${standing(set)}`,
+    description: `${firewallFormat} · ${stateText(set)}`,
     icon: isHolding(set) ? "finished" : (set.isolation?.open ?? 0) > 0 ? "alarm" : "rules",
     contextValue: set.files.some(({ name }) => name === "undo.sh") ? "ruleSet.undo" : "ruleSet",
     expansion: "collapsed",
@@ -103,7 +103,7 @@ export function ruleSetRow(set: RuleSetRecord): RemediationRow {
 }
 
 /** Such as `draft`, `exported`, or `verified, 118 of 120 blocked`. */
-function standing({ folder, isolation }: RuleSetRecord): string {
+function stateText({ folder, isolation }: RuleSetRecord): string {
   if (isolation === undefined) return folder === "" ? t`draft` : t`exported`;
   const { blocked, pairs, isConfirmed } = isolation;
   return isConfirmed

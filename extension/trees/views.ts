@@ -73,7 +73,14 @@ export function poolsView(services: Services): PoolsView {
     onSettingsChange,
   ];
   const source = { rows, below, tooltip, renew, changes, icons: POOL_ICONS, item: poolCommand };
-  return new Tree(VIEWS.pools, source, { showCollapseAll: true, canSelectMany: true });
+  const tree = new Tree(VIEWS.pools, source, { showCollapseAll: true, canSelectMany: true });
+  tree.view.onDidChangeSelection(({ selection }) => {
+    for (const session of sessions.list()) {
+      const members = selection.flatMap((row) => (row.poolId === session.pool.id ? (row.member ?? []) : []));
+      if (members.length > 0) session.selection = members;
+    }
+  });
+  return tree;
 }
 
 function poolFacts({ sessions, statuses, recordings }: Services, session: PoolSession): PoolFacts {

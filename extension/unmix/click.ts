@@ -6,6 +6,7 @@ import {
   membersAgainstRest,
   originSides,
   rosterOfView,
+  splitMembers,
   stateOf,
   type EdgeRow,
   type MemberId,
@@ -13,13 +14,12 @@ import {
   type SideRule,
   type SidesRule,
 } from "../../engine/index.ts";
-import { t } from "../../webview/l10n.ts";
 import type { SidesRequest } from "../../webview/protocol.ts";
 
 /** The argument of a command: a row of any tree, a code lens, or a request of the dashboard or a notification. */
 export interface Clicked {
   readonly poolId?: string;
-  /** Of a row. In the Pools view it is the pool's id, the kind of row, and a name. */
+  /** A tree row's id. In the Pools view it is `POOL/KIND/NAME`. */
   readonly id?: string;
   readonly edge?: string;
   readonly sides?: SidesRequest;
@@ -29,7 +29,7 @@ export interface Clicked {
   readonly ruleSetId?: string;
   readonly file?: string;
   readonly runbookId?: string;
-  /** The button said that it saves in the workspace, so no folder is asked for. */
+  /** Save in the workspace, without asking for a folder. */
   readonly isInWorkspace?: boolean;
 }
 
@@ -59,29 +59,37 @@ export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = [cl
   return isNamed ? { kind, poolId, name } : { kind: "pool", poolId };
 }
 
-/** Undefined if the click names no sides, so that the user has to choose. */
+/** Undefined if the click doesn't give each side a member, so that the user has to choose. */
 export function sidesOfClick(view: PoolView, click: Click): SidesRule | undefined {
-  if (click.kind === "dc") return datacenterAgainstOthers(view, click.name);
-  if (click.kind === "members") {
-    if (click.a.length === 0) return membersAgainstRest(membersName(view, click.b), click.b);
-    const side = (members: readonly MemberId[]): SideRule => ({
-      name: membersName(view, members),
-      members,
-      datacenters: [],
-      ranges: [],
-    });
-    return { a: side(click.a), b: side(click.b), apart: [] };
-  }
+  if (click.kind === "dc") return ifBothHaveMembers(view, datacenterAgainstOthers(view, click.name));
+  if (click.kind === "members") return ifBothHaveMembers(view, sidesOfMembers(view, click.a, click.b));
   if (click.kind !== "edge" && click.kind !== "finding") return undefined;
   const edge =
     click.kind === "edge" ? view.edges.find(({ id }) => id === click.name) : edgeWithAllOf(view, click.name);
-  return edge && sidesOfEdge(view, edge);
+  return edge && ifBothHaveMembers(view, sidesOfEdge(view, edge));
 }
 
 /** The two sides, if exactly two have merged in this pool. */
 export function onlyMerge(view: PoolView): SidesRule | undefined {
   const [edge, ...more] = view.edges.filter(({ expected }) => !expected);
-  return edge === undefined || more.length > 0 ? undefined : sidesOfEdge(view, edge);
+  return edge === undefined || more.length > 0 ? undefined : ifBothHaveMembers(view, sidesOfEdge(view, edge));
+}
+
+function ifBothHaveMembers(view: PoolView, sides: SidesRule): SidesRule | undefined {
+  const { a, b } = splitMembers(rosterOfView(view).members, sides);
+  return a.length > 0 && b.length > 0 ? sides : undefined;
+}
+
+/** If `a` is empty, side A is all members that aren't in `b`. */
+export function sidesOfMembers(view: PoolView, a: readonly MemberId[], b: readonly MemberId[]): SidesRule {
+  if (a.length === 0) return membersAgainstRest(membersName(view, b), b);
+  const side = (members: readonly MemberId[]): SideRule => ({
+    name: membersName(view, members),
+    members,
+    datacenters: [],
+    ranges: [],
+  });
+  return { a: side(a), b: side(b), apart: [] };
 }
 
 /** The unexpected edge that has all members of a finding. */
@@ -91,26 +99,6 @@ function edgeWithAllOf(view: PoolView, findingId: string): EdgeRow | undefined {
   return view.edges.find(
     (edge) => !edge.expected && finding.members.every((id) => edge.members.includes(id)),
   );
-}
-
-/** All pairs of sides that the pool suggests, for a list of choices; unexpected edges come first. */
-export function suggestedSides(
-  view: PoolView,
-): readonly { label: string; detail: string; sides: SidesRule }[] {
-  const edges = [...view.edges].sort((a, b) => Number(a.expected) - Number(b.expected));
-  const suggestions = edges.map((edge) => ({
-    label: `${edge.from} | ${edge.to}`,
-    detail: edge.expected
-      ? t`Expected over the WAN. Firewall rules between them end the federation.`
-      : t`Unexpected: these datacenters shouldn't gossip here.`,
-    sides: sidesOfEdge(view, edge),
-  }));
-  if (suggestions.length > 0) return suggestions;
-  return datacentersOf(view).map((name) => ({
-    label: t`${name} | all others`,
-    detail: t`Split by the datacenter that each member reports.`,
-    sides: datacenterAgainstOthers(view, name),
-  }));
 }
 
 /** The datacenters of the pool's members, sorted. */
@@ -123,7 +111,7 @@ function datacentersOf(view: PoolView): string[] {
 }
 
 /** If both ends have the same datacenter name, only the pool's clock or the members of the edge tell the sides apart. */
-function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
+export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
   if (from !== to) return datacenterSides(from, to);
   return originSides(rosterOfView(view).members) ?? membersAgainstRest(membersName(view, members), members);
 }
@@ -140,7 +128,7 @@ function datacenterAgainstOthers(view: PoolView, datacenter: string): SidesRule 
   return { a: side(others), b: side([datacenter]), apart: [] };
 }
 
-/** Stays English, like the documents that contain it. */
+/** Not translated, like the documents that contain it. */
 function membersName(view: PoolView, members: readonly MemberId[]): string {
   const [first] = members;
   return members.length === 1 && first !== undefined ? memberName(view, first) : `${members.length} members`;

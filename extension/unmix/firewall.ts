@@ -1,13 +1,9 @@
-/**
- * *Generate Firewall Rules…* and *Force-Leave Commands…*: one click opens a document. The user is asked
- * only if a member has no side. Nothing is run from here; the documents say what they do and where.
- */
+/** *Generate Firewall Rules…* and its variants. They write documents, and never run them. */
 import { networkInterfaces } from "node:os";
 import * as vscode from "vscode";
 import {
   assign,
   rosterOfView,
-  splitMembers,
   type FirewallFormat,
   type Policy,
   type PolicyOptions,
@@ -20,7 +16,6 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument, saveFiles } from "../documents.ts";
 import { onCommand } from "../log.ts";
-import type { Sessions } from "../pools/sessions.ts";
 import { pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
@@ -33,7 +28,7 @@ const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
 const README = "README.md";
 
 export function registerFirewall(services: Services): void {
-  const { sessions, globalState } = services;
+  const { globalState } = services;
   onClick(REMEDY_COMMANDS.generateFirewall, (click) => writeRules(services, click, "document"));
   onClick(REMEDY_COMMANDS.generateFirewallAs, async (click) => {
     const placeHolder = t`Which firewall format?`;
@@ -46,7 +41,6 @@ export function registerFirewall(services: Services): void {
   onCommand(REMEDY_COMMANDS.saveRuleSet, (clicked?: Clicked, rows?: readonly Clicked[]) =>
     writeRules(services, parseClick(clicked, rows), clicked?.isInWorkspace === true ? "workspace" : "folder"),
   );
-  onClick(REMEDY_COMMANDS.generateForceLeave, (click) => generateForceLeave(sessions, click));
 }
 
 interface FirewallFormatChoice extends vscode.QuickPickItem {
@@ -63,7 +57,7 @@ export async function usualFirewallFormat(memento: vscode.Memento): Promise<Fire
   );
 }
 
-/** Offers the usual format and the tested ones; the others are one step further. Remembers the choice. */
+/** Offers the usual format and the tested ones, and the others under “More…”. Remembers the choice. */
 export async function chooseFirewallFormat(
   memento: vscode.Memento,
   pick: (items: readonly FirewallFormatChoice[]) => PromiseLike<FirewallFormatChoice | undefined>,
@@ -95,9 +89,9 @@ async function writeRules(
   to: "document" | "folder" | "workspace",
   ports?: PortChoice,
 ): Promise<void> {
-  const cut = await cutOf(services, click);
-  const policy = cut && (await policyWithQuestions(cut, ports));
-  if (cut === undefined || policy === undefined) return;
+  const subject = await subjectOf(services, click);
+  const policy = subject && (await buildPolicyAsking(subject, ports));
+  if (subject === undefined || policy === undefined) return;
   const format = await usualFirewallFormat(services.globalState);
   const readme: RuleFile = {
     name: README,
@@ -106,57 +100,32 @@ async function writeRules(
   };
   const files = [...format.render(policy), readme];
   if (to === "document") {
-    await services.ruleSets.note(cut.poolId, policy, format, files);
+    await services.ruleSets.add(subject.poolId, policy, format, files);
     return openDocument(files[0] ?? readme);
   }
   const folder = await saveFiles(`rules-${policy.id}`, files, to === "workspace");
   if (folder === undefined) return;
-  await services.ruleSets.note(cut.poolId, policy, format, files, folder.fsPath);
+  await services.ruleSets.add(subject.poolId, policy, format, files, folder.fsPath);
   await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
 }
 
-/** Whom the rules separate: members of an observed pool, or agents of two lanes in the workspace, whose `poolId` is "". */
-async function cutOf({ sessions, linting }: Services, click: Click) {
+/** The members of an observed pool, or the agents of two lanes in the workspace. For lanes, `poolId` is "". */
+async function subjectOf({ sessions, linting }: Services, click: Click) {
   if (click.kind === "lanes") {
-    const cut = (await linting.ask({ kind: "cut", lanes: click.lanes }))?.cut;
-    if (cut === undefined)
+    const lanes = (await linting.ask({ kind: "cut", lanes: click.lanes }))?.cut;
+    if (lanes === undefined)
       throw new Error(t`One of the two lanes no longer exists. Lint the workspace again.`);
-    return { poolId: "", ...cut };
+    return { poolId: "", ...lanes };
   }
   const chosen = await chooseSides(sessions, click);
   return chosen && { poolId: chosen.view.info.id, roster: rosterOfView(chosen.view), sides: chosen.sides };
 }
 
-async function generateForceLeave(sessions: Sessions, click: Click): Promise<void> {
-  const subject = await chooseSides(sessions, click);
-  if (subject === undefined) return;
-  const { view } = subject;
-  const roster = rosterOfView(view);
-  const { agentLists, defaultStyle, forceLeaveScript, LEAVE_DEFAULTS, planForceLeave, RING_WAY } =
-    await loadTools();
-  if (roster.kind === "ring") throw new Error(textOf(RING_WAY));
-  const sides = await withAllAssigned(roster, subject.sides);
-  if (sides === undefined) return;
-  const split = splitMembers(roster.members, sides);
-  const names = { a: sides.a.name, b: sides.b.name };
-  const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
-  const options = { ...LEAVE_DEFAULTS, lists: agentLists(view, split), batchSize, pauseSeconds };
-  const plan = planForceLeave(roster, split, names, options);
-  // If single members are cut off, only the side of the rest has to force them out.
-  const sets = sides.rest === undefined ? plan.sets : plan.sets.filter(({ on }) => on === sides.rest);
-  const useful = sets.filter(({ targets }) => targets.length > 0);
-  // If nobody may be forced out, one document says why.
-  for (const set of useful.length > 0 ? [...useful].reverse() : sets.slice(0, 1)) {
-    const text = forceLeaveScript(plan, set, defaultStyle(plan.kind));
-    await openDocument({ name: `force-leave-${set.on}.sh`, languageId: "shellscript", text });
-  }
-}
-
 /**
- * Asks the user where an answer can help, and throws otherwise. Without `ports`, the settings decide. Undefined if the user
- * left a question open.
+ * Builds the policy. If it is refused, asks the user where an answer can help, and throws otherwise. Without `ports`, the
+ * settings decide. Undefined if the user cancelled.
  */
-async function policyWithQuestions(
+async function buildPolicyAsking(
   { roster, sides: rule }: { readonly roster: Roster; readonly sides: SidesRule },
   ports?: PortChoice,
   answers: Partial<PolicyOptions> = {},
@@ -170,7 +139,7 @@ async function policyWithQuestions(
     ports: ports ?? { wan: false, serverRpc, everything: false },
     observerIps: ownAddresses(),
     confirmWithinSeconds,
-    // Stays English, like the documents that contain it.
+    // Not translated, like the documents that contain it.
     written: `${utcText(Date.now())} in VS Code`,
     ...answers,
   });
@@ -182,11 +151,11 @@ async function policyWithQuestions(
     case "sharedAddress": {
       if (!(await ask(t`Leave Out of Both Sides`))) return undefined;
       const ids = members.map(({ id }) => id);
-      return policyWithQuestions({ roster, sides: assign(sides, ids, "apart") }, ports, answers);
+      return buildPolicyAsking({ roster, sides: assign(sides, ids, "apart") }, ports, answers);
     }
     case "raftMerged":
       if (!(await ask(t`I Checked Every Server: Raft Is Separate`))) return undefined;
-      return policyWithQuestions({ roster, sides }, ports, { ...answers, raftIsApart: true });
+      return buildPolicyAsking({ roster, sides }, ports, { ...answers, raftIsApart: true });
     default:
       throw new Error(t`${message} ${advice}`);
   }

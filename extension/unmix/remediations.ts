@@ -1,21 +1,10 @@
 /** What the dashboard's Remediate page shows of one pool, and what it may ask for. */
 import * as vscode from "vscode";
-import {
-  isTest,
-  NO_REMEDIATION,
-  type JoinLine,
-  type MergedPool,
-  type Remediation,
-  type RunbookCase,
-} from "../../engine/index.ts";
+import { NO_REMEDIATION, type Remediation } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { whoChanged } from "../commandLine.ts";
-import { toRange, uriOf, type Linting } from "../linting/linting.ts";
-import type { Sessions } from "../pools/sessions.ts";
 import { loadTools } from "../tools.ts";
-import { Refresh } from "../trees/tree.ts";
+import type { MergeCauses } from "./mergeCauses.ts";
 import type { RunbookActions } from "./runbookActions.ts";
-import type { Runbooks } from "./runbooks.ts";
 
 export class Remediations {
   constructor(
@@ -38,136 +27,10 @@ export class Remediations {
     };
   }
 
-  /** Throws if the runbook is not one of the pool: a page may act only on those. */
+  /** Throws if the runbook belongs to another pool, because a page may act only on its own. */
   actionsOn(poolId: string, runbook: string): RunbookActions {
     if (this.actions.runbooks.get(runbook)?.poolId !== poolId)
       throw new Error(t`This runbook belongs to another pool.`);
     return this.actions;
   }
-}
-
-/**
- * For each merged pool, the lines of the workspace that join its sides. Renewed when the pool or a config changes. This never
- * completes a step of a runbook: a workspace doesn't show what is deployed.
- */
-export class MergeCauses implements vscode.Disposable {
-  private found = new Map<string, Remediation["joinLines"]>();
-  /** Counts the renewals, so that a late answer doesn't replace a newer one. */
-  private round = 0;
-  private readonly changes = new vscode.EventEmitter<void>();
-  readonly onChange = this.changes.event;
-  private readonly subscriptions: vscode.Disposable;
-
-  constructor(
-    private readonly sessions: Sessions,
-    private readonly runbooks: Runbooks,
-    private readonly linting: Linting,
-  ) {
-    const refresh = new Refresh(() => void this.renew());
-    let cases = "";
-    this.subscriptions = vscode.Disposable.from(
-      refresh,
-      this.changes,
-      linting.onFleet(() => refresh.soon()),
-      sessions.onListChange(() => refresh.soon()),
-      sessions.onNews(({ news }) => {
-        if (news.kind === "view" || (news.kind === "delta" && news.delta.edges !== undefined)) refresh.soon();
-      }),
-      runbooks.onChange(() => {
-        const before = cases;
-        cases = sessions
-          .list()
-          .map(({ pool }) => this.caseOf(pool.id)?.id)
-          .join();
-        if (cases !== before) refresh.soon();
-      }),
-    );
-  }
-
-  of(poolId: string): Remediation["joinLines"] {
-    return this.found.get(poolId);
-  }
-
-  /** Selects the address in its file, or removes it there. The user saves the file. */
-  async open(poolId: string, wanted: LinePlace, removes = false): Promise<void> {
-    const { document, line } = await this.find(poolId, wanted);
-    const { version } = document;
-    const shown = vscode.window.visibleTextEditors.find((editor) => editor.document === document);
-    const editor = await vscode.window.showTextDocument(
-      document,
-      shown?.viewColumn ?? vscode.ViewColumn.Beside,
-    );
-    if (document.version !== version) throw hasChanged(wanted);
-    const { start, end } = toRange(line);
-    editor.selection = new vscode.Selection(start, end);
-    editor.revealRange(editor.selection);
-    const { removal } = line;
-    if (removes && removal !== undefined) await editor.edit((edit) => edit.delete(toRange(removal)));
-  }
-
-  async whoChanged(poolId: string, wanted: LinePlace): Promise<string> {
-    const { document, line } = await this.find(poolId, wanted);
-    // Git may run filters that a stranger's repository names.
-    if (!vscode.workspace.isTrusted)
-      throw new Error(t`Git isn't run in Restricted Mode. Trust this workspace first.`);
-    return whoChanged(document.uri.fsPath, line.line, document.getText());
-  }
-
-  dispose(): void {
-    this.subscriptions.dispose();
-  }
-
-  /** One of the pool's lines in the text that its file has now; throws if it is no longer there. */
-  private async find(poolId: string, wanted: LinePlace) {
-    const isWanted = ({ path, line, address }: JoinLine): boolean =>
-      path === wanted.path && line === wanted.line && address === wanted.address;
-    const uri = this.of(poolId)?.lines.some(isWanted) === true ? uriOf(wanted.path) : undefined;
-    const pool = await this.mergedPool(poolId);
-    if (uri === undefined || pool === undefined) throw hasChanged(wanted);
-    const document = await vscode.workspace.openTextDocument(uri);
-    const { version } = document;
-    const line = (await this.linting.joinLines(pool, document))?.lines.find(isWanted);
-    if (line === undefined || document.version !== version) throw hasChanged(wanted);
-    return { document, line };
-  }
-
-  private async renew(): Promise<void> {
-    const round = ++this.round;
-    const found: typeof this.found = new Map();
-    for (const { pool } of this.sessions.list()) {
-      const runbook = this.caseOf(pool.id)?.id ?? "";
-      const merged = await this.mergedPool(pool.id);
-      const lines = merged && (await this.linting.joinLines(merged));
-      if (lines !== undefined) found.set(pool.id, { ...lines, runbook });
-    }
-    if (round !== this.round || found.size + this.found.size === 0) return;
-    this.found = found;
-    this.changes.fire();
-  }
-
-  /** The sides of the open runbook, which still knows them when the pool no longer does; or else those that the pool shows. */
-  private async mergedPool(poolId: string): Promise<MergedPool | undefined> {
-    const view = this.sessions.get(poolId)?.view;
-    // No file configures the members of a test cluster.
-    if (view === undefined || isTest(view)) return undefined;
-    const open = this.caseOf(poolId);
-    if (open === undefined)
-      return view.edges.every(({ expected }) => expected) ? undefined : (await loadTools()).mergedPool(view);
-    const sides = (["a", "b"] as const).map((key) => ({
-      name: open.names[key],
-      members: open.members.filter(({ side }) => side === key),
-    }));
-    return sides.some(({ members }) => members.length === 0) ? undefined : { kind: open.poolKind, sides };
-  }
-
-  private caseOf(poolId: string): RunbookCase | undefined {
-    return this.runbooks.list().find((each) => each.poolId === poolId && each.board.current !== undefined)
-      ?.journal.case;
-  }
-}
-
-type LinePlace = Pick<JoinLine, "path" | "line" | "address">;
-
-function hasChanged({ path }: LinePlace): Error {
-  return new Error(t`${path} has changed. Check its join addresses again.`);
 }

@@ -1,4 +1,4 @@
-/** What can be done with a rule set that was written here: open, verify, copy its undo, forget. */
+/** The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list. */
 import * as vscode from "vscode";
 import { rosterOfView, splitMembers } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -10,9 +10,9 @@ import { chooseOne, confirms, mention } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
+import { confirmRanges } from "./grantAccess.ts";
 import type { RuleSetRecord, RuleSets } from "./ruleSets.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
-import { confirmRanges } from "./startRunbook.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 
 export function registerRuleSetCommands({ sessions, ruleSets, reports }: Services): void {
@@ -42,11 +42,11 @@ export function registerRuleSetCommands({ sessions, ruleSets, reports }: Service
   });
 }
 
-/** Verifies the sides that were clicked or chosen. The result is stored with no rule set. */
+/** Verifies the sides that were clicked or chosen. The result isn't stored. */
 async function verifySides(sessions: Sessions, reports: ReportPages, click: Click): Promise<void> {
   const poolId = (await chooseView(sessions, click))?.info.id;
   if (poolId === undefined) return;
-  // Members have other ids once their pool is read again.
+  // Observing the pool again changes member ids, so clicked members would be lost.
   if (click.kind !== "members") await confirmRanges(sessions, poolId);
   const subject = await chooseSides(sessions, "poolId" in click ? click : { kind: "pool", poolId });
   const session = subject === undefined ? undefined : sessions.get(subject.view.info.id);
@@ -76,7 +76,7 @@ async function verifySet(
   const plan = planIsolation({ ...set.members, apart: [], unassigned: [], contested: [] });
   const question = { plan, names: set.names, hasTimer: set.hasTimer };
   const verified = await verifyIsolation(session, question, onPage(reports));
-  if (verified !== undefined) await ruleSets.verified(set.id, verified.results, verified.isConfirmed);
+  if (verified !== undefined) await ruleSets.recordVerification(set.id, verified.results, verified.isConfirmed);
 }
 
 function onPage(reports: ReportPages): (markdown: string) => Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * The rule sets that were written in this workspace, for the *Remediation* view. We cannot know whether somebody applied
- * or removed one, so a set is a draft, exported, or verified by asking members.
+ * The rule sets that were written in this workspace, for the *Remediation* view. Lanekeeper can't see whether
+ * a set was applied or removed. It only knows whether the set was saved, and the result of its last verification.
  */
 import * as vscode from "vscode";
 import type { FirewallFormat, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";
@@ -10,8 +10,8 @@ import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../e
 
 const STATE_KEY = "lanekeeper.ruleSets";
 const SETS_MAX = 30;
-/** Larger sets are not stored and are gone when the window closes, characters of JSON. */
-const KEPT_MAX = 1_000_000;
+/** A set whose JSON is longer isn't stored, and is gone when the window closes. */
+const STORED_LENGTH_MAX = 1_000_000;
 
 export interface RuleSetRecord {
   /** Made of pool, policy and format; a newer set with the same id replaces it. */
@@ -22,7 +22,7 @@ export interface RuleSetRecord {
   readonly policyId: string;
   readonly revision: string;
   readonly firewallFormat: string;
-  /** True if the rules undo themselves unless somebody confirms them. */
+  /** True if the rules undo themselves unless they are confirmed. */
   readonly hasTimer: boolean;
   readonly statements: number;
   readonly members: { readonly a: readonly RosterMember[]; readonly b: readonly RosterMember[] };
@@ -62,7 +62,7 @@ export class RuleSets implements vscode.Disposable {
   }
 
   /** Records a set that was written, as documents or into a folder. */
-  async note(
+  async add(
     poolId: string,
     policy: Policy,
     firewallFormat: FirewallFormat,
@@ -92,7 +92,7 @@ export class RuleSets implements vscode.Disposable {
     await this.store([set, ...this.sets.filter((each) => each.id !== id)].slice(0, SETS_MAX));
   }
 
-  async verified(id: string, results: readonly RoundResult[], isConfirmed: boolean): Promise<void> {
+  async recordVerification(id: string, results: readonly RoundResult[], isConfirmed: boolean): Promise<void> {
     const count = (kind: string): number => results.filter(({ verdict }) => verdict.kind === kind).length;
     const isolation: SetIsolation = {
       atMs: Date.now(),
@@ -117,15 +117,15 @@ export class RuleSets implements vscode.Disposable {
     this.changes.fire();
     await this.memento.update(
       STATE_KEY,
-      sets.map(toPublicFields).filter((set) => JSON.stringify(set).length <= KEPT_MAX),
+      sets.map(toPublicFields).filter((set) => JSON.stringify(set).length <= STORED_LENGTH_MAX),
     );
   }
 }
 
-/** The title of a document is in one of this many first lines. */
+/** A document's title is within this many lines of its start. */
 const HEADER_LINES = 5;
 
-/** Code lenses over a rule document of ours: what to do with it next. Its first lines say which rule set it is. */
+/** Code lenses with the next actions for a generated rule document. Its header identifies the rule set. */
 export function registerRuleLenses(ruleSets: RuleSets): vscode.Disposable {
   const provider: vscode.CodeLensProvider = {
     onDidChangeCodeLenses: ruleSets.onChange,
@@ -141,7 +141,7 @@ export function registerRuleLenses(ruleSets: RuleSets): vscode.Disposable {
   return vscode.languages.registerCodeLensProvider([{ scheme: "untitled" }, { scheme: "file" }], provider);
 }
 
-/** Whether it is the line of one of the set's files that names its revision. Different rules have a different revision. */
+/** Whether the line is the header line with the revision in one of the set's files. */
 function isTitleOf({ revision, files }: RuleSetRecord, line: string): boolean {
   return line.includes(revision) && files.some(({ text }) => text.split("\n", HEADER_LINES).includes(line));
 }

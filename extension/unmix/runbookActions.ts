@@ -18,35 +18,34 @@ export class RunbookActions {
   ) {}
 
   /**
-   * Records that the commands were shown, and opens the file to run, except on the runbook's page, which names all files.
-   * `key` names an action that is allowed now.
+   * Records that the commands of the action `key` were shown. Unless the runbook's page asked, also opens their first
+   * file. Throws if the action is no longer allowed.
    */
   async showCommands(id: string, key: string, isOnPage = false): Promise<ShownCommands> {
     const { actionKey, runbookStatus, commandsOf, offer } = await loadTools();
-    const { journal, seen, board } = await this.find(id);
-    const action = board.actions.find((each) => actionKey(each) === key);
-    if (action === undefined) throw new Error(movedOn());
+    const { journal, seen, status } = await this.find(id);
+    const action = status.actions.find((each) => actionKey(each) === key);
+    if (action === undefined) throw new Error(outdatedText());
     const commands = commandsOf({ journal, seen, nowMs: Date.now() }, action);
     if (!commands.ok) throw new Error(commands.error);
     await this.runbooks.change(id, (now, seenNow) => {
       const nowMs = Date.now();
       const isAllowed = runbookStatus(now, seenNow, nowMs).actions.some((each) => actionKey(each) === key);
-      if (!isAllowed) throw new Error(movedOn());
+      if (!isAllowed) throw new Error(outdatedText());
       return offer(now, seenNow, action, nowMs);
     });
-    await this.runbooks.show(id, commands.value);
-    // Opens only the first file, not three unsaved documents at once; the dashboard opens the others.
+    await this.runbooks.show(id, status.current?.id ?? "", commands.value);
     const [first] = commands.value.files;
     if (first !== undefined && !isOnPage) await openDocument(first);
     return commands.value;
   }
 
-  /** Types one of the shown lines into the terminal in front, such as a shell on the host; the user sends it. */
+  /** Types one of the shown lines into the active terminal, without pressing Enter. */
   async typeLine(id: string, line: string): Promise<void> {
     const { commands } = await this.find(id);
-    const isShown = commands.some(({ lines }) => lines.includes(line));
+    const isShown = commands.some(({ lines, afterwards }) => [...lines, ...(afterwards?.lines ?? [])].includes(line));
     // A control character could send the line.
-    if (!isShown || /\p{Cc}/u.test(line)) throw new Error(movedOn());
+    if (!isShown || /\p{Cc}/u.test(line)) throw new Error(outdatedText());
     const terminal = vscode.window.activeTerminal ?? vscode.window.createTerminal("Lanekeeper");
     terminal.show();
     terminal.sendText(line, false);
@@ -55,38 +54,53 @@ export class RunbookActions {
   /** Opens a file of commands that were already shown in this window. */
   async openFile(id: string, commands: string, name: string): Promise<void> {
     const file = (await this.shownFiles(id, commands)).find((each) => each.name === name);
-    if (file === undefined) throw new Error(movedOn());
+    if (file === undefined) throw new Error(outdatedText());
     await openDocument(file);
   }
 
   async saveFiles(id: string, commands: string): Promise<void> {
-    await saveFiles(`runbook-${id}`, await this.shownFiles(id, commands));
+    const step = (await this.find(id)).status.current?.id ?? "";
+    await saveFiles(`runbook-${id}-${step}`, await this.shownFiles(id, commands), true);
   }
 
-  /** The whole record as a document, to read or to hand on. */
+  /** Adds a member list or Raft configuration that the user says `agent` has just printed. */
+  async addOutput(id: string, agent: number, text: string): Promise<void> {
+    const { observeEvidence, readPaste } = await loadTools();
+    const { journal } = await this.find(id);
+    const reporter = journal.case.members[agent]?.name ?? "";
+    const { evidence } = readPaste(text, reporter);
+    const seen = observeEvidence([{ evidence, reporter }], journal.case, Date.now());
+    if (seen.lists.length + seen.raft.length === 0)
+      throw new Error(
+        t`No complete member list or Raft configuration found. Paste the whole output of one command.`,
+      );
+    await this.runbooks.addPasted(id, seen);
+  }
+
+  /** Opens the whole record as a document. */
   openRecord(id: string): Promise<void> {
     return this.records.open(id);
   }
 
   private async shownFiles(id: string, commands: string): Promise<readonly RuleFile[]> {
     const shown = (await this.find(id)).commands.find((each) => each.id === commands);
-    if (shown === undefined) throw new Error(movedOn());
+    if (shown === undefined) throw new Error(outdatedText());
     return shown.files;
   }
 
-  /** Records what the user confirmed about `step`, if that is still the current step and the word counts there. */
-  async say(id: string, step: string, what: "done" | "kept"): Promise<void> {
+  /** Records what the user confirmed about `step`, if that is still the current step. */
+  async confirm(id: string, step: string, what: "done" | "kept"): Promise<void> {
     const { stated } = await loadTools();
-    const { board, words } = await this.find(id);
-    const current = board.current?.id;
-    if (current === undefined || current !== step || !words.includes(what)) throw new Error(movedOn());
+    const { status, words } = await this.find(id);
+    const current = status.current?.id;
+    if (current === undefined || current !== step || !words.includes(what)) throw new Error(outdatedText());
     await this.runbooks.change(id, (now) => stated(now, { step: current, what }, Date.now()));
   }
 
-  async sayStopped(id: string): Promise<void> {
+  async markStopped(id: string): Promise<void> {
     const { stated } = await loadTools();
-    const { journal, board } = await this.find(id);
-    const step = board.current?.id;
+    const { journal, status } = await this.find(id);
+    const step = status.current?.id;
     const items = journal.case.members.map(({ name, ip, id: member }) => ({
       label: name,
       description: ip,
@@ -99,22 +113,22 @@ export class RunbookActions {
   }
 
   /**
-   * Verifies the cut after the user agreed to what is sent. Only a complete result is recorded in the journal.
-   * `isOnPage`: asked for on the runbook's own Remediate page, which shows what the journal has.
+   * Verifies the isolation, if the user agrees to what is sent. Only a complete result is recorded in the journal.
+   * `isOnPage`: the runbook's page asked, and shows that result itself.
    */
   async verify(id: string, isOnPage = false): Promise<void> {
     const { casePlan, hasRollbackTimer, isolated, rowsOf, rowsSoFar } = await loadTools();
     const { journal, poolId } = await this.find(id);
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`This pool is no longer observed.`);
-    const told = (results: readonly RoundResult[]): void =>
+    const onRound = (results: readonly RoundResult[]): void =>
       void this.runbooks.setRunning(id, rowsSoFar(journal, results));
     try {
       const question = {
         plan: casePlan(journal),
         names: journal.case.names,
         hasTimer: hasRollbackTimer(journal.case),
-        told,
+        onRound,
       };
       const verified = await verifyIsolation(session, question, async (markdown, isWhole) => {
         if (!isOnPage || !isWhole) await this.reports.open(t`Isolation`, markdown);
@@ -136,7 +150,7 @@ export class RunbookActions {
   }
 }
 
-function movedOn(): string {
+function outdatedText(): string {
   return t`The pool has changed. Check the step again.`;
 }
 
@@ -175,8 +189,8 @@ export class RunbookPages implements vscode.Disposable {
     await this.runbooks.resumed;
     const runbook = this.runbooks.get(id);
     if (runbook === undefined) return t`This runbook was removed.`;
-    const { journal, board, commands, through } = runbook;
+    const { journal, status, commands, through } = runbook;
     const { runbookMarkdown } = await loadTools();
-    return runbookMarkdown(journal, board, commands, Date.now(), through);
+    return runbookMarkdown(journal, status, commands, Date.now(), through);
   }
 }

@@ -13,15 +13,14 @@ import type { Click } from "./click.ts";
 import type { RunbookActions } from "./runbookActions.ts";
 import type { OpenRunbook, Runbooks } from "./runbooks.ts";
 import { onClick } from "./sides.ts";
-import { askForCase, confirmRanges } from "./startRunbook.ts";
+import { askForCase } from "./startRunbook.ts";
 
 export function registerRunbookCommands(services: Services, dashboards: Dashboards): void {
-  const { sessions, actions } = services;
+  const { actions } = services;
   const { runbooks } = actions;
   onClick(UNMIX_COMMANDS.start, async (click) => {
     const asked = await askForCase(services, click);
     if (asked === undefined) return;
-    await confirmRanges(sessions, asked.poolId);
     await runbooks.open(asked.poolId, asked.runbookCase);
     // The view starts collapsed, to leave room for the pools; this expands it.
     await vscode.commands.executeCommand("lanekeeper.remediation.focus");
@@ -68,10 +67,10 @@ async function pick(runbooks: Runbooks, click: Click): Promise<OpenRunbook | und
   return chosen && runbooks.fresh(chosen.journal.case.id);
 }
 
-async function removeRunbook(runbooks: Runbooks, { journal, board }: OpenRunbook): Promise<void> {
+async function removeRunbook(runbooks: Runbooks, { journal, status }: OpenRunbook): Promise<void> {
   const question = t`Remove runbook ${journal.case.id} and its record?`;
   const detail =
-    board.current === undefined
+    status.current === undefined
       ? t`All steps are done.`
       : t`This runbook isn't finished, and its rules may still be active on hosts. undo.sh removes them and works without the runbook.`;
   if (await confirms(question, detail, t`Remove`)) await runbooks.remove(journal.case.id);
@@ -94,18 +93,18 @@ interface Choice extends vscode.QuickPickItem {
 
 /** *Next Step…*: lists only what the user can run, verify or confirm in the current step. */
 async function nextStep(actions: RunbookActions, runbook: OpenRunbook): Promise<void> {
-  const { board, isAttached } = runbook;
-  const { current, check, alarm } = board;
+  const { status, isAttached } = runbook;
+  const { current, check, alarm } = status;
   if (current === undefined) {
     void vscode.window.showInformationMessage(t`All steps of this runbook are done.`);
     return;
   }
-  const engine = await loadTools();
+  const tools = await loadTools();
   const choices: Choice[] = [
-    ...board.actions.map((action) => actionChoice(actions, runbook, action, engine)),
+    ...status.actions.map((action) => actionChoice(actions, runbook, action, tools)),
     ...(runbook.canVerify ? [verifyChoice(actions, runbook)] : []),
-    ...wordChoices(actions, runbook),
-    downChoice(actions, runbook),
+    ...confirmChoices(actions, runbook),
+    stoppedChoice(actions, runbook),
   ];
   const title = `${textOf(current.title)}: ${textOf(alarm === "" ? check.progress : alarm)}`;
   const placeHolder = isAttached
@@ -117,16 +116,17 @@ async function nextStep(actions: RunbookActions, runbook: OpenRunbook): Promise<
 
 function actionChoice(
   actions: RunbookActions,
-  { journal, seen }: OpenRunbook,
+  { journal, seen, status }: OpenRunbook,
   action: Action,
   { actionKey, commandsOf }: Tools,
 ): Choice {
   const commands = commandsOf({ journal, seen, nowMs: Date.now() }, action);
   if (!commands.ok) return { label: t`Can't write these commands`, detail: commands.error };
   const { title, where } = commands.value;
+  const outage = status.current?.outage?.(journal);
   return {
     label: `$(terminal) ${title}`,
-    detail: where,
+    detail: outage === undefined ? where : `$(warning) ${textOf(outage)}`,
     run: async () => {
       await actions.showCommands(journal.case.id, actionKey(action));
     },
@@ -141,8 +141,8 @@ function verifyChoice(actions: RunbookActions, { journal }: OpenRunbook): Choice
   };
 }
 
-function wordChoices(actions: RunbookActions, { journal, board, words }: OpenRunbook): Choice[] {
-  const { current } = board;
+function confirmChoices(actions: RunbookActions, { journal, status, words }: OpenRunbook): Choice[] {
+  const { current } = status;
   if (current === undefined) return [];
   return words.map((what) => ({
     label: what === "kept" ? `$(lock) ${t`Keep the Rules`}` : `$(check) ${t`Mark as Done`}`,
@@ -150,14 +150,14 @@ function wordChoices(actions: RunbookActions, { journal, board, words }: OpenRun
       what === "kept"
         ? t`The rules stay on the hosts and keep the two pools apart.`
         : textOf(current.doneWhen),
-    run: () => actions.say(journal.case.id, current.id, what),
+    run: () => actions.confirm(journal.case.id, current.id, what),
   }));
 }
 
-function downChoice(actions: RunbookActions, { journal }: OpenRunbook): Choice {
+function stoppedChoice(actions: RunbookActions, { journal }: OpenRunbook): Choice {
   return {
     label: `$(debug-stop) ${t`Mark an Agent as Stopped…`}`,
     detail: t`The runbook no longer waits for its member list. Never start this agent again with its old snapshot.`,
-    run: () => actions.sayStopped(journal.case.id),
+    run: () => actions.markStopped(journal.case.id),
   };
 }

@@ -1,88 +1,84 @@
-/**
- * What VS Code says of a runbook: a line for the status bar, a sentence at each turn, and the kinds of merge. No VS Code
- * here.
- */
+/** The texts of runbooks in the status bar, in notifications, and in the question for the kind of merge. */
 import type * as vscode from "vscode";
 import type { RunbookStatus, Journal, MergeKind } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
-export interface TurnFacts {
+export interface RunbookFacts {
   readonly journal: Journal;
-  readonly board: RunbookStatus;
+  readonly status: RunbookStatus;
   readonly isAttached: boolean;
   readonly needsPerson: boolean;
 }
 
 /** `unmix 5/10 · 3 of 6 agents · 0:42`; undefined once all steps are done. */
 export function barText(
-  { journal, board, isAttached, needsPerson }: TurnFacts,
+  { journal, status, isAttached, needsPerson }: RunbookFacts,
   nowMs: number,
 ): string | undefined {
-  const { current, steps, check, alarm } = board;
+  const { current, steps, check, alarm } = status;
   if (current === undefined) return undefined;
   if (alarm !== "") return t`unmix: stop`;
   const good = (check.bySide ?? []).reduce((sum, side) => sum + side.good, 0);
   const of = (check.bySide ?? []).reduce((sum, side) => sum + side.of, 0);
   const untilMs = check.untilMs ?? journal.stepSinceMs + (current.window?.(journal).toMs ?? 0);
   return [
-    t`unmix ${stepAt({ board })}/${steps.length}`,
+    t`unmix ${stepNumber({ status })}/${steps.length}`,
     ...(isAttached ? [] : [t`pool not observed`]),
     ...(of === 0 ? [] : [t`${good} of ${of} agents`]),
-    ...(needsPerson ? [textOf(current.title)] : untilMs > nowMs ? [clock(untilMs - nowMs)] : []),
+    ...(needsPerson ? [textOf(current.title)] : untilMs > nowMs ? [countdown(untilMs - nowMs)] : []),
   ].join(" · ");
 }
 
 /** `0:42`. */
-function clock(ms: number): string {
+function countdown(ms: number): string {
   const seconds = Math.ceil(ms / 1_000);
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 }
 
-export interface Turn {
-  /** The same until something else is needed. */
+export interface Notice {
+  /** Changes when the runbook needs something else. */
   readonly key: string;
-  readonly kind: "alarm" | "back" | "ready" | "confirm" | "done";
+  readonly kind: "alarm" | "reopened" | "ready" | "confirm" | "done";
   readonly message: string;
 }
 
 /** The number of the open step; 0 once all are done. */
-export function stepAt({ board }: Pick<TurnFacts, "board">): number {
-  return board.steps.findIndex(({ state }) => state === "current") + 1;
+export function stepNumber({ status }: Pick<RunbookFacts, "status">): number {
+  return status.steps.findIndex(({ state }) => state === "current") + 1;
 }
 
-/** The pool disproved steps that were done: says why, since it may need a hand at once. */
-export function backTurn({ journal, board }: TurnFacts): Turn {
+/** The notice that a reading has reopened finished steps. */
+export function reopenedNotice({ journal, status }: RunbookFacts): Notice {
   const why = journal.log.at(-1)?.text ?? "";
-  const title = board.current?.title ?? "";
-  const message = t`${whoseOf(journal)}: back to “${title}”. ${why}`;
-  return { key: `back/${journal.stepSinceMs}`, kind: "back", message };
+  const title = status.current?.title ?? "";
+  const message = t`${titleOf(journal)}: back to “${title}”. ${why}`;
+  return { key: `back/${journal.stepSinceMs}`, kind: "reopened", message };
 }
 
-function whoseOf({ case: { names, pool, kind } }: Journal): string {
+function titleOf({ case: { names, pool, kind } }: Journal): string {
   return kind === "lan-wan" ? pool : `${names.a} | ${names.b}`;
 }
 
-/** What a person should know now; undefined while the runbook waits for the pool. */
-export function turnOf({ journal, board, needsPerson }: TurnFacts): Turn | undefined {
-  const { current, check, alarm, actions } = board;
-  const who = whoseOf(journal);
-  if (alarm !== "") return { key: `alarm/${alarm}`, kind: "alarm", message: t`${who}: stop. ${alarm}` };
+/** What the user should know now; undefined while the runbook waits for the pool. */
+export function noticeOf({ journal, status, needsPerson }: RunbookFacts): Notice | undefined {
+  const { current, check, alarm, actions } = status;
+  const runbook = titleOf(journal);
+  if (alarm !== "") return { key: `alarm/${alarm}`, kind: "alarm", message: t`${runbook}: stop. ${alarm}` };
   if (current === undefined)
-    return { key: "done", kind: "done", message: t`${who}: all steps are done. The pools are separate.` };
+    return { key: "done", kind: "done", message: t`${runbook}: all steps are done. The pools are separate.` };
   if (!needsPerson) return undefined;
   const key = `${current.id}/${journal.stepSinceMs}`;
   if (actions.length > 0)
-    return { key: `${key}/ready`, kind: "ready", message: t`${who}: “${current.title}” is safe now.` };
+    return { key: `${key}/ready`, kind: "ready", message: t`${runbook}: “${current.title}” is ready to run.` };
   const what = check.confirm ?? check.missing[0] ?? "";
-  const message = t`${who}: “${current.title}” needs your confirmation. ${what}`;
+  const message = t`${runbook}: “${current.title}” needs your confirmation. ${what}`;
   return { key: `${key}/confirm`, kind: "confirm", message };
 }
 
 export interface KindChoice extends vscode.QuickPickItem {
-  readonly mix: MergeKind;
+  readonly mergeKind: MergeKind;
 }
 
-/** What users read instead of the letters. */
 export const KIND_LABELS: Readonly<Record<MergeKind, string>> = {
   pools: t`Merged pools, Raft separate`,
   raft: t`Merged pools and Raft`,
@@ -108,7 +104,11 @@ const WITHOUT_RAFT: ReadonlySet<MergeKind> = new Set(["pools", "one-sided", "bri
 
 /** The possible kinds, the likeliest first. */
 export function kindChoices(likeliest: MergeKind, hasRaft: boolean): readonly KindChoice[] {
-  return KINDS.filter((mix) => hasRaft || WITHOUT_RAFT.has(mix))
+  return KINDS.filter((mergeKind) => hasRaft || WITHOUT_RAFT.has(mergeKind))
     .sort((x, y) => Number(y === likeliest) - Number(x === likeliest))
-    .map((mix) => ({ mix, label: KIND_LABELS[mix], detail: DETAILS[mix] }));
+    .map((mergeKind) =>
+      mergeKind === "pools" && !hasRaft
+        ? { mergeKind, label: t`Merged pools`, detail: t`Two pools have become one.` }
+        : { mergeKind, label: KIND_LABELS[mergeKind], detail: DETAILS[mergeKind] },
+    );
 }

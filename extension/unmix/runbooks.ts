@@ -1,241 +1,319 @@
 /**
- * The runbooks of this workspace. Each journal is kept in the workspace's state and resumed after a restart. It advances
- * by what the attached pool shows; while the pool is detached, nothing is proved, so nothing advances.
+ * The runbooks of this workspace. Each journal is stored in the workspace's state and resumed after a restart. A runbook
+ * advances by what is read from its pool, from its servers' APIs, and from pasted output.
  */
 import * as vscode from "vscode";
 import type {
-  ShownCommands,
-  RunbookStatus,
   IsolationRow,
   Journal,
-  StoredJournal,
+  MissingAccess,
   Observation,
   PoolsRead,
   RunbookCase,
+  RunbookStatus,
+  ShownCommands,
+  StoredJournal,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
+import type { KnownPool } from "../pools/pool.ts";
+import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { newerText } from "../storedState.ts";
 import { loadTools, type Tools } from "../tools.ts";
+import { missingAccess } from "./missingAccess.ts";
+import { RaftReaders, tokenId, type ServerApi } from "./raftReaders.ts";
 
 const STATE_KEY = "lanekeeper.runbooks";
 const RUNBOOKS_MAX = 20;
-/** How often runbooks are checked, ms. Needed even without news of a pool, because some steps only wait. */
-const LOOK_MS = 3_000;
+/** Runbooks are checked on a timer, not on updates of the pool, because some steps only wait. */
+const CHECK_INTERVAL_MS = 3_000;
+const PASTES_MAX = 200;
 
-interface Kept {
+interface Entry {
   readonly poolId: string;
-  /** Set if the pool is one of a test cluster. */
+  /** Set if the pool belongs to a test cluster. */
   readonly testCluster?: string;
   readonly journal: Journal;
+  /** Set once the user has allowed Lanekeeper to ask the servers. */
+  readonly api?: ServerApi;
 }
 
-type Stored = Omit<Kept, "journal"> & { readonly journal: StoredJournal };
+type StoredEntry = Omit<Entry, "journal"> & { readonly journal: StoredJournal };
+
+/** What a runbook has only in this window. */
+interface Transient {
+  shown?: { readonly step: string; readonly commands: readonly ShownCommands[] };
+  running?: readonly IsolationRow[] | undefined;
+  pasted?: readonly Observation[];
+  readers?: RaftReaders | undefined;
+}
 
 /** One runbook, as it was at the last check. */
-export interface OpenRunbook extends Kept {
+export interface OpenRunbook extends Entry {
   readonly isAttached: boolean;
   readonly seen: Observation;
   /** The pools that were read, in a sentence. */
   readonly through: string;
-  readonly board: RunbookStatus;
+  readonly status: RunbookStatus;
   /** What the user can confirm about the current step now. */
   readonly words: readonly ("done" | "kept")[];
-  /** True if it waits for a person, not for the pool. */
+  /** True if it waits for the user, not for the pool. */
   readonly needsPerson: boolean;
-  /** Whether the user can verify the cut now. */
   readonly canVerify: boolean;
   /** The commands that were shown for the current step in this window. */
   readonly commands: readonly ShownCommands[];
   /** The results so far of a verification that is running. */
   readonly running: readonly IsolationRow[] | undefined;
+  readonly missingAccess: MissingAccess | undefined;
+  /** Why a server's API gives no Raft configuration, by the server's id. */
+  readonly apiProblems: ReadonlyMap<number, string>;
+  /** Whether a server's API wants a token, or another one. */
+  readonly isRefused: boolean;
 }
 
 export class Runbooks implements vscode.Disposable {
-  private kept: readonly Kept[] = [];
-  private opened: readonly OpenRunbook[] = [];
-  /** Stored journals that this version cannot read. They stay stored: they are the record of an incident. */
-  private unread: readonly Stored[] = [];
-  private readonly shown = new Map<string, { readonly step: string; readonly commands: ShownCommands[] }>();
-  private readonly running = new Map<string, readonly IsolationRow[]>();
+  private entries: readonly Entry[] = [];
+  private checked: readonly OpenRunbook[] = [];
+  /** Stored journals that this version can't read. They stay stored, because each is the record of an incident. */
+  private unreadable: readonly StoredEntry[] = [];
+  private readonly transients = new Map<string, Transient>();
   private readonly changes = new vscode.EventEmitter<void>();
   readonly onChange = this.changes.event;
   private timer: NodeJS.Timeout | undefined;
-  /**
-   * Resolves when the stored runbooks are loaded, and never rejects. Without any, this does not load the engine's
-   * tools.
-   */
+  /** Resolves when the stored runbooks are loaded, and never rejects. */
   readonly resumed: Promise<void>;
 
   constructor(
     private readonly memento: vscode.Memento,
     private readonly sessions: Sessions,
+    private readonly secrets: PoolSecrets,
   ) {
-    const before = memento.get<readonly Stored[]>(STATE_KEY, []);
-    this.resumed = before.length === 0 ? Promise.resolve() : this.resume(before).catch(() => undefined);
+    const stored = memento.get<readonly StoredEntry[]>(STATE_KEY, []);
+    // Without runbooks, activation doesn't load the engine's tools.
+    this.resumed = stored.length === 0 ? Promise.resolve() : this.resume(stored).catch(() => undefined);
   }
 
   list(): readonly OpenRunbook[] {
-    return this.opened;
+    return this.checked;
   }
 
   get(id: string): OpenRunbook | undefined {
-    return this.opened.find(({ journal }) => journal.case.id === id);
+    return this.checked.find(({ journal }) => journal.case.id === id);
   }
 
-  /** The runbook as its pools show it now; the others return it as it was at the last check. */
+  /** Like `get`, but with the readings of this moment instead of those of the last check. */
   async fresh(id: string): Promise<OpenRunbook | undefined> {
     await this.resumed;
-    const machine = await loadTools();
-    const kept = this.kept.find(({ journal }) => journal.case.id === id);
-    return kept === undefined ? undefined : this.stateOf(machine, kept);
+    const tools = await loadTools();
+    const entry = this.entries.find(({ journal }) => journal.case.id === id);
+    return entry && this.evaluate(tools, entry);
   }
 
-  /** Adds a new runbook as the first one; beyond `RUNBOOKS_MAX`, the oldest is dropped. */
+  /** The observed pool through which a runbook's agents are asked by gossip: its own, or one whose seed is among them. */
+  gossipPool({ poolId, journal }: Entry): KnownPool | undefined {
+    const pools = this.sessions.list().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
+    const hasSeed = ({ host, port }: KnownPool): boolean =>
+      journal.case.members.some((member) => member.ip === host && member.port === port);
+    return pools.find(({ id }) => id === poolId) ?? pools.find(hasSeed);
+  }
+
+  /** Adds a runbook as the first one. Beyond `RUNBOOKS_MAX`, the oldest is dropped. */
   async open(poolId: string, runbookCase: RunbookCase): Promise<void> {
     const { openJournal, testClusterOf } = await loadTools();
     await this.resumed;
     const journal = openJournal(runbookCase, Date.now());
     const view = this.sessions.get(poolId)?.view;
     const testCluster = view && testClusterOf(view);
-    const opened = { poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) };
-    await this.store([opened, ...this.kept].slice(0, RUNBOOKS_MAX));
-    await this.look();
+    for (const oldest of this.entries.slice(RUNBOOKS_MAX - 1)) await this.remove(oldest.journal.case.id);
+    await this.store([{ poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) }, ...this.entries]);
+    await this.check();
   }
 
-  /** Replaces the journal by what `change` returns, then checks all runbooks. */
+  /** Replaces the journal by what `change` returns. */
   async change(id: string, change: (journal: Journal, seen: Observation) => Journal): Promise<void> {
-    const machine = await loadTools();
-    await this.store(
-      this.kept.map((each) => {
-        if (each.journal.case.id !== id) return each;
-        const seen = this.seenBy(machine, each).seen ?? machine.NOTHING_SEEN;
-        return { ...each, journal: change(machine.inTime(each.journal, Date.now()), seen) };
-      }),
-    );
-    await this.look();
+    const tools = await loadTools();
+    await this.update(id, (entry) => {
+      const seen = this.read(tools, entry).seen ?? tools.NOTHING_SEEN;
+      return { ...entry, journal: change(tools.inTime(entry.journal, Date.now()), seen) };
+    });
   }
 
-  async show(id: string, commands: ShownCommands): Promise<void> {
-    const step = this.get(id)?.board.current?.id ?? "";
-    const before = this.shown.get(id);
-    const others = before?.step === step ? before.commands.filter((each) => each.id !== commands.id) : [];
-    this.shown.set(id, { step, commands: [...others, commands] });
-    this.renew(await loadTools());
+  async setApi(id: string, api: ServerApi): Promise<void> {
+    await this.update(id, (entry) => {
+      this.stopReaders(id);
+      return { ...entry, api };
+    });
+  }
+
+  async addPasted(id: string, seen: Observation): Promise<void> {
+    const transient = this.transientOf(id);
+    transient.pasted = [...(transient.pasted ?? []), seen].slice(-PASTES_MAX);
+    await this.check();
+  }
+
+  async show(id: string, step: string, commands: ShownCommands): Promise<void> {
+    const transient = this.transientOf(id);
+    const before = transient.shown?.step === step ? transient.shown.commands : [];
+    transient.shown = { step, commands: [...before.filter((each) => each.id !== commands.id), commands] };
+    this.publish(await loadTools());
   }
 
   /** Shows the results so far of a verification; undefined when it has ended. */
   async setRunning(id: string, rows: readonly IsolationRow[] | undefined): Promise<void> {
-    if (rows === undefined) this.running.delete(id);
-    else this.running.set(id, rows);
-    this.renew(await loadTools());
+    this.transientOf(id).running = rows;
+    this.publish(await loadTools());
   }
 
   async remove(id: string): Promise<void> {
-    this.shown.delete(id);
-    await this.store(this.kept.filter(({ journal }) => journal.case.id !== id));
-    this.renew(await loadTools());
+    const removed = this.entries.find(({ journal }) => journal.case.id === id);
+    await this.store(this.entries.filter((entry) => entry !== removed));
+    this.stopReaders(id);
+    this.transients.delete(id);
+    if (removed?.api !== undefined)
+      for (const side of ["a", "b"] as const) await this.secrets.forget(tokenId(removed.journal.case, side));
+    this.publish(await loadTools());
   }
 
   dispose(): void {
     clearInterval(this.timer);
+    for (const id of this.transients.keys()) this.stopReaders(id);
     this.changes.dispose();
   }
 
-  private async resume(before: readonly Stored[]): Promise<void> {
-    // Until they are read, so that nothing is lost if that fails.
-    this.unread = before;
-    const machine = await loadTools();
-    const now = Date.now();
-    const unread: Stored[] = [];
-    this.kept = before.flatMap((stored) => {
-      try {
-        const journal = machine.fromStoredJournal(stored.journal);
-        if (journal.version === machine.JOURNAL_VERSION) {
-          const resumed = { ...stored, journal: machine.resume(machine.inTime(journal, now), now) };
-          // Throws for a damaged journal, which would stop all others at every check.
-          this.stateOf(machine, resumed);
-          return [resumed];
-        }
-      } catch {
-        // Damaged: left as it is.
-      }
-      unread.push(stored);
-      return [];
-    });
-    this.unread = unread;
-    const newer = unread.filter((stored) => (stored?.journal?.version ?? 0) > machine.JOURNAL_VERSION);
+  private async resume(stored: readonly StoredEntry[]): Promise<void> {
+    // If loading the tools fails, all of them stay stored.
+    this.unreadable = stored;
+    const tools = await loadTools();
+    const resumed = stored.map((entry) => this.resumeOne(tools, entry));
+    this.entries = resumed.flatMap((entry) => entry ?? []);
+    this.unreadable = stored.filter((_, index) => resumed[index] === undefined);
+    const newer = this.unreadable.filter((entry) => (entry?.journal?.version ?? 0) > tools.JOURNAL_VERSION);
     const names = newer.map(({ journal }) => journal.case?.pool ?? "");
     if (newer.length > 0)
       void vscode.window.showWarningMessage(newerText(t`runbooks of ${names.join(", ")}`));
-    this.keepLooking();
-    await this.look();
+    this.updateTimer();
+    await this.check();
   }
 
-  private async look(): Promise<void> {
-    const machine = await loadTools();
-    const now = Date.now();
-    const looked = this.kept.map((each) => {
-      const seen = this.seenBy(machine, each).seen;
-      const journal = machine.inTime(each.journal, now);
-      return { ...each, journal: seen === undefined ? journal : machine.observe(journal, seen, now) };
+  /** Undefined if the journal is damaged or has another version. */
+  private resumeOne(tools: Tools, stored: StoredEntry): Entry | undefined {
+    try {
+      const journal = tools.fromStoredJournal(stored.journal);
+      if (journal.version !== tools.JOURNAL_VERSION) return undefined;
+      const nowMs = Date.now();
+      const entry = { ...stored, journal: tools.resume(tools.inTime(journal, nowMs), nowMs) };
+      // A damaged journal throws here, and not later in every check of all runbooks.
+      this.evaluate(tools, entry);
+      return entry;
+    } catch {
+      return undefined;
+    }
+  }
+
+  private async update(id: string, change: (entry: Entry) => Entry): Promise<void> {
+    await this.store(this.entries.map((entry) => (entry.journal.case.id === id ? change(entry) : entry)));
+    await this.check();
+  }
+
+  /** Advances every runbook by the latest readings. */
+  private async check(): Promise<void> {
+    const tools = await loadTools();
+    const nowMs = Date.now();
+    const before = this.entries;
+    this.entries = before.map((entry) => {
+      const { seen } = this.read(tools, entry);
+      const journal = tools.inTime(entry.journal, nowMs);
+      return { ...entry, journal: seen === undefined ? journal : tools.observe(journal, seen, nowMs) };
     });
-    const isTold = looked.some(({ journal }, index) => journal.log !== this.kept[index]?.journal.log);
-    this.kept = looked;
-    this.renew(machine);
-    if (isTold) await this.store(looked);
+    this.publish(tools);
+    for (const runbook of this.checked) this.updateReaders(tools, runbook);
+    if (this.entries.some(({ journal }, index) => journal.log !== before[index]?.journal.log))
+      await this.store(this.entries);
   }
 
-  /** Computes all states once for all listeners, because each state needs all members of its pools. */
-  private renew(machine: Tools): void {
-    this.opened = this.kept.map((each) => this.stateOf(machine, each));
+  /** Servers are asked only while the runbook is unfinished and the user observes its pool. */
+  private updateReaders(tools: Tools, { poolId, journal, api, status }: OpenRunbook): void {
+    const { id } = journal.case;
+    if (api === undefined || status.current === undefined || this.sessions.get(poolId) === undefined)
+      return this.stopReaders(id);
+    (this.transientOf(id).readers ??= new RaftReaders(this.sessions, api)).refresh(tools, journal);
+  }
+
+  private stopReaders(id: string): void {
+    const transient = this.transientOf(id);
+    transient.readers?.dispose();
+    transient.readers = undefined;
+  }
+
+  private transientOf(id: string): Transient {
+    const transient = this.transients.get(id) ?? {};
+    this.transients.set(id, transient);
+    return transient;
+  }
+
+  /** Evaluates each runbook once for all listeners, because that reads every member of its pools. */
+  private publish(tools: Tools): void {
+    this.checked = this.entries.map((entry) => this.evaluate(tools, entry));
     this.changes.fire();
   }
 
-  private stateOf(machine: Tools, each: Kept): OpenRunbook {
-    const { poolId, journal } = each;
-    const now = Date.now();
-    const { seen: read, through } = this.seenBy(machine, each);
-    const seen = read ?? machine.NOTHING_SEEN;
-    const board = machine.runbookStatus(journal, seen, now);
-    const shown = this.shown.get(journal.case.id);
+  private evaluate(tools: Tools, entry: Entry): OpenRunbook {
+    const { journal } = entry;
+    const nowMs = Date.now();
+    const { seen: read, through } = this.read(tools, entry);
+    const seen = read ?? tools.NOTHING_SEEN;
+    const status = tools.runbookStatus(journal, seen, nowMs);
+    const { shown, running, readers } = this.transientOf(journal.case.id);
+    const problems = [...(readers?.problems() ?? [])];
+    const apiProblems = new Map(problems.map(([id, { message, advice }]) => [id, t`${message} ${advice}`]));
+    const unread = tools.unreadAgents({ journal, seen, nowMs });
+    const apiProblem = unread.withoutRaft.map(({ id }) => apiProblems.get(id)).find(Boolean) ?? "";
+    // Lanekeeper runs the members of a test cluster itself, and they have no API.
+    const access =
+      entry.testCluster === undefined
+        ? missingAccess({ ...unread, gossipPool: this.gossipPool(entry), apiProblem: entry.api && apiProblem })
+        : undefined;
     return {
-      poolId,
-      journal,
+      ...entry,
       isAttached: read !== undefined,
       seen,
       through,
-      board,
-      words: machine.wordsThatCount(journal, seen, now),
-      needsPerson: machine.needsPerson(journal, board, seen, now),
-      canVerify: read !== undefined && machine.isCutStep(board),
-      commands: shown !== undefined && shown.step === board.current?.id ? shown.commands : [],
-      running: this.running.get(journal.case.id),
+      status,
+      words: tools.wordsThatCount(journal, seen, nowMs),
+      needsPerson: tools.needsPerson(journal, status, seen, nowMs),
+      canVerify: read !== undefined && tools.isCutStep(status),
+      commands: shown !== undefined && shown.step === status.current?.id ? shown.commands : [],
+      running,
+      missingAccess: access,
+      apiProblems,
+      isRefused: problems.some(([, { kind }]) => kind === "forbidden" || kind === "partial"),
     };
   }
 
-  private seenBy({ observePools }: Tools, { poolId: id, testCluster, journal }: Kept): PoolsRead {
+  private read(tools: Tools, { poolId: id, testCluster, journal }: Entry): PoolsRead {
+    const { readers, pasted = [] } = this.transientOf(journal.case.id);
     // A pool whose thread has failed still has its last view, which proves nothing.
-    const watched = this.sessions
-      .list()
-      .flatMap(({ view, aheadMs, hasEnded }) => (hasEnded || view === undefined ? [] : [{ view, aheadMs }]));
+    const watched = [...this.sessions.list(), ...(readers?.list() ?? [])].flatMap(({ view, aheadMs, hasEnded }) =>
+      hasEnded || view === undefined ? [] : [{ view, aheadMs }],
+    );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
-    return observePools(watched, own, journal.case, Date.now());
+    const { seen, through } = tools.observePools(watched, own, journal.case, Date.now());
+    return { through, seen: seen && tools.combined([seen, ...pasted], Date.now()) };
   }
 
-  private async store(kept: readonly Kept[]): Promise<void> {
-    this.kept = kept;
-    this.keepLooking();
+  private async store(entries: readonly Entry[]): Promise<void> {
+    this.entries = entries;
+    this.updateTimer();
     const { toStoredJournal } = await loadTools();
-    const stored = kept.map((each) => ({ ...each, journal: toStoredJournal(each.journal) }));
-    await this.memento.update(STATE_KEY, [...stored, ...this.unread]);
+    const stored = entries.map((entry) => ({ ...entry, journal: toStoredJournal(entry.journal) }));
+    await this.memento.update(STATE_KEY, [...stored, ...this.unreadable]);
   }
 
   /** Runs the timer only while there are runbooks. */
-  private keepLooking(): void {
-    if (this.kept.length === 0) {
+  private updateTimer(): void {
+    if (this.entries.length === 0) {
       clearInterval(this.timer);
       this.timer = undefined;
-    } else this.timer ??= setInterval(() => void this.look(), LOOK_MS);
+    } else this.timer ??= setInterval(() => void this.check(), CHECK_INTERVAL_MS);
   }
 }

@@ -3,18 +3,23 @@ import type * as vscode from "vscode";
 import {
   assign,
   splitMembers,
+  rosterOfView,
+  type MemberId,
   type PoolView,
   type Roster,
   type RosterMember,
   type SideKey,
+  type SideRule,
   type SidesRule,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { onCommand } from "../log.ts";
 import { choosePool } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { pickOne } from "../quickInput.ts";
-import { onlyMerge, parseClick, sidesOfClick, suggestedSides, type Click, type Clicked } from "./click.ts";
+import { pickOne, pickStep, typedPickStep, type StepFrame, type StepResult } from "../quickInput.ts";
+import { loadTools } from "../tools.ts";
+import { onlyMerge, parseClick, sidesOfClick, type Click, type Clicked } from "./click.ts";
+import { namesText, sideOptions, typedOptions } from "./sideOptions.ts";
 
 /** Registers a command that gets what was clicked. */
 export function onClick(id: string, run: (click: Click) => unknown): void {
@@ -32,30 +37,67 @@ export async function chooseView(sessions: Sessions, click: Click): Promise<Pool
   return view;
 }
 
-/** Undefined if the user picked nothing. */
+/** Undefined if the user cancelled. */
 export async function chooseSides(
   sessions: Sessions,
   click: Click,
 ): Promise<{ readonly view: PoolView; readonly sides: SidesRule } | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
-  const placeHolder = t`Which two sides do you want to separate?`;
-  const sides =
-    sidesOfClick(view, click) ??
-    onlyMerge(view) ??
-    (await pickOne(sideSuggestions(view), { placeHolder }))?.sides;
-  return sides && { view, sides };
+  const selection = selectionIn(sessions, view);
+  const sides = sidesOfClick(view, click) ?? evidentSides(view, selection);
+  if (sides !== undefined) return { view, sides };
+  const result = await askForSides({ title: t`Choose Two Sides`, step: 1, totalSteps: 1 }, view, selection);
+  return result.kind === "next" ? { view, sides: result.value } : undefined;
 }
 
-/** The pairs of sides that the pool suggests; throws if there are none. */
-export function sideSuggestions(view: PoolView): ReturnType<typeof suggestedSides> {
-  const suggestions = suggestedSides(view);
-  if (suggestions.length === 0) {
-    throw new Error(
-      t`No member reports a datacenter. Select the members of one side in the Pools view or the dashboard; all others become the other side.`,
+export function selectionIn(sessions: Sessions, view: PoolView): readonly MemberId[] {
+  return sessions.get(view.info.id)?.selection ?? [];
+}
+
+/** The sides of the pool's only merge, unless the user has selected several members, which may be meant instead. */
+export function evidentSides(view: PoolView, selection: readonly MemberId[]): SidesRule | undefined {
+  return selection.length > 1 ? undefined : onlyMerge(view);
+}
+
+/** Offers the selected members and the groups of the census, or lets the user type both sides. */
+export async function askForSides(
+  frame: StepFrame,
+  view: PoolView,
+  selection: readonly MemberId[],
+): Promise<StepResult<SidesRule>> {
+  const roster = rosterOfView(view);
+  if (roster.members.length < 2) throw new Error(t`This pool has only one member, so there is nothing to separate.`);
+  const { sideChoices, parseSide } = await loadTools();
+  const enter = {
+    label: `$(edit) ${t`Enter Sides…`}`,
+    detail: t`IP ranges, patterns such as prod-*, exact names, or datacenters`,
+    alwaysShow: true,
+    sides: undefined,
+  };
+  const options = [...sideOptions(view, sideChoices(roster), selection), enter];
+  const typeSide = (placeholder: string, a?: SideRule) =>
+    typedPickStep(
+      { ...frame, step: frame.step + (a === undefined ? 1 : 2), totalSteps: frame.totalSteps + 2 },
+      {
+        placeholder,
+        value: "",
+        whyNone: t`Enter what matches some members, but not all. Separate several entries with commas.`,
+        items: (text) => {
+          const side = parseSide(roster, text);
+          return typedOptions(roster, side.ok ? side.value : undefined, a);
+        },
+      },
     );
+  for (;;) {
+    const picked = await pickStep(frame, t`Which two sides do you want to separate?`, options);
+    if (picked.kind !== "next") return picked;
+    if (picked.value.sides !== undefined) return { kind: "next", value: picked.value.sides };
+    const a = await typeSide(t`Side A: IP ranges, patterns such as prod-*, exact names, or datacenters`);
+    const b = a.kind === "next" ? await typeSide(t`Side B: the same, or all other members`, a.value.sides.a) : a;
+    if (b.kind === "next") return { kind: "next", value: b.value.sides };
+    if (b.kind === "cancelled") return b;
   }
-  return suggestions;
 }
 
 /** Asks for the side of each group of members that have none; undefined if the user cancelled. */
@@ -82,22 +124,17 @@ export function undecided(roster: Roster, rule: SidesRule): readonly (readonly R
   return [...groups.values()];
 }
 
-export interface SideChoice extends vscode.QuickPickItem {
+interface Placement extends vscode.QuickPickItem {
   readonly to: SideKey | "apart";
 }
 
-/** The question on which side a group belongs. */
+/** The question that asks which side a group of members belongs to. */
 export function sideQuestion(
   members: readonly RosterMember[],
   { a, b }: SidesRule,
-): { readonly title: string; readonly placeHolder: string; readonly items: readonly SideChoice[] } {
+): { readonly title: string; readonly placeHolder: string; readonly items: readonly Placement[] } {
   const { datacenter = "", clue = "" } = members[0] ?? {};
-  const names = members
-    .slice(0, 4)
-    .map(({ name }) => name)
-    .join(", ");
-  const some = members.length > 4 ? `${names} … (${members.length})` : names;
-  const who = clue === "" ? some : `${some} (${clue})`;
+  const who = clue === "" ? namesText(members) : `${namesText(members)} (${clue})`;
   const items = [
     { label: t`Side A: ${a.name}`, to: "a" as const },
     { label: t`Side B: ${b.name}`, to: "b" as const },

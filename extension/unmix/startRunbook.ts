@@ -1,14 +1,14 @@
 /**
- * *Start Unmix Runbook…*. A merge of two sides takes one question: the firewall format, or the kind of merge if a wrong
- * guess could do harm. The back button leads to what was not asked.
+ * *Start Unmix Runbook…*. Asks for the sides unless they are evident, then for the firewall format, or for the kind of
+ * merge if a wrong guess could do harm. The back button leads to the sides.
  */
 import type * as vscode from "vscode";
 import {
   assign,
   isIsolationNext,
-  missingRanges,
   rosterOfView,
   type FirewallFormat,
+  type MemberId,
   type MergeKind,
   type PoolView,
   type RosterMember,
@@ -17,25 +17,25 @@ import {
   type SidesRule,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import type { Sessions } from "../pools/sessions.ts";
-import { pickOne, pickStep, runSteps, type StepFrame, type StepResult } from "../quickInput.ts";
+import { pickStep, runSteps, type StepFrame, type StepResult } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools, type Tools } from "../tools.ts";
-import { onlyMerge, sidesOfClick, type Click } from "./click.ts";
+import { sidesOfClick, type Click } from "./click.ts";
 import { chooseFirewallFormat, usualFirewallFormat } from "./firewall.ts";
 import { kindChoices } from "./runbookTexts.ts";
-import { chooseView, sideQuestion, sideSuggestions, undecided } from "./sides.ts";
+import { askForSides, chooseView, evidentSides, selectionIn, sideQuestion, undecided } from "./sides.ts";
 
 /** The answers so far. */
 interface Draft {
   readonly openCase: Tools["openCase"];
   readonly globalState: vscode.Memento;
   readonly view: PoolView;
-  /** The sides that were chosen, without the answers in `places`. */
+  readonly selection: readonly MemberId[];
+  /** The sides that were chosen, without the answers in `placements`. */
   sides?: SidesRule;
   /** Members without a side; there is one question per group. */
   groups: readonly (readonly RosterMember[])[];
-  readonly places: Map<readonly RosterMember[], SideKey | "apart">;
+  readonly placements: Map<readonly RosterMember[], SideKey | "apart">;
   firewallFormat: FirewallFormat;
   kind?: MergeKind | undefined;
 }
@@ -50,9 +50,10 @@ export async function askForCase(
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
   const [{ openCase }, firewallFormat] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
-  const draft: Draft = { openCase, globalState, view, firewallFormat, groups: [], places: new Map() };
+  const selection = selectionIn(sessions, view);
+  const draft: Draft = { openCase, globalState, view, selection, firewallFormat, groups: [], placements: new Map() };
   const clicked = sidesOfClick(view, click);
-  const sides = clicked ?? onlyMerge(view);
+  const sides = clicked ?? evidentSides(view, selection);
   if (sides !== undefined) setSides(draft, sides);
   const stepsNow = (): readonly Step[] => [
     ...(clicked === undefined ? [askSides] : []),
@@ -71,14 +72,13 @@ export async function askForCase(
 function setSides(draft: Draft, sides: SidesRule): void {
   draft.sides = sides;
   draft.groups = undecided(rosterOfView(draft.view), sides);
-  draft.places.clear();
+  draft.placements.clear();
   draft.kind = undefined;
 }
 
 const askSides: Step = async (frame, draft) => {
-  const placeHolder = t`Which two sides do you want to separate?`;
-  const result = await pickStep(frame, placeHolder, sideSuggestions(draft.view));
-  if (result.kind === "next") setSides(draft, result.value.sides);
+  const result = await askForSides(frame, draft.view, draft.selection);
+  if (result.kind === "next") setSides(draft, result.value);
   return result;
 };
 
@@ -87,7 +87,7 @@ function askGroup(group: readonly RosterMember[]): Step {
     if (draft.sides === undefined) return { kind: "back" };
     const { title, placeHolder, items } = sideQuestion(group, draft.sides);
     const result = await pickStep(frame, `${title}. ${placeHolder}`, items);
-    if (result.kind === "next") draft.places.set(group, result.value.to);
+    if (result.kind === "next") draft.placements.set(group, result.value.to);
     return result;
   };
 }
@@ -107,7 +107,7 @@ const askFirewallFormat: Step = async (frame, draft) => {
 
 /** Offers the likeliest kind first. The firewall format is the usual one, and a row changes it. */
 const askKind: Step = async (frame, draft) => {
-  const told = caseOf({ ...draft, kind: undefined });
+  const opened = caseOf({ ...draft, kind: undefined });
   const hasRaft = ["consul", "nomad"].includes(draft.view.info.kind);
   const placeHolder = hasRaft
     ? t`What kind of merge is it? If you aren't sure about Raft, choose “Merged pools and Raft”`
@@ -115,12 +115,12 @@ const askKind: Step = async (frame, draft) => {
   const format = {
     label: `$(gear) ${t`Change Firewall Format…`}`,
     description: textOf(draft.firewallFormat.title),
-    mix: undefined,
+    mergeKind: undefined,
   };
-  const kinds = kindChoices(told?.ok === true ? told.value.kind : "pools", hasRaft);
+  const kinds = kindChoices(opened?.ok === true ? opened.value.kind : "pools", hasRaft);
   const result = await pickStep(frame, placeHolder, [...kinds, format]);
   if (result.kind !== "next") return result;
-  draft.kind = result.value.mix;
+  draft.kind = result.value.mergeKind;
   if (draft.kind !== undefined) return result;
   const changed = await askFirewallFormat(frame, draft);
   return changed.kind === "cancelled" ? changed : askKind(frame, draft);
@@ -131,23 +131,21 @@ function isRing(view: PoolView): boolean {
   return rosterOfView(view).kind === "ring";
 }
 
-/** A likely merge is not in doubt where firewall rules are offered for it anyway: no Raft is at stake. */
+/** A kind is in doubt unless it is certain, or is a likely plain merge that puts no Raft at risk. */
 function isKindInDoubt(draft: Draft): boolean {
-  const told = caseOf({ ...draft, kind: undefined });
-  if (told?.ok !== true || told.value.certainty === "certain") return false;
+  const opened = caseOf({ ...draft, kind: undefined });
+  if (opened?.ok !== true || opened.value.certainty === "certain") return false;
   const { view } = draft;
-  const isPlain = told.value.kind === "pools" && told.value.certainty === "likely";
-  return (
-    !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding))
-  );
+  const isPlain = opened.value.kind === "pools" && opened.value.certainty === "likely";
+  return !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding));
 }
 
 /** Undefined while the sides are not known. */
 function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
-  const { openCase, view, sides, places, firewallFormat, kind } = draft;
+  const { openCase, view, sides, placements, firewallFormat, kind } = draft;
   if (sides === undefined) return undefined;
   let rule = sides;
-  for (const [group, to] of places)
+  for (const [group, to] of placements)
     rule = assign(
       rule,
       group.map(({ id }) => id),
@@ -159,30 +157,4 @@ function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
     nowMs: Date.now(),
   };
   return openCase(rosterOfView(view), rule, kind === undefined ? options : { ...options, kind });
-}
-
-/**
- * Ranges that were allowed before the merge cover one side, but a runbook needs the lists of both. If the user agrees,
- * observes the pool again with the missing ones.
- */
-export async function confirmRanges(sessions: Sessions, poolId: string): Promise<void> {
-  const session = sessions.get(poolId);
-  if (session?.view?.info.attach !== "shadow") return;
-  const { pool, view } = session;
-  const ranges = missingRanges(
-    rosterOfView(view).members.map(({ ip }) => ip),
-    pool.confirmedCidrs,
-  );
-  if (ranges.length === 0) return;
-  const ask = {
-    label: t`Include These Members`,
-    detail: t`The pool is read again, with these IP ranges.`,
-  };
-  const leave = {
-    label: t`Leave Them Out`,
-    detail: t`Nothing is proved about them. You have to read their member lists yourself.`,
-  };
-  const placeHolder = t`Members in ${ranges.join(", ")} are outside the IP ranges that you allowed. Contact them too?`;
-  const chosen = await pickOne([ask, leave], { placeHolder });
-  if (chosen === ask) await sessions.allow(poolId, ranges);
 }

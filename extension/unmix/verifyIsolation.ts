@@ -6,8 +6,8 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import { agrees } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
 
-/** Roughly how long one question takes, since the guest's rate is limited, seconds. */
-const QUESTION_SECONDS = 1;
+/** Roughly how long one probe takes under the guest's rate limit. */
+const PROBE_SECONDS = 1;
 
 export interface VerifyQuestion {
   readonly plan: IsolationPlan;
@@ -17,7 +17,7 @@ export interface VerifyQuestion {
   /** True if the rules undo themselves unless confirmed; then the user is asked whether they were. */
   readonly hasTimer: boolean;
   /** Called after each round with all results so far. */
-  readonly told?: (results: readonly RoundResult[]) => void;
+  readonly onRound?: (results: readonly RoundResult[]) => void;
 }
 
 export interface Verified {
@@ -37,10 +37,10 @@ export async function verifyIsolation(
       t`Each side needs two members with known addresses, so that one can show that the other is healthy.`,
     );
   }
-  const isConfirmed = await mayAsk(question);
+  const isConfirmed = await askConsent(question);
   if (isConfirmed === undefined) return undefined;
   const startedMs = Date.now();
-  const results = await ask(session, question);
+  const results = await runRounds(session, question);
   if (results.length === 0) return undefined;
   const { isolationMarkdown, listsSay, readLists } = await loadTools();
   const { view } = session;
@@ -51,9 +51,9 @@ export async function verifyIsolation(
   return isWhole ? { results, isConfirmed } : undefined;
 }
 
-/** Asks the user. True if the rules were confirmed; undefined if nothing may be sent. */
-async function mayAsk({ plan, names, hasTimer }: VerifyQuestion): Promise<boolean | undefined> {
-  const minutes = Math.ceil((plan.probeCount * QUESTION_SECONDS) / 60);
+/** Returns whether the user says that the rules are confirmed; undefined if the user declined to send anything. */
+async function askConsent({ plan, names, hasTimer }: VerifyQuestion): Promise<boolean | undefined> {
+  const minutes = Math.ceil((plan.probeCount * PROBE_SECONDS) / 60);
   const question = t`In ${plan.rounds.length} rounds, members of ${names.a} and ${names.b} are asked to ping each other. This sends ${plan.probeCount} small UDP packets from this machine and takes about ${minutes} min. Nothing changes in the pool.`;
   if (!hasTimer) return (await agrees(question, t`Send ${plan.probeCount} Packets`)) || undefined;
   const confirmed = t`Rules Are Confirmed`;
@@ -63,11 +63,11 @@ async function mayAsk({ plan, names, hasTimer }: VerifyQuestion): Promise<boolea
   return chosen === undefined ? undefined : chosen === confirmed;
 }
 
-async function ask(session: PoolSession, { plan, told }: VerifyQuestion): Promise<RoundResult[]> {
+async function runRounds(session: PoolSession, { plan, onRound }: VerifyQuestion): Promise<RoundResult[]> {
   const { runIsolation } = await loadTools();
   const location = vscode.ProgressLocation.Notification;
   const title = t`Verifying isolation`;
-  const sofar: RoundResult[] = [];
+  const results: RoundResult[] = [];
   return vscode.window.withProgress({ location, title, cancellable: true }, (progress, cancel) =>
     runIsolation(plan, {
       ask: (probe) => session.probe(probe),
@@ -76,8 +76,8 @@ async function ask(session: PoolSession, { plan, told }: VerifyQuestion): Promis
         const { round, verdict } = result;
         const message = `${done}/${plan.rounds.length}: ${round.helper.name} → ${round.target.name}: ${verdict.kind}`;
         progress.report({ increment: 100 / plan.rounds.length, message });
-        sofar.push(result);
-        told?.([...sofar]);
+        results.push(result);
+        onRound?.([...results]);
       },
     }),
   );

@@ -187,13 +187,22 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
 });
 
 describe.skipIf(isSkipped)("a runbook of a pool that was confirmed before it was mixed", () => {
-  it("asks for the ranges of the foreign members first, since it waits for their lists", async () => {
+  it("offers to contact the other side's members, and reads pasted output too", async () => {
     await workbench.run("Lanekeeper: Start Unmix Runbook…");
-    for (const answer of ["dc1 LAN", "nftables", "Include These Members"])
+    for (const answer of ["dc1 LAN", "nftables"])
       await workbench.quickInput.locator(".monaco-list-row", { hasText: answer }).first().click();
     await workbench.row("1 of 9: Remove what rejoins the pools").waitFor();
     await workbench.run("Lanekeeper: Next Step of Runbook…");
     await workbench.quickInput.locator(".monaco-list-row", { hasText: "Mark as Done" }).click();
+    await workbench.row(": Read every agent").waitFor();
+    const page = await workbench.webview(".now .access");
+    await page.locator("summary", { hasText: "What was read" }).click();
+    await page.getByLabel("Paste the output of").fill("no member list");
+    await page.getByLabel("Printed just now by").selectOption({ index: 0 });
+    await page.getByRole("button", { name: "Add Output" }).click();
+    await page.getByText("No complete member list or Raft configuration found").waitFor();
+    await workbench.screenshot("mixed-paste");
+    await page.locator("vscode-button", { hasText: "Include These Members" }).click();
     await workbench.row("4 of 9: Isolate").waitFor();
     await workbench.screenshot("mixed-runbook");
   });

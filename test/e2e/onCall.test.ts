@@ -149,7 +149,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("has the line that did it in the runbook's first step, until a click removes it", async () => {
     const dashboard = await workbench.webview(".remediate-page");
     await dashboard.getByText("Start Unmix Runbook…").click();
-    for (const answer of ["nftables", "Include These Members"]) await workbench.choice(answer).click();
+    await workbench.choice("nftables").click();
     await dashboard.getByRole("button", { name: `Remove ${LOOPBACK}.42.1` }).click();
     await dashboard.getByText("No address found in this workspace").waitFor();
     await dashboard.getByRole("button", { name: "Compare with Configs" }).waitFor();
@@ -165,9 +165,9 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await dashboard.getByRole("button", { name: "They Are Meant to Be One Pool" }).click();
     await dashboard.getByText("You said that dc1 and dc2 are meant to be one pool.").waitFor();
     await workbench.run("Lanekeeper: Start Unmix Runbook…");
-    await workbench.choice("dc2 | all others").click();
+    await workbench.choice("dc1 | dc2").click();
     await workbench.quickInput.getByPlaceholder("What kind of merge is it?").waitFor();
-    await workbench.choice("Merged pools, Raft separate").waitFor();
+    await workbench.choice("Two pools have become one.").waitFor();
     expect(await workbench.choice("Merged pools and Raft").count()).toBe(0);
     for (const answer of ["Change Firewall Format…", "iptables"]) await workbench.choice(answer).click();
     await workbench.choice("Change Firewall Format…").filter({ hasText: "iptables" }).waitFor();

@@ -12,7 +12,7 @@ import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
 import { encodePush } from "../../webview/channel.ts";
 import { ALL_POOLS, type Push } from "../../webview/protocol.ts";
 import { skip } from "../support/agents/agents.ts";
-import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/board.ts";
+import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/sampleJournal.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { samplePool } from "../webview/samplePool.ts";
@@ -157,12 +157,12 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       verified: { freeze: OPENED_AT_MS, evidence: OPENED_AT_MS, lanes: OPENED_AT_MS },
     };
     const context = { journal, seen: NOTHING_SEEN, nowMs: OPENED_AT_MS };
-    const board = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
-    const commands = board.actions.flatMap((action) => {
+    const status = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
+    const commands = status.actions.flatMap((action) => {
       const made = commandsOf(context, action);
       return made.ok ? [made.value] : [];
     });
-    const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
+    const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
     const runbook = runbookView({ ...facts, commands, words: ["done"], canVerify: true }, OPENED_AT_MS);
     const remediation: Push = { kind: "remediation", remediation: { runbooks: [runbook] } };
     const page = await open(
@@ -170,7 +170,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       [snapshot(merged), remediation, { kind: "page", page: "remediate" }],
       scheme,
     );
-    await page.getByRole("heading", { name: "Now: Isolate" }).waitFor();
+    await page.getByRole("heading", { name: ": Isolate" }).waitFor();
     await page.getByRole("button", { name: "Put into terminal: sh rules.sh apply" }).waitFor();
     await look(page, `runbook-${scheme}`);
   });

@@ -31,32 +31,29 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await choose("Two merged pools");
   const page = await workbench.webview(".findings");
   const button = (text: string) => page.locator("vscode-button", { hasText: text }).first();
-  const apply = (action: RegExp) =>
-    page
-      .locator("vscode-button", { hasText: action })
-      .locator("..")
-      .getByText("Apply to Test Cluster")
-      .click();
-  const step = (number: number) => page.getByText(`Step ${number} of 9`).waitFor();
+  const apply = (title: RegExp) =>
+    page.getByRole("region", { name: title }).getByText("Apply to Test Cluster").first().click();
+  const step = (title: string) => page.locator("#now-title", { hasText: `: ${title}` }).waitFor();
   await button("Separate Pools").click();
   await button("Start Unmix Runbook").click();
   await choose("nftables");
   await button("Mark as Done").click();
-  await step(4);
+  await step("Isolate");
   await apply(/Block dc1 from dc2/);
   await page.getByText("Active fault").waitFor();
   await workbench.screenshot("practice-rules");
   expect(await seriousFindings(page)).toEqual([]);
   await button("Mark as Done").click();
-  await step(6);
+  await step("Force-leave");
   await apply(/on dc1\b/);
   await apply(/on dc2\b/);
-  await step(7);
+  await step("Fix the cause");
   await button("Mark as Done").click();
-  await step(8);
+  await step("Remove the rules");
+  await button("Show Commands: Remove the rules").click();
   await apply(/Remove the rules/);
   await button("Mark as Done").click();
-  await step(9);
+  await step("Check that no member returns");
   await page.getByText("All steps are done").waitFor({ timeout: 2 * PATIENCE_MS });
   await page.getByRole("button", { name: "Save Incident Report…" }).click();
   await choose("With real names");

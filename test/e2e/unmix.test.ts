@@ -7,7 +7,7 @@ import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../su
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, observeSerf } from "../support/vscode/observing.ts";
-import { canBoot, Workbench } from "../support/vscode/workbench.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
   "vscode",
@@ -150,7 +150,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
     await workbench.screenshot("remedies-rules");
   });
 
-  it("writes force-leave commands without the members that are still alive, and says why", async () => {
+  it("writes no force-leave commands while the members are still alive, and says why", async () => {
     const row = workbench.row(/^dc22 members/).first();
     await row.click({ button: "right" });
     const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
@@ -159,10 +159,44 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);
       return (await item.count()) === 0;
     });
-    await eventually("the reason in the editor", async () =>
-      (await editorText()).includes("dc2-web-1: it is still alive"),
-    );
+    await workbench.notice("2 members are still alive. Isolate them first.").waitFor();
     await workbench.screenshot("remedies-force-leave");
+    await workbench.run("Notifications: Clear All Notifications");
+  });
+});
+
+describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
+  it("stay selected while another tab is in front, and can't be force-left while they are alive", async () => {
+    await workbench.row("dc1 LAN").first().click();
+    const before = await workbench.webview(".foot");
+    await before.getByRole("tab", { name: "Members" }).click();
+    for (const name of ["dc1-web-2", "dc2-web-2"])
+      await before.getByRole("row", { name }).click({ modifiers: ["Control"] });
+    await before.getByText("2 members are still alive. Isolate them first.").waitFor();
+    await workbench.screenshot("sides-selected");
+    await workbench.page.locator(".tab", { hasText: "rules.sh" }).click();
+    await eventually("the page to be discarded", () => Promise.resolve(before.isDetached()));
+    await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
+    const dashboard = await workbench.webview(".bulk");
+    expect(await dashboard.locator(".bulk vscode-button[disabled]").textContent()).toContain("Force-Leave");
+  });
+
+  it("are offered as a side, beside the groups and typed sides", async () => {
+    await workbench.run("Lanekeeper: Generate Firewall Rules…");
+    await workbench.choice("Selected members").getByText("| dc1-web-2, dc2-web-2").waitFor();
+    await workbench.choice("dc1 | dc2").getByText("| dc2-web-1, dc2-web-2").waitFor();
+    await workbench.screenshot("sides-offered");
+    await workbench.choice("Enter Sides…").click();
+    const sideA = workbench.quickInput.getByPlaceholder("Side A");
+    await sideA.fill("no-such-member");
+    await workbench.choice("Enter what matches some members").waitFor();
+    await sideA.fill("*-web-1");
+    await workbench.choice("dc1-web-1, dc2-web-1 | ").click();
+    await workbench.choice("All other members").click();
+    await workbench.page.locator(".tab.active", { hasText: "rules-2.sh" }).waitFor();
+    await eventually("the typed side in the rules", async () => (await editorText()).includes("-web-1 (side A)"));
+    await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
+    await (await workbench.webview(".bulk")).getByRole("button", { name: "Clear Selection" }).click();
   });
 });
 
@@ -193,7 +227,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await workbench.row("1 of 9: Remove what rejoins the pools").waitFor();
     await workbench.row("1 Remove what rejoins the pools").first().waitFor();
     const page = await workbench.webview(".remediate-page");
-    await page.locator("h2", { hasText: "Now: Remove what rejoins the pools" }).waitFor();
+    await page.locator("h2", { hasText: ": Remove what rejoins the pools" }).waitFor();
     await page.getByText("Confirm that no configuration on either side").waitFor();
     await workbench.page.locator(".statusbar-item", { hasText: "unmix 1/10" }).waitFor();
     await workbench.screenshot("unmix-started");
@@ -219,15 +253,19 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await workbench.screenshot("unmix-rules");
   });
 
-  it("has its board and the matrix on the Remediate page, and sends nothing by that", async () => {
+  it("has the step and the matrix on the Remediate page, and sends nothing by that", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "unmix 4/10" }).click();
     const dashboard = await workbench.webview(".foot");
-    await dashboard.locator("h2", { hasText: "Now: Isolate" }).waitFor();
+    await dashboard.locator("h2", { hasText: ": Isolate" }).waitFor();
+    await dashboard.getByRole("button", { name: "Copy sh rules.sh apply" }).click();
+    await expect.poll(() => workbench.clipboard(), { timeout: PATIENCE_MS }).toBe("sh rules.sh apply");
+    await dashboard.getByText(/What was read: 4 of 4 member lists \(oldest .* ago\)/).waitFor();
+    await dashboard.getByText("Test the isolation with pings").click();
     await dashboard.locator(".isolation", { hasText: "Sends 20 small UDP packets in 4 rounds" }).waitFor();
     await dashboard.getByRole("row", { name: /dc1-web-1.*not asked yet/ }).waitFor();
     await dashboard.locator(".step-done", { hasText: "3 Give every member a side" }).waitFor();
     await dashboard.getByRole("button", { name: "rules.sh", exact: true }).waitFor();
-    await workbench.screenshot("unmix-board");
+    await workbench.screenshot("unmix-page");
     expect(await seriousFindings(dashboard)).toEqual([]);
     expect(workbench.violations).toEqual([]);
   });
@@ -256,7 +294,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     // VS Code may or may not restore the tab of the page, so open the page again.
     await workbench.run("Lanekeeper: Open Runbook");
     const page = await workbench.webview(".remediate-page");
-    await page.locator("h2", { hasText: "Now: Isolate" }).waitFor();
+    await page.locator("h2", { hasText: ": Isolate" }).waitFor();
     await workbench.screenshot("unmix-reloaded");
   });
 });
@@ -290,5 +328,18 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
     await workbench.row("2 of 9: Read every agent").waitFor({ state: "detached" });
     await workbench.row("4 of 9: Isolate").first().waitFor();
     await workbench.screenshot("unmix-both-sides");
+  });
+
+  it("offers one line to copy for a member that has failed", async () => {
+    await agents.pop()?.stop();
+    const row = workbench.row(/^dc2-web-2.*failed/).first();
+    await row.click({ button: "right" });
+    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
+    await eventually("the menu to take the click", async () => {
+      await item.click({ timeout: 1_000 }).catch(() => undefined);
+      return (await item.count()) === 0;
+    });
+    await workbench.notice("gone for good").getByRole("button", { name: "Copy Command" }).click();
+    await expect.poll(() => workbench.clipboard(), { timeout: PATIENCE_MS }).toBe("serf force-leave dc2-web-2");
   });
 });

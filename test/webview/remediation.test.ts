@@ -5,13 +5,13 @@ import { runbookStatus, isolated } from "../../engine/remediate/runbook/runbook.
 import { casePlan, runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import type { IsolationView, NowView } from "../../engine/view/remediation.ts";
 import { CELLS_MAX, matricesOf, pairSentence, troubles, waitOf } from "../../webview/remediation/progress.ts";
-import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/board.ts";
+import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/sampleJournal.ts";
 
 const later = OPENED_AT_MS + 5_000;
 
 function viewOf(journal = sampleJournal(), running?: readonly IsolationRow[]) {
-  const board = runbookStatus(journal, NOTHING_SEEN, later);
-  const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", commands: [], running };
+  const status = runbookStatus(journal, NOTHING_SEEN, later);
+  const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", commands: [], running };
   return runbookView({ ...facts, words: ["done"], canVerify: false }, later);
 }
 
@@ -99,6 +99,7 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     commands: [],
     words: [],
     canVerify: false,
+    missingAccess: undefined,
   };
   expect(waitOf(now, 31_000)).toEqual({ done: 0.5, text: "30 s of 12 s to 60 s" });
   expect(waitOf(now, 900_000)?.done).toBe(1);

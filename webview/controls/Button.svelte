@@ -5,6 +5,7 @@
   interface Props extends HTMLAttributes<HTMLElement> {
     label: string;
     look?: "primary" | "secondary" | "link" | "tool";
+    disabled?: boolean;
   }
   let { label, look = "secondary", ...rest }: Props = $props();
 </script>

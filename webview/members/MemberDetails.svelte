@@ -37,11 +37,6 @@
   const events = $derived(told.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(told.filter(({ kind }) => kind === "memberRefuted").length);
 
-  $effect(() => {
-    dashboard.send("noteSelected", { member: id });
-    return () => dashboard.send("noteSelected", {});
-  });
-
   function run(command: MemberCommand): void {
     dashboard.send("memberCommand", { command, member: id });
   }

@@ -3,7 +3,7 @@
   import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
   import { isOver } from "../../engine/view/poolStatus.ts";
-  import { memberName, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+  import { isMerge, memberName, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -72,7 +72,17 @@
             <Sentence text={finding.firstStep} />
           </p>{/if}
         {#if finding === firstMerge && joinLines !== undefined}<JoinLines found={joinLines} />{/if}
-        {#if edge !== undefined}
+        {#if edge === undefined && isMerge(finding) && !isOver(view, finding)}
+          <p class="finding-actions">
+            <Button
+              label={t`Start Unmix Runbook…`}
+              look="primary"
+              class="remedy"
+              onclick={() => dashboard.send("startRunbook", {})}
+            />
+            <Button label={t`Copy Incident Summary`} onclick={() => copySummary(finding)} />
+          </p>
+        {:else if edge !== undefined}
           <p class="finding-actions">
             <Button
               label={t`Separate Pools`}

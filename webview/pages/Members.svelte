@@ -10,6 +10,7 @@
   import MemberTable from "../members/MemberTable.svelte";
   import { shownIds, sortedBy, sortIds, type Sort } from "../members/order.ts";
   import Toolbar from "../members/Toolbar.svelte";
+  import ForceLeave from "../remediation/ForceLeave.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { keepState, keptState } from "../vscodeApi.ts";
   import { selectedText } from "../words.ts";
@@ -64,17 +65,14 @@
 {#if selected.length > 0}
   <div class="bulk" role="toolbar" aria-label={t`Selected members`}>
     <span>{selectedText(selected.length)}</span>
+    <Button label={t`Start Unmix Runbook…`} class="remedy" onclick={() => dashboard.send("startRunbook", { members: selected })} />
     {#if !isRing}
       <Button
         label={t`Generate Firewall Rules`}
         class="remedy"
         onclick={() => dashboard.send("openFirewallRules", { sides: { a: [], b: selected } })}
       />
-      <Button
-        label={t`Force-Leave Commands…`}
-        class="remedy"
-        onclick={() => dashboard.send("forceLeaveCommands", { members: selected })}
-      />
+      <ForceLeave {view} members={selected} />
     {/if}
     <Button label={t`Clear Selection`} look="link" onclick={() => selection.clear()} />
   </div>

@@ -1,8 +1,8 @@
 <script lang="ts">
-  /** The Remediate page: take mixed pools apart, and verify that they are. */
+  /** The Remediate page: separate merged pools, and verify the result. */
   import type { PoolView } from "../../engine/view/view.ts";
   import { t } from "../l10n.ts";
-  import RunbookStatus from "../remediation/Board.svelte";
+  import Runbook from "../remediation/Runbook.svelte";
   import WithoutRunbook from "../remediation/WithoutRunbook.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -27,6 +27,6 @@
         </select>
       </label>
     {/if}
-    {#key runbook.id}<RunbookStatus {runbook} />{/key}
+    {#key runbook.id}<Runbook {runbook} />{/key}
   {/if}
 </div>

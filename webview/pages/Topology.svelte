@@ -1,6 +1,9 @@
 <script lang="ts">
   /** The Topology page: who bridges what? Hulls are datacenters, lines are edges. A table says the same. */
   import type { PoolView } from "../../engine/view/view.ts";
+  import { isAlarm, isOver } from "../../engine/view/poolStatus.ts";
+  import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
   import Choices from "../controls/Choices.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
@@ -14,7 +17,7 @@
   import Mesh from "../topology/Mesh.svelte";
   import RoundTripMap from "../topology/RoundTripMap.svelte";
   import RoundTripTable from "../topology/RoundTripTable.svelte";
-  import { datacenterText } from "../words.ts";
+  import { CERTAINTY_LABELS, datacenterText } from "../words.ts";
 
   let { view }: { view: PoolView } = $props();
 
@@ -28,6 +31,8 @@
   const unexpected = $derived(bridges.filter(({ edge }) => !edge.expected));
   const blocks = $derived(gridBlocks(view));
   const areTripsKnown = $derived(view.coordinates.size > 1);
+  /** Two pools with one datacenter name have no link between datacenters. */
+  const merge = $derived(view.findings.find((finding) => isAlarm(finding) && !isOver(view, finding)));
   const isMesh = $derived(view.info.poolType === "wan");
   /** The pool's own datacenter: every edge of a LAN pool begins there. */
   const own = $derived(view.edges[0]?.from ?? blocks[0]?.datacenter ?? "");
@@ -56,6 +61,12 @@
             <li><span class="foreign" aria-hidden="true">⚠</span> {bridgeSentence(bridge)}</li>
           {/each}
         </ul>
+      {:else if merge !== undefined}
+        <p>
+          <span class="certainty certainty-{merge.certainty}">{CERTAINTY_LABELS[merge.certainty]}</span>
+          <Sentence text={merge.sentence} />
+          <Button label={t`Start Unmix Runbook…`} class="remedy" onclick={() => dashboard.send("startRunbook", {})} />
+        </p>
       {:else if view.edges.length > 0}
         <p class="quiet">
           {view.edges.length === 1

@@ -1,21 +1,20 @@
 <script lang="ts">
-  /** Commands that were shown for the open step: to copy, or to put into a terminal, where the reader sends them. */
+  /** The commands of one action: where to run them, their files, and their lines. */
   import type { CommandsView } from "../../engine/view/remediation.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import CommandLines from "./CommandLines.svelte";
 
   let { runbook, commands }: { runbook: string; commands: CommandsView } = $props();
 
-  /** More lines are one block to copy. */
-  const LINES_MAX = 12;
-  const { id, title, where, files, lines, notes } = $derived(commands);
+  const { id, action, title, where, files, lines, afterwards, notes } = $derived(commands);
 </script>
 
 <section class="commands" aria-label={title}>
-  <h4>{title}</h4>
-  <p class="quiet">{where}</p>
+  <h3>{title}</h3>
+  <p class="where">{where}</p>
   {#if files.length > 0}
     <p class="offers-row">
       <span>{t`Files:`}</span>
@@ -26,46 +25,22 @@
           onclick={() => dashboard.send("openRunbookFile", { runbook, commands: id, file })}
         />{/each}
       <Button
-        label={t`Save Files…`}
+        label={t`Save in Workspace`}
+        look="tool"
         onclick={() => dashboard.send("saveRunbookFiles", { runbook, commands: id })}
       />
     </p>
   {/if}
-  {#if lines.length > LINES_MAX}
-    <!-- It scrolls, so the keyboard must reach it. -->
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre tabindex="0" aria-label={t`Commands: ${title}`}>{lines.join("\n")}</pre>
-  {:else}
-    <ol class="lines">
-      {#each lines as line, index (index)}
-        <li>
-          <code>{line}</code>
-          {#if !line.startsWith("#")}
-            <span class="line-buttons">
-              <Button
-                label={t`Copy`}
-                look="tool"
-                aria-label={t`Copy ${line}`}
-                onclick={() => dashboard.copy(line)}
-              />
-              <Button
-                label={t`Put into Terminal`}
-                look="tool"
-                aria-label={t`Put into terminal: ${line}`}
-                title={t`Types the command into the terminal that you used last. You press Enter.`}
-                onclick={() => dashboard.send("typeCommand", { runbook, line })}
-              />
-            </span>
-          {/if}
-        </li>
-      {/each}
-    </ol>
+  <CommandLines {runbook} {lines} />
+  {#if afterwards !== undefined}
+    <p><strong><Sentence text={afterwards.check} /></strong></p>
+    <CommandLines {runbook} lines={afterwards.lines} />
   {/if}
-  {#if lines.length > 1}
-    <Button label={t`Copy Commands`} onclick={() => dashboard.copy(`${lines.join("\n")}\n`)} />
+  {#if dashboard.cluster !== undefined}
+    <Button label={t`Apply to Test Cluster`} onclick={() => dashboard.send("practice", { runbook, action })} />
   {/if}
   {#if notes.length > 0}
-    <ul>
+    <ul class="quiet">
       {#each notes as note (note)}<li><Sentence text={note} /></li>{/each}
     </ul>
   {/if}

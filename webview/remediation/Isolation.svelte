@@ -16,7 +16,7 @@
   let { isolation, canVerify, onverify }: Props = $props();
 
   /** The most pairs that are described below the table. */
-  const TOLD_MAX = 20;
+  const LISTED_MAX = 20;
   const matrices = $derived(matricesOf(isolation));
   const bad = $derived(troubles(isolation));
   const rest = $derived(isolation.pairCount - isolation.pairs.length);
@@ -26,8 +26,7 @@
   }
 </script>
 
-<section class="card isolation" aria-labelledby="isolation-title">
-  <h2 id="isolation-title">{t`Isolation, as seen by each member`}</h2>
+<section aria-label={t`Isolation, as seen by each member`}>
   {#if isolation.answered >= 0}
     <p role="status">
       {t`Verifying: ${isolation.answered} of ${isolation.roundCount} rounds answered.`}
@@ -48,11 +47,11 @@
     </p>
   {:else if canVerify && isolation.answered < 0}
     <p class="offers-row">
-      <Button label={t`Verify Isolation…`} look="primary" onclick={onverify} />
-      <span class="quiet">
-        {t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
-          but only after you agree. Confirm the rules on every host first.`}
-      </span>
+      <Button label={t`Verify Isolation…`} onclick={onverify} />
+      <span class="quiet"
+        >{t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
+          but only after you agree. Confirm the rules on every host first.`}</span
+      >
     </p>
   {/if}
   {#each matrices as { from, to, targets, rows } (from)}
@@ -94,10 +93,10 @@
   {#if bad.length > 0}
     <h3>{t`Not blocked`}</h3>
     <ul>
-      {#each bad.slice(0, TOLD_MAX) as pair (`${pair.helper} ${pair.target}`)}
+      {#each bad.slice(0, LISTED_MAX) as pair (`${pair.helper} ${pair.target}`)}
         <li>{pairSentence(isolation, pair)}</li>
       {/each}
-      {#if bad.length > TOLD_MAX}<li>{t`and ${bad.length - TOLD_MAX} more`}</li>{/if}
+      {#if bad.length > LISTED_MAX}<li>{t`and ${bad.length - LISTED_MAX} more`}</li>{/if}
     </ul>
   {/if}
   {#if rest > 0}<p class="quiet">

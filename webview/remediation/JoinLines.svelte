@@ -25,7 +25,9 @@
 
 <div class="join-lines" class:has-lines={count > 0}>
   <p role="status">
-    {#if count === 0}
+    {#if count === 0 && unseenSides.length > 0}
+      {t`Not checked: no config of ${unseenSides.join(", ")} was recognized in this workspace.`}
+    {:else if count === 0}
       {t`No address found in this workspace that joins the two sides. A change counts only after you save and deploy it.`}
     {:else}
       <strong>
@@ -57,7 +59,7 @@
     <p role="status">{authors[key]}</p>
   {/each}
   {#if count > lines.length}<p>{t`and ${count - lines.length} more`}</p>{/if}
-  {#if unseenSides.length > 0}
+  {#if count > 0 && unseenSides.length > 0}
     <p>{t`Not checked: no config of ${unseenSides.join(", ")} was recognized in this workspace.`}</p>
   {/if}
   {#if uncheckedCount > 0}

@@ -2,19 +2,28 @@
   /** Shown while there is no runbook: the findings, and buttons for what can be done about each. */
   import { isIsolationNext } from "../../engine/view/remediation.ts";
   import { isRingView } from "../../engine/view/ring.ts";
-  import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+  import { memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t, type Message } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { bridgeSentence, bridgesOf } from "../topology/bridges.ts";
   import { CERTAINTY_LABELS } from "../words.ts";
+  import ForceLeave from "./ForceLeave.svelte";
 
   let { view }: { view: PoolView } = $props();
 
   const bridges = $derived(bridgesOf(view).filter(({ edge }) => !edge.expected));
   const others = $derived(
     view.findings.filter(({ id }) => !bridges.some(({ finding }) => finding?.id === id)),
+  );
+
+  const FAILED_MAX = 5;
+  /** Rings and plain memberlist have no force-leave. Members of another side are offered with their finding. */
+  const failed = $derived(
+    isRingView(view) || view.info.kind === "memberlist" || bridges.length > 0
+      ? []
+      : [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed"),
   );
 </script>
 
@@ -25,12 +34,19 @@
   {/if}
 {/snippet}
 
-{#snippet forceLeave(members: readonly number[])}
-  <Button label={t`Force-Leave Commands`} onclick={() => dashboard.send("forceLeaveCommands", { members })} />
-{/snippet}
-
 <section class="card" aria-labelledby="remedies-title">
-  <h2 id="remedies-title">{t`What to do about the findings`}</h2>
+  <h2 id="remedies-title">{t`Separate two pools, step by step`}</h2>
+  <p>
+    {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It
+    marks a step as done when it sees the result. Lanekeeper runs nothing.`}
+  </p>
+  <p class="offers-row">
+    <Button label={t`Start Unmix Runbook…`} look="primary" onclick={() => dashboard.send("startRunbook", {})} />
+    {#if !isRingView(view)}<Button
+        label={t`Verify Isolation…`}
+        onclick={() => dashboard.send("verifyIsolation", {})}
+      />{/if}
+  </p>
   {#if bridges.length === 0 && others.length === 0}
     <p class="quiet">
       {t`No merged pools found. You can still start a runbook for any two sides.`}
@@ -56,7 +72,7 @@
               </span>
             {/if}
             {#if !isRingView(view)}
-              {@render forceLeave(bridge.edge.members)}
+              <ForceLeave {view} members={bridge.edge.members} />
             {/if}
           </p>
         </div>
@@ -69,27 +85,30 @@
           {@render about(finding.sentence, finding)}
           {#if finding.members.length > 0 && (isIsolationNext(view, finding) || finding.kind === "deadNameReturns")}
             <p class="finding-actions">
-              {@render forceLeave(finding.members)}
+              <ForceLeave {view} members={finding.members} />
             </p>
           {/if}
         </div>
       </li>
     {/each}
   </ul>
-  <h3>{t`Separate two pools, step by step`}</h3>
-  <p>
-    {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It
-    marks a step as done when it sees the result. Lanekeeper runs nothing.`}
-  </p>
-  <p class="offers-row">
-    <Button
-      label={t`Start Unmix Runbook…`}
-      look="primary"
-      onclick={() => dashboard.send("startRunbook", {})}
-    />
-    {#if !isRingView(view)}<Button
-        label={t`Verify Isolation…`}
-        onclick={() => dashboard.send("verifyIsolation", {})}
-      />{/if}
-  </p>
 </section>
+{#if failed.length > 0}
+  <section class="card failed-members" aria-labelledby="failed-title">
+    <h2 id="failed-title">{t`Failed members`}</h2>
+    <p class="quiet">{t`Force-leave a member only if it is gone for good.`}</p>
+    {#each failed.slice(0, FAILED_MAX) as id (id)}
+      <p class="offers-row">
+        <Button label={memberName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
+        <ForceLeave {view} members={[id]} />
+      </p>
+    {/each}
+    {#if failed.length > FAILED_MAX}
+      <Button
+        label={t`All ${failed.length} Failed Members`}
+        look="link"
+        onclick={() => dashboard.showMembers("state:failed")}
+      />
+    {/if}
+  </section>
+{/if}

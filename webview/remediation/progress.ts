@@ -1,5 +1,5 @@
 /** How far a runbook has come: the time of a step that waits, and the isolation matrix, one table per direction. Pure. */
-import type { IsolationView, NowView, PairView } from "../../engine/view/remediation.ts";
+import type { IsolationView, NowView, PairView, ReadingCount, ReadingsView } from "../../engine/view/remediation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 
@@ -106,4 +106,19 @@ export function waitOf(
       ? durationText(longestMs)
       : t`${durationText(shortestMs)} to ${durationText(longestMs)}`;
   return { done: Math.min(1, passedMs / longestMs), text: t`${durationText(passedMs)} of ${window}` };
+}
+
+/** `12 s ago`, or `not read` for the time 0. */
+export function ageText(atMs: number, nowMs: number): string {
+  return atMs === 0 ? t`not read` : t`${durationText(Math.max(0, nowMs - atMs))} ago`;
+}
+
+/** `8 of 8 member lists (oldest 12 s ago), Raft of 0 of 6 servers`. */
+export function readingsSummary({ lists, raft }: ReadingsView, nowMs: number): string {
+  const withAge = (text: string, { oldestAtMs }: ReadingCount): string =>
+    oldestAtMs === 0 ? text : t`${text} (oldest ${ageText(oldestAtMs, nowMs)})`;
+  return [
+    withAge(t`${lists.read} of ${lists.of} member lists`, lists),
+    ...(raft.of === 0 ? [] : [withAge(t`Raft of ${raft.read} of ${raft.of} servers`, raft)]),
+  ].join(", ");
 }

@@ -21,16 +21,22 @@ export class SelectionState {
   focus = $state<MemberId | undefined>();
   private anchor: MemberId | undefined;
 
+  constructor(private readonly onSelect: (ids: readonly MemberId[]) => void) {}
+
+  restore(ids: readonly MemberId[]): void {
+    this.ids = idSet(ids);
+  }
+
   /** Plain click: selects only this member. */
   choose(id: MemberId): void {
-    this.ids = idSet([id]);
+    this.select([id]);
     this.focus = id;
     this.anchor = id;
   }
 
   /** Ctrl or Cmd click, Space. */
   toggle(id: MemberId): void {
-    this.ids = idSet(this.ids.has(id) ? [...this.ids].filter((each) => each !== id) : [...this.ids, id]);
+    this.select(this.ids.has(id) ? [...this.ids].filter((each) => each !== id) : [...this.ids, id]);
     this.focus = id;
     this.anchor = id;
   }
@@ -40,21 +46,26 @@ export class SelectionState {
     const from = this.anchor === undefined ? -1 : order.indexOf(this.anchor);
     const to = order.indexOf(id);
     if (from < 0 || to < 0) return this.choose(id);
-    this.ids = idSet(order.slice(Math.min(from, to), Math.max(from, to) + 1));
+    this.select(order.slice(Math.min(from, to), Math.max(from, to) + 1));
     this.focus = id;
   }
 
   all(order: readonly MemberId[]): void {
-    this.ids = idSet(order);
+    this.select(order);
   }
 
   add(ids: readonly MemberId[]): void {
-    this.ids = idSet([...this.ids, ...ids]);
+    this.select([...this.ids, ...ids]);
   }
 
   clear(): void {
-    this.ids = idSet();
+    this.select([]);
     this.focus = undefined;
+  }
+
+  private select(ids: readonly MemberId[]): void {
+    this.ids = idSet(ids);
+    this.onSelect([...this.ids]);
   }
 }
 

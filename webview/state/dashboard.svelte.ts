@@ -31,7 +31,7 @@ class Dashboard {
   );
   readonly filter = new FilterState();
   readonly picture = new PictureState();
-  readonly selection = new SelectionState();
+  readonly selection = new SelectionState((members) => this.send("noteSelected", { members }));
   readonly remedy = new RemedyState();
   readonly announcer = new Announcer();
   /** Undefined until the user or the settings have chosen one. */
@@ -91,6 +91,8 @@ class Dashboard {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
     pool.hear(push);
+    // Members get new ids when their pool is observed again.
+    if (push.kind === "detached") this.selection.restore([]);
     if (pool.view !== undefined && pool.isLive) this.announcer.hear(pool.view, Date.now(), isFirst);
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below tells the moment.
@@ -103,6 +105,7 @@ class Dashboard {
     } else if (push.kind === "pools") this.pools = push.pools;
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
+    else if (push.kind === "selection") this.selection.restore(push.members);
     else if (push.kind === "select") this.openMember(push.members[0]);
   }
 }

@@ -3,8 +3,9 @@
  * list, in `$listing`, is known to have everybody: Consul's ACLs leave members out, Serf and Nomad show all or none.
  */
 import { unreachable } from "../../base/assert.ts";
-import { shellWord } from "../../base/shell.ts";
+import { quoteIfNeeded, shellWord } from "../../base/shell.ts";
 import type { PoolKind } from "../../view/view.ts";
+import type { LeavePlan } from "./forceLeave.ts";
 
 export const LEAVE_STYLES = ["cli", "http", "serf", "nomad"] as const;
 /** `cli` is Consul's command line, `http` its API. */
@@ -13,6 +14,17 @@ export type LeaveStyle = (typeof LEAVE_STYLES)[number];
 /** The style of a product when nobody chose one. */
 export function defaultStyle(kind: PoolKind): LeaveStyle {
   return kind === "consul" ? "cli" : kind === "nomad" ? "nomad" : "serf";
+}
+
+/** The command for one member that has failed in a pool that isn't merged. */
+export function forceLeaveLine({ kind, poolType, partition }: LeavePlan, name: string): string {
+  const program = kind === "consul" ? "consul" : kind === "nomad" ? "nomad server" : "serf";
+  const flags = [
+    ...(kind === "consul" && poolType === "wan" ? ["-wan"] : []),
+    ...(partition === "" ? [] : ["-partition", quoteIfNeeded(partition)]),
+    ...(name.startsWith("-") ? ["--"] : []),
+  ];
+  return [program, "force-leave", ...flags, quoteIfNeeded(name)].join(" ");
 }
 
 /** `agent:read` shows how many members there are. Source: consul agent_endpoint.go, AgentForceLeave and AgentMembers. */

@@ -6,6 +6,7 @@ import {
   type ActionView,
   type CommandsView,
   type IsolationView,
+  type MissingAccess,
   type NowView,
   type PairView,
   type RunbookView,
@@ -17,9 +18,10 @@ import { planIsolation, type IsolationPlan } from "./isolation.ts";
 import { listsSay, pairsOf, reportIsolation } from "./isolationReport.ts";
 import { downMembers, type Journal, type Said } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
-import type { RunbookStatus, StepProgress } from "./runbook.ts";
+import { readingsView } from "./readingsView.ts";
+import { runbookStatus, type RunbookStatus, type StepProgress } from "./runbook.ts";
 import { KIND_TITLES, windowText } from "./runbookText.ts";
-import { actionKey } from "./step.ts";
+import { actionKey, currentInstruction, type Action } from "./step.ts";
 
 /** Maximum number of lines of the record that the page gets. */
 const RECORD_MAX = 50;
@@ -27,23 +29,28 @@ const RECORD_MAX = 50;
 /** All that the view of a runbook is made from. */
 export interface RunbookFacts {
   readonly journal: Journal;
-  readonly board: RunbookStatus;
+  readonly status: RunbookStatus;
   readonly seen: Observation;
   readonly isAttached: boolean;
   /** The pools that were read, in a sentence. */
   readonly through: string;
   /** Commands that were shown for the open step. */
   readonly commands: readonly ShownCommands[];
-  /** Statements of a person that would help now. */
+  /** What the user can confirm now. */
   readonly words: readonly Exclude<Said["what"], "down">[];
   /** Whether a verification may be asked for now. */
   readonly canVerify: boolean;
   /** Rows of the verification that is running; undefined if there is none. */
   readonly running: readonly IsolationRow[] | undefined;
+  readonly missingAccess?: MissingAccess | undefined;
+  /** Why a server's API gives no Raft configuration, by the server's id. */
+  readonly apiProblems?: ReadonlyMap<number, string>;
 }
 
 export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
-  const { journal, board, isAttached, through } = facts;
+  const { journal, status, seen, isAttached, through, apiProblems = new Map() } = facts;
+  const shown = stillAllowed(facts, nowMs);
+  const actions = [...status.actions, ...shown.map(({ action }) => action)];
   const { id, kind, certainty, names, pool } = journal.case;
   return {
     id,
@@ -53,24 +60,43 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
     certainty,
     isAttached,
     through,
-    alarm: board.alarm,
-    steps: board.steps.map((step) => stepView(journal, step)),
-    now: nowView(facts, nowMs),
-    isolation: board.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
+    readings: readingsView({ journal, seen, nowMs }, apiProblems),
+    alarm: status.alarm,
+    steps: status.steps.map((step) => stepView(journal, step, actions)),
+    now: nowView(facts, shown, nowMs),
+    isolation: status.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
     record: [...journal.log.slice(-RECORD_MAX)]
       .reverse()
       .map(({ atMs, text }) => ({ atMs, text: lineText(text, 2_000) })),
   };
 }
 
-function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress): StepView {
+interface Shown {
+  readonly action: Action;
+  readonly commands: ShownCommands;
+}
+
+/**
+ * The shown commands that the latest readings still allow. Showing some commands holds them back until the next reading,
+ * so they are judged as if this step had shown none.
+ */
+function stillAllowed({ journal, seen, commands: all }: RunbookFacts, nowMs: number): Shown[] {
+  const offered = journal.offered.filter(({ atMs }) => atMs < journal.stepSinceMs);
+  const actions = all.length === 0 ? [] : runbookStatus({ ...journal, offered }, seen, nowMs).actions;
+  return actions.flatMap((action) => {
+    const commands = all.find(({ id }) => id === commandsId(action));
+    return commands === undefined ? [] : [{ action, commands }];
+  });
+}
+
+function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress, actions: readonly Action[]): StepView {
   return {
     id: step.id,
     state,
     verifiedAtMs: verifiedAtMs ?? 0,
     title: textOf(step.title),
     why: textOf(step.why),
-    instruction: textOf(step.instruction),
+    instruction: textOf(state === "current" ? currentInstruction(step, actions) : step.instruction),
     outage: textOf(step.outage?.(journal) ?? ""),
     doneWhen: textOf(step.doneWhen),
     otherwise: textOf(step.otherwise),
@@ -79,9 +105,9 @@ function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress)
   };
 }
 
-function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
-  const { journal, board, commands, words, canVerify } = facts;
-  const { current, check } = board;
+function nowView(facts: RunbookFacts, shown: readonly Shown[], nowMs: number): NowView | undefined {
+  const { journal, status, words, canVerify, missingAccess } = facts;
+  const { current, check } = status;
   if (current === undefined) return undefined;
   const window = current.window?.(journal);
   return {
@@ -95,25 +121,29 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
     shortestMs: window?.fromMs ?? 0,
     longestMs: window?.toMs ?? 0,
     actions: actionViews(facts, nowMs),
-    commands: commands.map(commandsView),
+    commands: shown.map(commandsView),
     words,
     canVerify,
+    missingAccess,
   };
 }
 
-function actionViews({ journal, board, seen, commands }: RunbookFacts, nowMs: number): ActionView[] {
-  return board.actions.map((action): ActionView => {
+function actionViews({ journal, status, seen, commands }: RunbookFacts, nowMs: number): ActionView[] {
+  return status.actions.map((action): ActionView => {
     const made = commandsOf({ journal, seen, nowMs }, action);
-    const known = { key: actionKey(action), isShown: commands.some(({ id }) => id === commandsId(action)) };
+    const id = commandsId(action);
+    const known = { id, key: actionKey(action), isShown: commands.some((each) => each.id === id) };
     return made.ok
       ? { ...known, title: made.value.title, where: made.value.where, error: "" }
       : { ...known, title: t`No commands can be written`, where: "", error: made.error };
   });
 }
 
-function commandsView({ id, title, where, files, lines, afterwards, notes }: ShownCommands): CommandsView {
+function commandsView({ action, commands }: Shown): CommandsView {
+  const { id, title, where, files, lines, afterwards, notes } = commands;
   return {
     id,
+    action: actionKey(action),
     title,
     where,
     files: files.map(({ name }) => name),

@@ -7,7 +7,7 @@ import { ORIGINS } from "../../../engine/view/columns.ts";
 import { firstContact } from "../../../engine/view/incident.ts";
 import type { RunbookView } from "../../../engine/view/remediation.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
-import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/board.ts";
+import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/sampleJournal.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 
 const view = samplePool(500);
@@ -25,8 +25,8 @@ function summary(views: readonly PoolView[], runbook?: RunbookView, isRedacted =
 
 function finished(verifiedAtMs: number): RunbookView {
   const journal = sampleJournal();
-  const board = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
-  const facts = { journal, board, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
+  const status = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
+  const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
   const open = runbookView({ ...facts, commands: [], words: [], canVerify: false }, OPENED_AT_MS);
   const steps = open.steps.map((step) => ({ ...step, state: "done", verifiedAtMs }) as const);
   return { ...open, steps, now: undefined, record: [{ atMs: verifiedAtMs, text: "blocked east" }] };

@@ -2,13 +2,13 @@ import { expect, it } from "vitest";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
 import { runbookStatus, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
 import { runbookRow } from "../../../extension/trees/remediationRows.ts";
-import { OPENED_AT_MS, sampleJournal } from "../unmix/board.ts";
+import { OPENED_AT_MS, sampleJournal } from "../unmix/sampleJournal.ts";
 
 const later = OPENED_AT_MS + 1_000;
 
 it("names both sides and the current step, and lists all steps in order", () => {
   const journal = sampleJournal();
-  const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
+  const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
   expect(row.label).toBe(`${journal.case.names.a} | ${journal.case.names.b}`);
   expect(row.description).toBe("1 of 9: Remove what rejoins the pools");
   expect(row.children?.map(({ label }) => label)).toEqual([
@@ -28,7 +28,7 @@ it("names both sides and the current step, and lists all steps in order", () => 
 it("shows done steps, the progress of the current one, and that the pool is not attached", () => {
   const said = stated(sampleJournal(), { step: "freeze", what: "done" }, later);
   const journal = observe(said, NOTHING_SEEN, later);
-  const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: false });
+  const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: false });
   expect(row.children?.[0]).toMatchObject({ icon: "done", description: "done" });
   expect(row.children?.[1]?.description).toBe("0 of 12 agents were read");
   expect(row.description).toBe("2 of 9: Read every agent · pool not observed");
@@ -36,16 +36,16 @@ it("shows done steps, the progress of the current one, and that the pool is not 
 
 it("puts an alarm before everything else", () => {
   const journal = { ...sampleJournal(), alarm: "The cut is too wide." };
-  const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
+  const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
   expect(row).toMatchObject({ icon: "alarm", description: "stop · 1 of 9: Remove what rejoins the pools" });
   expect(row.tooltip).toContain("The cut is too wide.");
 });
 
 it("shows a runbook as finished when all steps are done", () => {
   const opened = sampleJournal("lan-wan");
-  const board = runbookStatus(opened, NOTHING_SEEN, later);
-  const verified = Object.fromEntries(board.steps.map(({ step }) => [step.id, later]));
+  const status = runbookStatus(opened, NOTHING_SEEN, later);
+  const verified = Object.fromEntries(status.steps.map(({ step }) => [step.id, later]));
   const journal = { ...opened, verified };
-  const row = runbookRow({ journal, board: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
+  const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: true });
   expect(row).toMatchObject({ icon: "finished", contextValue: "runbook.finished", description: "done" });
 });

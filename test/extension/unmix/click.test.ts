@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseClick, sidesOfClick, suggestedSides } from "../../../extension/unmix/click.ts";
+import { parseClick, sidesOfClick } from "../../../extension/unmix/click.ts";
 import { childRows, poolRow, type PoolFacts } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { splitMembers, type SidesRule } from "../../../engine/remediate/firewall/sides.ts";
@@ -72,10 +72,12 @@ describe("what was clicked becomes two sides", () => {
     expect(parseClick(rows[0], rows)).toEqual({ kind: "members", poolId, a: [], b: [0, 2] });
   });
 
-  it("a pool by itself names no sides, but suggests its findings", () => {
+  it("a pool by itself names no sides", () => {
     expect(sidesOfClick(view, parseClick(poolRow(facts), [poolRow(facts)]))).toBeUndefined();
-    expect(suggestedSides(view).map(({ label, sides }) => [label, sizes(sides)])).toEqual([
-      ["dc1 | dc2", { dc1: 11, dc2: 1, unassigned: 0 }],
-    ]);
+  });
+
+  it("all members name no sides, because the other one would be empty", () => {
+    const members = [...Array(view.count).keys()];
+    expect(sidesOfClick(view, parseClick({ poolId, members }))).toBeUndefined();
   });
 });

@@ -3,19 +3,19 @@ import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
 import { runbookStatus, needsPerson, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
 import {
-  backTurn,
+  reopenedNotice,
   barText,
   kindChoices,
-  turnOf,
-  type TurnFacts,
+  noticeOf,
+  type RunbookFacts,
 } from "../../../extension/unmix/runbookTexts.ts";
-import { OPENED_AT_MS, sampleJournal } from "./board.ts";
+import { OPENED_AT_MS, sampleJournal } from "./sampleJournal.ts";
 
 const now = OPENED_AT_MS + 1_000;
 
-function factsOf(journal: Journal): TurnFacts {
-  const board = runbookStatus(journal, NOTHING_SEEN, now);
-  return { journal, board, isAttached: true, needsPerson: needsPerson(journal, board, NOTHING_SEEN, now) };
+function factsOf(journal: Journal): RunbookFacts {
+  const status = runbookStatus(journal, NOTHING_SEEN, now);
+  return { journal, status, isAttached: true, needsPerson: needsPerson(journal, status, NOTHING_SEEN, now) };
 }
 /** All steps before `id` are done. */
 function upTo(id: string): Journal {
@@ -31,15 +31,15 @@ function upTo(id: string): Journal {
 
 it("calls for what only a person can confirm, and is silent while the pool has to answer", () => {
   const journal = sampleJournal();
-  expect(turnOf(factsOf(journal))).toMatchObject({ kind: "confirm" });
-  expect(turnOf(factsOf(journal))?.message).toContain("Confirm that no configuration on either side");
+  expect(noticeOf(factsOf(journal))).toMatchObject({ kind: "confirm" });
+  expect(noticeOf(factsOf(journal))?.message).toContain("Confirm that no configuration on either side");
   const waiting = observe(stated(journal, { step: "freeze", what: "done" }, now), NOTHING_SEEN, now);
-  expect(turnOf(factsOf(waiting))).toBeUndefined();
+  expect(noticeOf(factsOf(waiting))).toBeUndefined();
 });
 
 it("calls when commands may be run, and when all is done", () => {
-  expect(turnOf(factsOf(upTo("isolate")))).toMatchObject({ kind: "ready" });
-  expect(turnOf(factsOf(upTo("")))).toMatchObject({ kind: "done" });
+  expect(noticeOf(factsOf(upTo("isolate")))).toMatchObject({ kind: "ready" });
+  expect(noticeOf(factsOf(upTo("")))).toMatchObject({ kind: "done" });
   expect(barText(factsOf(upTo("")), now)).toBeUndefined();
 });
 
@@ -52,18 +52,18 @@ it("shows step, agents and the time that is left in the status bar", () => {
 it("says why steps that were done are open again", () => {
   const journal = upTo("isolate");
   const log = [...journal.log, { atMs: now, text: "dc2-1 came back." }];
-  expect(backTurn(factsOf({ ...journal, log })).message).toMatch(/: back to “Isolate”. dc2-1 came back.$/);
+  expect(reopenedNotice(factsOf({ ...journal, log })).message).toMatch(/: back to “Isolate”. dc2-1 came back.$/);
 });
 
 it("puts an alarm before everything else, in the status bar and in the notification", () => {
   const facts = factsOf({ ...upTo("waitFailed"), alarm: "The rules block too much." });
   expect(barText(facts, now)).toBe("unmix: stop");
-  expect(turnOf(facts)).toMatchObject({ kind: "alarm" });
-  expect(turnOf(facts)?.message).toContain("stop. The rules block too much.");
+  expect(noticeOf(facts)).toMatchObject({ kind: "alarm" });
+  expect(noticeOf(facts)?.message).toContain("stop. The rules block too much.");
 });
 
 it("offers the likeliest kind of merge first, and those of Raft and WAN only where there is one", () => {
-  expect(kindChoices("raft", true).map(({ mix }) => mix)).toEqual([
+  expect(kindChoices("raft", true).map(({ mergeKind }) => mergeKind)).toEqual([
     "raft",
     "pools",
     "federation",
@@ -71,5 +71,5 @@ it("offers the likeliest kind of merge first, and those of Raft and WAN only whe
     "one-sided",
     "bridge",
   ]);
-  expect(kindChoices("one-sided", false).map(({ mix }) => mix)).toEqual(["one-sided", "pools", "bridge"]);
+  expect(kindChoices("one-sided", false).map(({ mergeKind }) => mergeKind)).toEqual(["one-sided", "pools", "bridge"]);
 });

@@ -48,6 +48,8 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
     startRunbook: runbook,
+    grantAccess: runbook,
+    addOutput: runbook,
     openRunbook: runbook,
     openRunbookFile: runbook,
     runbookCommands: runbook,

@@ -22,7 +22,7 @@ import {
 } from "../../../../engine/remediate/runbook/runbook.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 import { failureLimitMs, failureWindow } from "../../../../engine/remediate/runbook/windows.ts";
-import { OPENED_AT_MS, sampleJournal } from "../../../extension/unmix/board.ts";
+import { OPENED_AT_MS, sampleJournal } from "../../../extension/unmix/sampleJournal.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";

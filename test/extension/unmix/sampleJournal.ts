@@ -2,7 +2,7 @@
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../engine/remediate/runbook/journal.ts";
-import { suggestedSides } from "../../../extension/unmix/click.ts";
+import { onlyMerge } from "../../../extension/unmix/click.ts";
 import { assign, splitMembers } from "../../../engine/remediate/firewall/sides.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
@@ -11,11 +11,11 @@ export const OPENED_AT_MS = 1_000_000;
 export function sampleJournal(kind: "pools" | "lan-wan" = "pools"): Journal {
   const view = samplePool(12);
   const fleet = rosterOfView(view);
-  const [suggested] = suggestedSides(view);
+  const suggested = onlyMerge(view);
   if (suggested === undefined) throw new Error("the sample pool has two datacenters");
-  const split = splitMembers(fleet.members, suggested.sides);
+  const split = splitMembers(fleet.members, suggested);
   const ids = [...split.unassigned, ...split.contested].map(({ id }) => id);
-  const sides = assign(suggested.sides, ids, "a");
+  const sides = assign(suggested, ids, "a");
   const opened = openCase(fleet, sides, {
     firewallFormat: "nftables",
     findings: [],

@@ -1,0 +1,103 @@
+/** Gives a runbook the access that it lacks: more IP ranges, a gossip port, or the HTTP API of its servers. */
+import * as vscode from "vscode";
+import { missingRanges, NOMAD_PORTS, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
+import { COMMANDS } from "../contributions.ts";
+import { setSource, startDraft } from "../observe/observeDraft.ts";
+import { askTls } from "../observe/steps.ts";
+import type { Sessions } from "../pools/sessions.ts";
+import { inputStep, pickOne, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
+import type { Services } from "../services.ts";
+import { tokenId, type ServerApi } from "./raftReaders.ts";
+import type { OpenRunbook } from "./runbooks.ts";
+import { namesText } from "./sideOptions.ts";
+
+/** Grants what the runbook's page offers, and nothing if the page offered something else. */
+export async function grantAccess(services: Services, id: string, kind: string): Promise<void> {
+  const { runbooks, sessions } = services;
+  const runbook = await runbooks.fresh(id);
+  if (runbook?.missingAccess?.kind !== kind) return;
+  if (kind === "api") return askForApi(services, runbook);
+  const pool = runbooks.gossipPool(runbook);
+  if (pool === undefined) return vscode.commands.executeCommand(COMMANDS.observePool);
+  await sessions.allow(pool.id, runbook.missingAccess.ranges ?? []);
+}
+
+/** Asks for the port, the certificates if it is HTTPS, and each side's token once a server has refused to answer. */
+async function askForApi({ runbooks, sessions, secrets }: Services, runbook: OpenRunbook): Promise<void> {
+  const runbookCase = runbook.journal.case;
+  const known = sessions.get(runbook.poolId)?.pool;
+  const draft = startDraft(known);
+  draft.tls = runbook.api?.tls ?? draft.tls;
+  let endpoint: Endpoint | undefined;
+  const tokens = new Map<SideKey, string>();
+
+  const askPort = async (frame: StepFrame) => {
+    const result = await typedPickStep(frame, {
+      placeholder: t`Choose the servers' HTTP API, or enter its port`,
+      value: "",
+      whyNone: t`Enter a port, such as 8500. For a tunnel, observe its address as a pool.`,
+      items: (text) => endpointItems(runbookCase, text.trim()),
+    });
+    if (result.kind === "next") endpoint = result.value;
+    return result;
+  };
+  const askCertificates = (frame: StepFrame) => {
+    const { tls } = draft;
+    setSource(draft, "", { kind: "consulHttp", host: t`the server's IP address`, port: endpoint?.port ?? 0 });
+    draft.tls = tls;
+    return askTls(frame, draft, { sessions, secrets, seeds: [] });
+  };
+  const askToken = (side: SideKey) => async (frame: StepFrame) => {
+    const result = await inputStep(frame, {
+      prompt: t`ACL token for the servers of ${runbookCase.names[side]}. Leave empty to change nothing`,
+      isSecret: true,
+      check: (value) => (/^[!-~]*$/.test(value.trim()) ? undefined : t`Invalid token. Remove the spaces.`),
+    });
+    if (result.kind === "next" && result.value.trim() !== "") tokens.set(side, result.value);
+    return result;
+  };
+  const steps = () => [
+    askPort,
+    ...(endpoint?.scheme === "https" ? [askCertificates] : []),
+    ...(runbook.isRefused ? [askToken("a"), askToken("b")] : []),
+  ];
+  if (!(await runSteps(t`Read Raft over HTTP`, steps)) || endpoint === undefined) return;
+  for (const [side, token] of tokens) await secrets.storeToken(tokenId(runbookCase, side), token);
+  const { scheme, port } = endpoint;
+  await runbooks.setApi(runbookCase.id, { scheme, port, tls: scheme === "https" ? draft.tls : {} });
+}
+
+type Endpoint = Pick<ServerApi, "scheme" | "port">;
+
+const CONSUL_PORTS = { http: 8500, https: 8501 } as const;
+
+/** HTTP and HTTPS on the typed port, or else on the product's usual one. */
+function endpointItems({ poolKind, members }: RunbookCase, typed: string): (Endpoint & vscode.QuickPickItem)[] {
+  if (typed !== "" && !(/^[1-9]\d*$/.test(typed) && Number(typed) < 65_536)) return [];
+  const servers = namesText(members.filter(({ isServer, side }) => isServer && side !== "apart"));
+  return (["http", "https"] as const).map((scheme) => {
+    const port = Number(typed) || (poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_PORTS[scheme]);
+    const detail = t`Reads the member list and Raft peers of ${servers} until the runbook ends.`;
+    return { label: `${scheme}://SERVER:${port}`, detail, scheme, port };
+  });
+}
+
+/** Verification asks members of both sides. Offers to observe the pool again with the IP ranges that this needs. */
+export async function confirmRanges(sessions: Sessions, poolId: string): Promise<void> {
+  const session = sessions.get(poolId);
+  if (session?.view?.info.attach !== "shadow") return;
+  const { pool, view } = session;
+  const ranges = missingRanges(
+    rosterOfView(view).members.map(({ ip }) => ip),
+    pool.confirmedCidrs,
+  );
+  if (ranges.length === 0) return;
+  const include = { label: t`Include These Members`, detail: t`The pool is read again, with these IP ranges.` };
+  const leaveOut = {
+    label: t`Leave Them Out`,
+    detail: t`Nothing is proved about them. You have to read their member lists yourself.`,
+  };
+  const placeHolder = t`Members in ${ranges.join(", ")} are outside the IP ranges that you allowed. Contact them too?`;
+  if ((await pickOne([include, leaveOut], { placeHolder })) === include) await sessions.allow(poolId, ranges);
+}

@@ -1,0 +1,108 @@
+/**
+ * Reads Raft for runbooks. A server reports only its own Raft configuration, so each server's HTTP API is observed in a
+ * session of its own, which the Pools view doesn't list.
+ */
+import {
+  formatAddress,
+  type Journal,
+  type PoolProblem,
+  type RunbookCase,
+  type SideKey,
+} from "../../engine/index.ts";
+import { messageOf } from "../log.ts";
+import { poolId, type KnownApi, type KnownPool } from "../pools/pool.ts";
+import type { PoolSession } from "../pools/poolSession.ts";
+import type { Sessions } from "../pools/sessions.ts";
+import type { Tools } from "../tools.ts";
+
+/** How the user said that the servers of a runbook can be asked. Tokens are in SecretStorage, under `tokenId`. */
+export interface ServerApi {
+  readonly scheme: "http" | "https";
+  readonly port: number;
+  readonly tls: Omit<Extract<KnownApi, { kind: "consulHttp" }>, "kind" | "url">;
+}
+
+/** Each side has its own token, so that no cluster receives the token of the other. */
+export function tokenId({ id }: RunbookCase, side: SideKey): string {
+  return `runbook/${id}/${side}`;
+}
+
+/** A server whose first request failed is asked again after this time. */
+const RETRY_MS = 10_000;
+
+interface Reader {
+  readonly startedAtMs: number;
+  readonly started: Promise<PoolSession | undefined>;
+  session?: PoolSession;
+  /** Why the session couldn't start, or why the one before it had no answer. */
+  problem?: Pick<PoolProblem, "kind" | "message" | "advice"> | undefined;
+}
+
+/** The readers of one runbook, by the id of each server. */
+export class RaftReaders {
+  private readonly readers = new Map<number, Reader>();
+
+  constructor(
+    private readonly sessions: Sessions,
+    private readonly api: ServerApi,
+  ) {}
+
+  /** Starts the readers that are missing, and restarts those that never had an answer. */
+  refresh({ serversOf }: Tools, journal: Journal): void {
+    for (const { id, name, ip, side } of serversOf({ journal })) {
+      const before = this.readers.get(id);
+      if (ip === "" || side === "apart" || (before !== undefined && !needsRestart(before))) continue;
+      if (before !== undefined) void stop(before);
+      const reader: Reader = {
+        startedAtMs: Date.now(),
+        problem: before && problemOf(before),
+        started: this.sessions.observeUnlisted(this.poolOf(journal.case, name, ip), tokenId(journal.case, side)).then(
+          (session) => (reader.session = session),
+          (cause: unknown) => void (reader.problem = { kind: "internal", message: messageOf(cause), advice: "" }),
+        ),
+      };
+      this.readers.set(id, reader);
+    }
+  }
+
+  list(): PoolSession[] {
+    return [...this.readers.values()].flatMap(({ session }) => session ?? []);
+  }
+
+  /** Why a server's Raft configuration isn't read now, by the server's id. */
+  problems(): Map<number, NonNullable<Reader["problem"]>> {
+    return new Map(
+      [...this.readers].flatMap(([id, reader]) => {
+        const problem = problemOf(reader);
+        return problem === undefined ? [] : [[id, problem]];
+      }),
+    );
+  }
+
+  dispose(): void {
+    for (const reader of this.readers.values()) void stop(reader);
+    this.readers.clear();
+  }
+
+  private poolOf({ poolKind, poolType }: RunbookCase, name: string, ip: string): KnownPool {
+    const { scheme, port, tls } = this.api;
+    const api = { kind: "consulHttp" as const, url: `${scheme}://${formatAddress({ ip, port })}`, ...tls };
+    const address = { host: ip, port, api, poolType, label: "" };
+    return { ...address, id: `raft/${poolId(address)}`, name, kind: poolKind, confirmedCidrs: [] };
+  }
+}
+
+function needsRestart({ session, startedAtMs }: Reader): boolean {
+  const hasFailed = session === undefined || session.hasEnded || (!session.view && session.problem !== undefined);
+  return hasFailed && Date.now() - startedAtMs > RETRY_MS;
+}
+
+function problemOf({ session, problem }: Reader): Reader["problem"] {
+  if (session?.view === undefined) return session?.problem ?? problem;
+  const { reporters, problems, raft = [] } = session.view;
+  return session.problem ?? reporters[0]?.problem ?? (raft.length === 0 ? problems.at(-1) : undefined);
+}
+
+async function stop({ started }: Reader): Promise<void> {
+  await (await started)?.worker.end();
+}

@@ -1,0 +1,113 @@
+/** The pairs of sides that the user can pick from, each with its members. No side is ever empty. No VS Code here. */
+import {
+  membersAgainstRest,
+  rosterOfView,
+  splitMembers,
+  type MemberId,
+  type PoolView,
+  type Roster,
+  type RosterMember,
+  type SideChoice,
+  type SideRule,
+  type SidesRule,
+  type Split,
+} from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
+import { sidesOfEdge, sidesOfMembers } from "./click.ts";
+
+export interface SideOption {
+  readonly label: string;
+  /** What tells the sides apart. */
+  readonly description: string;
+  /** The members of each side. */
+  readonly detail: string;
+  readonly sides: SidesRule;
+}
+
+const TRAITS: Readonly<Record<SideChoice["by"][number], string>> = {
+  origin: t`the pool that they joined first`,
+  datacenter: t`datacenter`,
+  raft: t`Raft peers`,
+  name: t`name`,
+  network: t`network`,
+  version: t`version`,
+};
+
+/** The selected members first, then the links between datacenters, then the groups of the census. */
+export function sideOptions(
+  view: PoolView,
+  census: readonly SideChoice[],
+  selection: readonly MemberId[],
+): SideOption[] {
+  const links = (isExpected: boolean, description: string) =>
+    view.edges
+      .filter(({ expected }) => expected === isExpected)
+      .map((edge) => named(sidesOfEdge(view, edge), description));
+  const selected = {
+    label: t`All others | Selected members`,
+    description: t`${selection.length} selected`,
+    sides: sidesOfMembers(view, [], selection),
+  };
+  const wan = links(true, t`federated over the WAN; firewall rules end the federation`);
+  const groups = census.map(({ by, sides }) =>
+    named(sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`),
+  );
+  const { members } = rosterOfView(view);
+  const offered = new Set<string>();
+  // Where a WAN link and a group are the same pair, the link's warning has to stay.
+  return [selected, ...links(false, t`merged in this pool`), ...wan, ...groups].flatMap((option) => {
+    const split = splitMembers(members, option.sides);
+    const key = [split.a, split.b]
+      .map((side) => side.map(({ id }) => id).join())
+      .sort()
+      .join("|");
+    if (split.a.length === 0 || split.b.length === 0 || offered.has(key)) return [];
+    if (option !== selected) offered.add(key);
+    return [{ ...option, detail: splitText(split) }];
+  });
+}
+
+/**
+ * What typed text can mean, each with its members. While side A is typed, `a` is undefined and all others are side B.
+ * `typed` is undefined while the text is empty or invalid.
+ */
+export function typedOptions(
+  { members }: Roster,
+  typed: SideRule | undefined,
+  a?: SideRule,
+): Omit<SideOption, "description">[] {
+  const againstRest = (side: SideRule): SidesRule => ({ a: side, b: REST, rest: "b", apart: [] });
+  const candidates = [
+    ...(typed === undefined
+      ? []
+      : [{ label: typed.name, sides: a === undefined ? againstRest(typed) : { a, b: typed, apart: [] } }]),
+    ...(a === undefined || typed !== undefined ? [] : [{ label: t`All other members`, sides: againstRest(a) }]),
+  ];
+  return candidates.flatMap((option) => {
+    const split = splitMembers(members, option.sides);
+    return split.a.length === 0 || split.b.length === 0 ? [] : [{ ...option, detail: splitText(split) }];
+  });
+}
+
+const REST = membersAgainstRest("", []).a;
+
+function named(sides: SidesRule, description: string): Omit<SideOption, "detail"> {
+  return { label: `${sides.a.name} | ${sides.b.name}`, description, sides };
+}
+
+function splitText({ a, b, unassigned, contested }: Split): string {
+  const both = `${namesText(a)} | ${namesText(b)}`;
+  const undecided = unassigned.length + contested.length;
+  return undecided === 0 ? both : t`${both} · ${undecided} without a side`;
+}
+
+const NAMED_MAX = 4;
+
+/** `a1, a2, a3, a4 and 3 more`. */
+export function namesText(members: readonly Pick<RosterMember, "name">[]): string {
+  const names = members
+    .slice(0, NAMED_MAX)
+    .map(({ name }) => name)
+    .join(", ");
+  return members.length > NAMED_MAX ? t`${names} and ${members.length - NAMED_MAX} more` : names;
+}

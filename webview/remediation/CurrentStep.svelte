@@ -1,0 +1,108 @@
+<script lang="ts">
+  /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
+  import { untrack } from "svelte";
+  import type { NowView, RunbookView, StepView } from "../../engine/view/remediation.ts";
+  import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
+  import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+  import Commands from "./Commands.svelte";
+  import JoinLines from "./JoinLines.svelte";
+  import MissingAccess from "./MissingAccess.svelte";
+  import { waitOf } from "./progress.ts";
+  import Readings from "./Readings.svelte";
+  import StepReasons from "./StepReasons.svelte";
+
+  let { runbook, now, step }: { runbook: RunbookView; now: NowView; step: StepView } = $props();
+
+  const wait = $derived(waitOf(now, dashboard.nowMs));
+  const isAlarm = $derived(runbook.alarm !== "");
+  const { joinLines } = $derived(dashboard.remedy.current);
+
+  const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
+  /** The record takes commands that were shown as possibly run, so those that the user may decline wait for a click. */
+  const isOptional = $derived(now.words.includes("kept"));
+  const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
+
+  $effect(() => {
+    if (nextToShow !== undefined) untrack(() => show(hidden[0]?.key ?? "").catch(ignoreOutdated));
+  });
+
+  function show(action: string): Promise<void> {
+    return dashboard.ask("runbookCommands", { runbook: runbook.id, action });
+  }
+
+  /** If the pool changed before the request arrived, the next update brings the actions that are allowed now. */
+  function ignoreOutdated(): void {}
+</script>
+
+<section class="card now" class:is-alarm={isAlarm} aria-labelledby="now-title">
+  <h2 id="now-title">{t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}</h2>
+  {#if isAlarm}
+    <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={runbook.alarm} /></p>
+  {:else}
+    {#if step.outage !== ""}<p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>{/if}
+    <p class="instruction"><Sentence text={step.instruction} /></p>
+  {/if}
+  <!-- In later steps too: such a line merges the pools again once the rules are removed. -->
+  {#if joinLines?.runbook === runbook.id && (now.step === "freeze" || joinLines.count > 0)}
+    <JoinLines found={joinLines} />
+  {/if}
+  {#each now.commands as commands (commands.id)}
+    <Commands runbook={runbook.id} {commands} />
+  {/each}
+  {#each now.actions.filter(({ error }) => error !== "") as { id, title, error } (id)}
+    <p class="message" role="status">{title}: <Sentence text={error} /></p>
+  {/each}
+  <MissingAccess {runbook} {now} />
+  {#if now.words.length > 0}
+    <div class="confirm">
+      {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
+      <p class="offers-row">
+        {#each now.words as what, index (what)}
+          <Button
+            label={what === "kept" ? t`Keep the Rules` : t`Mark as Done`}
+            look={index === 0 ? "primary" : "secondary"}
+            onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what })}
+          />
+        {/each}
+        {#each isOptional ? hidden : [] as { id, key, title } (id)}
+          <Button label={t`Show Commands: ${title}`} onclick={() => show(key).catch(dashboard.report)} />
+        {/each}
+      </p>
+    </div>
+  {/if}
+
+  <div class="step-progress">
+    {#if now.confirm === "" || now.missing.length > 0}<p aria-live="polite">{t`Status: ${now.progress}`}</p>{/if}
+    {#each now.sides as { name, good, of } (name)}
+      <div class="measure">
+        <span>{name}</span>
+        <progress value={good} max={of} aria-label={t`${name}: ${good} of ${of} agents`}></progress>
+        <span class="number">{t`${good} of ${of} agents`}</span>
+      </div>
+    {/each}
+    {#if wait !== undefined}
+      <div class="measure">
+        <span>{t`Time`}</span>
+        <progress value={wait.done} max="1" aria-label={t`Time: ${wait.text}`}></progress>
+        <span>{wait.text}</span>
+      </div>
+    {/if}
+    {#if now.missing.length > 0}
+      <ul class="quiet">
+        {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
+      </ul>
+    {/if}
+  </div>
+  {#if runbook.readings !== undefined}<Readings {runbook} readings={runbook.readings} />{/if}
+  <details>
+    <summary>{t`Why, what to do if it fails, and how to undo it`}</summary>
+    <StepReasons {step} />
+    <Button
+      label={t`Mark an Agent as Stopped…`}
+      look="link"
+      onclick={() => dashboard.send("sayStopped", { runbook: runbook.id })}
+    />
+  </details>
+</section>

@@ -1,0 +1,22 @@
+<script lang="ts">
+  /** The button for force-leave commands. While they can't work, it is disabled and says why. */
+  import { forceLeaveObstacle } from "../../engine/view/remediation.ts";
+  import type { MemberId, PoolView } from "../../engine/view/view.ts";
+  import Button from "../controls/Button.svelte";
+  import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+
+  let { view, members }: { view: PoolView; members: readonly MemberId[] } = $props();
+
+  const obstacle = $derived(forceLeaveObstacle(view, members));
+  const id = $props.id();
+</script>
+
+<Button
+  label={members.length === 1 ? t`Force-Leave Command` : t`Force-Leave Commands`}
+  class="remedy"
+  disabled={obstacle !== ""}
+  aria-describedby={id}
+  onclick={() => obstacle === "" && dashboard.send("forceLeaveCommands", { members })}
+/>
+<span {id} class="quiet remedy">{obstacle}</span>
