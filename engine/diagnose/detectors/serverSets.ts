@@ -321,7 +321,8 @@ function findingOf(
       ...(state === "unread" ? [RAFT_UNREAD] : []),
     ],
     step: firstStepOf(isNomad, state, certainty, servers.length),
-    members: foreign,
+    // If both sets were there when observing began, nothing shows which of them is the foreign one.
+    members: state === "unread" && began !== undefined && arrived.length === 0 ? servers : foreign,
     sinceMs: firstSeen(foreign),
   };
 }
