@@ -137,7 +137,11 @@ export function requestSchemas() {
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean() }),
     startRunbook: v.strictObject({ members: v.exactOptional(memberIds) }),
     /** Adds what an agent of a runbook printed to its readings. */
-    addOutput: v.strictObject({ runbook: shortText, agent: index, text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
+    addOutput: v.strictObject({
+      runbook: shortText,
+      agent: index,
+      text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)),
+    }),
     ...runbookSchemas(shortText),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),

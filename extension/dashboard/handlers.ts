@@ -45,10 +45,7 @@ const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
   pingFrom: COMMANDS.pingFrom,
 };
 
-export function dashboardHandlers(
-  panel: PanelPort,
-  services: Services,
-): Handlers {
+export function dashboardHandlers(panel: PanelPort, services: Services): Handlers {
   const { remediations, clusters, sessions, log } = services;
   const { poolId } = panel;
   return {

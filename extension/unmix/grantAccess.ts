@@ -1,6 +1,12 @@
 /** Gives a runbook the access that it lacks: more IP ranges, a gossip port, or the HTTP API of its servers. */
 import * as vscode from "vscode";
-import { missingRanges, NOMAD_PORTS, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
+import {
+  missingRanges,
+  NOMAD_PORTS,
+  rosterOfView,
+  type RunbookCase,
+  type SideKey,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { setSource, startDraft } from "../observe/observeDraft.ts";
@@ -73,7 +79,10 @@ type Endpoint = Pick<ServerApi, "scheme" | "port">;
 const CONSUL_PORTS = { http: 8500, https: 8501 } as const;
 
 /** HTTP and HTTPS on the typed port, or else on the product's usual one. */
-function endpointItems({ poolKind, members }: RunbookCase, typed: string): (Endpoint & vscode.QuickPickItem)[] {
+function endpointItems(
+  { poolKind, members }: RunbookCase,
+  typed: string,
+): (Endpoint & vscode.QuickPickItem)[] {
   if (typed !== "" && !(/^[1-9]\d*$/.test(typed) && Number(typed) < 65_536)) return [];
   const servers = namesText(members.filter(({ isServer, side }) => isServer && side !== "apart"));
   return (["http", "https"] as const).map((scheme) => {
@@ -93,7 +102,10 @@ export async function confirmRanges(sessions: Sessions, poolId: string): Promise
     pool.confirmedCidrs,
   );
   if (ranges.length === 0) return;
-  const include = { label: t`Include These Members`, detail: t`The pool is read again, with these IP ranges.` };
+  const include = {
+    label: t`Include These Members`,
+    detail: t`The pool is read again, with these IP ranges.`,
+  };
   const leaveOut = {
     label: t`Leave Them Out`,
     detail: t`Nothing is proved about them. You have to read their member lists yourself.`,

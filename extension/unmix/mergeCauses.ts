@@ -1,6 +1,12 @@
 /** Finds the lines in the workspace's configs that join the two sides of a merged pool, and opens or removes them. */
 import * as vscode from "vscode";
-import { isTest, type JoinLine, type MergedPool, type Remediation, type RunbookCase } from "../../engine/index.ts";
+import {
+  isTest,
+  type JoinLine,
+  type MergedPool,
+  type Remediation,
+  type RunbookCase,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { whoChanged } from "../commandLine.ts";
 import { toRange, uriOf, type Linting } from "../linting/linting.ts";

@@ -56,10 +56,13 @@ export class RaftReaders {
       const reader: Reader = {
         startedAtMs: Date.now(),
         problem: before && problemOf(before),
-        started: this.sessions.observeUnlisted(this.poolOf(journal.case, name, ip), tokenId(journal.case, side)).then(
-          (session) => (reader.session = session),
-          (cause: unknown) => void (reader.problem = { kind: "internal", message: messageOf(cause), advice: "" }),
-        ),
+        started: this.sessions
+          .observeUnlisted(this.poolOf(journal.case, name, ip), tokenId(journal.case, side))
+          .then(
+            (session) => (reader.session = session),
+            (cause: unknown) =>
+              void (reader.problem = { kind: "internal", message: messageOf(cause), advice: "" }),
+          ),
       };
       this.readers.set(id, reader);
     }
@@ -79,6 +82,11 @@ export class RaftReaders {
     );
   }
 
+  /** Whether the server's API has ever answered. If so, a problem is likely a restart, not a wrong address. */
+  hasAnswered(server: number): boolean {
+    return this.readers.get(server)?.session?.view !== undefined;
+  }
+
   dispose(): void {
     for (const reader of this.readers.values()) void stop(reader);
     this.readers.clear();
@@ -93,7 +101,8 @@ export class RaftReaders {
 }
 
 function needsRestart({ session, startedAtMs }: Reader): boolean {
-  const hasFailed = session === undefined || session.hasEnded || (!session.view && session.problem !== undefined);
+  const hasFailed =
+    session === undefined || session.hasEnded || (!session.view && session.problem !== undefined);
   return hasFailed && Date.now() - startedAtMs > RETRY_MS;
 }
 

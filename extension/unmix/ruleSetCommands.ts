@@ -76,7 +76,8 @@ async function verifySet(
   const plan = planIsolation({ ...set.members, apart: [], unassigned: [], contested: [] });
   const question = { plan, names: set.names, hasTimer: set.hasTimer };
   const verified = await verifyIsolation(session, question, onPage(reports));
-  if (verified !== undefined) await ruleSets.recordVerification(set.id, verified.results, verified.isConfirmed);
+  if (verified !== undefined)
+    await ruleSets.recordVerification(set.id, verified.results, verified.isConfirmed);
 }
 
 function onPage(reports: ReportPages): (markdown: string) => Promise<void> {

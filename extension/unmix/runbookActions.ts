@@ -43,7 +43,9 @@ export class RunbookActions {
   /** Types one of the shown lines into the active terminal, without pressing Enter. */
   async typeLine(id: string, line: string): Promise<void> {
     const { commands } = await this.find(id);
-    const isShown = commands.some(({ lines, afterwards }) => [...lines, ...(afterwards?.lines ?? [])].includes(line));
+    const isShown = commands.some(({ lines, afterwards }) =>
+      [...lines, ...(afterwards?.lines ?? [])].includes(line),
+    );
     // A control character could send the line.
     if (!isShown || /\p{Cc}/u.test(line)) throw new Error(outdatedText());
     const terminal = vscode.window.activeTerminal ?? vscode.window.createTerminal("Lanekeeper");

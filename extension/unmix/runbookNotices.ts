@@ -9,7 +9,10 @@ import { setCommand } from "../statusBar.ts";
 import type { OpenRunbook } from "./runbooks.ts";
 import { barText, noticeOf, reopenedNotice, stepNumber, type Notice } from "./runbookTexts.ts";
 
-export function registerRunbookNotices({ runbooks, log }: Services, dashboards: Dashboards): vscode.Disposable {
+export function registerRunbookNotices(
+  { runbooks, log }: Services,
+  dashboards: Dashboards,
+): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("runbook", vscode.StatusBarAlignment.Left, 9);
   item.name = t`Lanekeeper Runbook`;
   /** The last notice and step of each runbook, by its id. */

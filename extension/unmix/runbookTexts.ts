@@ -69,7 +69,11 @@ export function noticeOf({ journal, status, needsPerson }: RunbookFacts): Notice
   if (!needsPerson) return undefined;
   const key = `${current.id}/${journal.stepSinceMs}`;
   if (actions.length > 0)
-    return { key: `${key}/ready`, kind: "ready", message: t`${runbook}: “${current.title}” is ready to run.` };
+    return {
+      key: `${key}/ready`,
+      kind: "ready",
+      message: t`${runbook}: “${current.title}” is ready to run.`,
+    };
   const what = check.confirm ?? check.missing[0] ?? "";
   const message = t`${runbook}: “${current.title}” needs your confirmation. ${what}`;
   return { key: `${key}/confirm`, kind: "confirm", message };

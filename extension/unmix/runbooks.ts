@@ -28,6 +28,8 @@ const RUNBOOKS_MAX = 20;
 /** Runbooks are checked on a timer, not on updates of the pool, because some steps only wait. */
 const CHECK_INTERVAL_MS = 3_000;
 const PASTES_MAX = 200;
+/** The kinds of problem that a token can fix. */
+const REFUSALS: readonly string[] = ["forbidden", "partial"];
 
 interface Entry {
   readonly poolId: string;
@@ -125,7 +127,10 @@ export class Runbooks implements vscode.Disposable {
     const view = this.sessions.get(poolId)?.view;
     const testCluster = view && testClusterOf(view);
     for (const oldest of this.entries.slice(RUNBOOKS_MAX - 1)) await this.remove(oldest.journal.case.id);
-    await this.store([{ poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) }, ...this.entries]);
+    await this.store([
+      { poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) },
+      ...this.entries,
+    ]);
     await this.check();
   }
 
@@ -267,11 +272,17 @@ export class Runbooks implements vscode.Disposable {
     const problems = [...(readers?.problems() ?? [])];
     const apiProblems = new Map(problems.map(([id, { message, advice }]) => [id, t`${message} ${advice}`]));
     const unread = tools.unreadAgents({ journal, seen, nowMs });
-    const apiProblem = unread.withoutRaft.map(({ id }) => apiProblems.get(id)).find(Boolean) ?? "";
+    const refused = new Set(problems.flatMap(([id, { kind }]) => (REFUSALS.includes(kind) ? [id] : [])));
+    const lacksAccess = unread.withoutRaft.filter(({ id }) => refused.has(id) || !readers?.hasAnswered(id));
+    const apiProblem = lacksAccess.map(({ id }) => apiProblems.get(id)).find(Boolean) ?? "";
     // Lanekeeper runs the members of a test cluster itself, and they have no API.
     const access =
       entry.testCluster === undefined
-        ? missingAccess({ ...unread, gossipPool: this.gossipPool(entry), apiProblem: entry.api && apiProblem })
+        ? missingAccess({
+            ...unread,
+            gossipPool: this.gossipPool(entry),
+            apiProblem: entry.api && apiProblem,
+          })
         : undefined;
     return {
       ...entry,
@@ -286,15 +297,15 @@ export class Runbooks implements vscode.Disposable {
       running,
       missingAccess: access,
       apiProblems,
-      isRefused: problems.some(([, { kind }]) => kind === "forbidden" || kind === "partial"),
+      isRefused: refused.size > 0,
     };
   }
 
   private read(tools: Tools, { poolId: id, testCluster, journal }: Entry): PoolsRead {
     const { readers, pasted = [] } = this.transientOf(journal.case.id);
     // A pool whose thread has failed still has its last view, which proves nothing.
-    const watched = [...this.sessions.list(), ...(readers?.list() ?? [])].flatMap(({ view, aheadMs, hasEnded }) =>
-      hasEnded || view === undefined ? [] : [{ view, aheadMs }],
+    const watched = [...this.sessions.list(), ...(readers?.list() ?? [])].flatMap(
+      ({ view, aheadMs, hasEnded }) => (hasEnded || view === undefined ? [] : [{ view, aheadMs }]),
     );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
     const { seen, through } = tools.observePools(watched, own, journal.case, Date.now());

@@ -81,7 +81,9 @@ export function typedOptions(
     ...(typed === undefined
       ? []
       : [{ label: typed.name, sides: a === undefined ? againstRest(typed) : { a, b: typed, apart: [] } }]),
-    ...(a === undefined || typed !== undefined ? [] : [{ label: t`All other members`, sides: againstRest(a) }]),
+    ...(a === undefined || typed !== undefined
+      ? []
+      : [{ label: t`All other members`, sides: againstRest(a) }]),
   ];
   return candidates.flatMap((option) => {
     const split = splitMembers(members, option.sides);

@@ -67,7 +67,8 @@ export async function askForSides(
   selection: readonly MemberId[],
 ): Promise<StepResult<SidesRule>> {
   const roster = rosterOfView(view);
-  if (roster.members.length < 2) throw new Error(t`This pool has only one member, so there is nothing to separate.`);
+  if (roster.members.length < 2)
+    throw new Error(t`This pool has only one member, so there is nothing to separate.`);
   const { sideChoices, parseSide } = await loadTools();
   const enter = {
     label: `$(edit) ${t`Enter Sides…`}`,
@@ -94,7 +95,8 @@ export async function askForSides(
     if (picked.kind !== "next") return picked;
     if (picked.value.sides !== undefined) return { kind: "next", value: picked.value.sides };
     const a = await typeSide(t`Side A: IP ranges, patterns such as prod-*, exact names, or datacenters`);
-    const b = a.kind === "next" ? await typeSide(t`Side B: the same, or all other members`, a.value.sides.a) : a;
+    const b =
+      a.kind === "next" ? await typeSide(t`Side B: the same, or all other members`, a.value.sides.a) : a;
     if (b.kind === "next") return { kind: "next", value: b.value.sides };
     if (b.kind === "cancelled") return b;
   }

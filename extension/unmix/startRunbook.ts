@@ -51,7 +51,15 @@ export async function askForCase(
   if (view === undefined) return undefined;
   const [{ openCase }, firewallFormat] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
   const selection = selectionIn(sessions, view);
-  const draft: Draft = { openCase, globalState, view, selection, firewallFormat, groups: [], placements: new Map() };
+  const draft: Draft = {
+    openCase,
+    globalState,
+    view,
+    selection,
+    firewallFormat,
+    groups: [],
+    placements: new Map(),
+  };
   const clicked = sidesOfClick(view, click);
   const sides = clicked ?? evidentSides(view, selection);
   if (sides !== undefined) setSides(draft, sides);
@@ -137,7 +145,9 @@ function isKindInDoubt(draft: Draft): boolean {
   if (opened?.ok !== true || opened.value.certainty === "certain") return false;
   const { view } = draft;
   const isPlain = opened.value.kind === "pools" && opened.value.certainty === "likely";
-  return !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding));
+  return (
+    !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding))
+  );
 }
 
 /** Undefined while the sides are not known. */

@@ -194,7 +194,9 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
     await workbench.choice("dc1-web-1, dc2-web-1 | ").click();
     await workbench.choice("All other members").click();
     await workbench.page.locator(".tab.active", { hasText: "rules-2.sh" }).waitFor();
-    await eventually("the typed side in the rules", async () => (await editorText()).includes("-web-1 (side A)"));
+    await eventually("the typed side in the rules", async () =>
+      (await editorText()).includes("-web-1 (side A)"),
+    );
     await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
     await (await workbench.webview(".bulk")).getByRole("button", { name: "Clear Selection" }).click();
   });
@@ -340,6 +342,8 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
       return (await item.count()) === 0;
     });
     await workbench.notice("gone for good").getByRole("button", { name: "Copy Command" }).click();
-    await expect.poll(() => workbench.clipboard(), { timeout: PATIENCE_MS }).toBe("serf force-leave dc2-web-2");
+    await expect
+      .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
+      .toBe("serf force-leave dc2-web-2");
   });
 });

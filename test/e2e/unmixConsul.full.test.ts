@@ -8,7 +8,8 @@ import { canBoot } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["consul"], ["nft", "curl"]);
 const isSkipped =
-  skip("netns", obstacle === undefined, obstacle ?? "") || skip("vscode", canBoot(), "chromium is not installed");
+  skip("netns", obstacle === undefined, obstacle ?? "") ||
+  skip("vscode", canBoot(), "chromium is not installed");
 
 const HOSTS = [...SERVERS, "a4", "b4"];
 const sideOf = (host: string): string => host.slice(0, 1);
@@ -23,7 +24,9 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     consul = new RaftLab("lkf-editor");
     await consul.lab.build(HOSTS);
     const server = { datacenter: "dc1", bootstrapExpect: 3, extra: { client_addr: "0.0.0.0" } };
-    await Promise.all(HOSTS.map((host) => consul.start(host, host.endsWith("4") ? { datacenter: "dc1" } : server)));
+    await Promise.all(
+      HOSTS.map((host) => consul.start(host, host.endsWith("4") ? { datacenter: "dc1" } : server)),
+    );
     for (const host of HOSTS) await consul.consul(host, "join", consul.lab.ip(`${sideOf(host)}1`));
     for (const side of ["a", "b"])
       await eventually(`a write on ${side}`, () => consul.put(`${side}1`, `of-${side}`, `of-${side}`));

@@ -7,7 +7,8 @@ import { canBoot } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["serf"], ["nft"]);
 const isSkipped =
-  skip("netns", obstacle === undefined, obstacle ?? "") || skip("vscode", canBoot(), "chromium is not installed");
+  skip("netns", obstacle === undefined, obstacle ?? "") ||
+  skip("vscode", canBoot(), "chromium is not installed");
 
 const HOSTS = ["a1", "a2", "a3", "a4", "b1", "b2", "b3", "b4"];
 

@@ -65,7 +65,11 @@
 {#if selected.length > 0}
   <div class="bulk" role="toolbar" aria-label={t`Selected members`}>
     <span>{selectedText(selected.length)}</span>
-    <Button label={t`Start Unmix Runbook…`} class="remedy" onclick={() => dashboard.send("startRunbook", { members: selected })} />
+    <Button
+      label={t`Start Unmix Runbook…`}
+      class="remedy"
+      onclick={() => dashboard.send("startRunbook", { members: selected })}
+    />
     {#if !isRing}
       <Button
         label={t`Generate Firewall Rules`}

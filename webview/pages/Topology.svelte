@@ -65,7 +65,11 @@
         <p>
           <span class="certainty certainty-{merge.certainty}">{CERTAINTY_LABELS[merge.certainty]}</span>
           <Sentence text={merge.sentence} />
-          <Button label={t`Start Unmix Runbook…`} class="remedy" onclick={() => dashboard.send("startRunbook", {})} />
+          <Button
+            label={t`Start Unmix Runbook…`}
+            class="remedy"
+            onclick={() => dashboard.send("startRunbook", {})}
+          />
         </p>
       {:else if view.edges.length > 0}
         <p class="quiet">

@@ -18,7 +18,12 @@
       <li>
         <code>{line}</code>
         <span class="line-buttons">
-          <Button label={t`Copy`} look="tool" aria-label={t`Copy ${line}`} onclick={() => dashboard.copy(line)} />
+          <Button
+            label={t`Copy`}
+            look="tool"
+            aria-label={t`Copy ${line}`}
+            onclick={() => dashboard.copy(line)}
+          />
           <Button
             label={t`Put into Terminal`}
             look="tool"

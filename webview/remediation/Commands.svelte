@@ -37,10 +37,13 @@
     <CommandLines {runbook} lines={afterwards.lines} />
   {/if}
   {#if dashboard.cluster !== undefined}
-    <Button label={t`Apply to Test Cluster`} onclick={() => dashboard.send("practice", { runbook, action })} />
+    <Button
+      label={t`Apply to Test Cluster`}
+      onclick={() => dashboard.send("practice", { runbook, action })}
+    />
   {/if}
   {#if notes.length > 0}
-    <ul class="quiet">
+    <ul>
       {#each notes as note (note)}<li><Sentence text={note} /></li>{/each}
     </ul>
   {/if}

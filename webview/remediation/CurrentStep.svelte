@@ -37,7 +37,9 @@
 </script>
 
 <section class="card now" class:is-alarm={isAlarm} aria-labelledby="now-title">
-  <h2 id="now-title">{t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}</h2>
+  <h2 id="now-title">
+    {t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}
+  </h2>
   {#if isAlarm}
     <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={runbook.alarm} /></p>
   {:else}
@@ -74,7 +76,9 @@
   {/if}
 
   <div class="step-progress">
-    {#if now.confirm === "" || now.missing.length > 0}<p aria-live="polite">{t`Status: ${now.progress}`}</p>{/if}
+    {#if now.confirm === "" || now.missing.length > 0}<p aria-live="polite">
+        {t`Status: ${now.progress}`}
+      </p>{/if}
     {#each now.sides as { name, good, of } (name)}
       <div class="measure">
         <span>{name}</span>

@@ -48,10 +48,10 @@
   {:else if canVerify && isolation.answered < 0}
     <p class="offers-row">
       <Button label={t`Verify Isolation…`} onclick={onverify} />
-      <span class="quiet"
-        >{t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
-          but only after you agree. Confirm the rules on every host first.`}</span
-      >
+      <span class="quiet">
+        {t`Sends ${wholeText(isolation.probeCount)} small UDP packets in ${isolation.roundCount} rounds,
+          but only after you agree. Confirm the rules on every host first.`}
+      </span>
     </p>
   {/if}
   {#each matrices as { from, to, targets, rows } (from)}

@@ -16,7 +16,11 @@
 {#if !runbook.isAttached}
   <div class="access">
     <p role="status">{t`This pool isn't being observed, so Lanekeeper can't see finished steps.`}</p>
-    <Button label={t`Observe Again`} {look} onclick={() => dashboard.send("poolCommand", { command: "observe" })} />
+    <Button
+      label={t`Observe Again`}
+      {look}
+      onclick={() => dashboard.send("poolCommand", { command: "observe" })}
+    />
   </div>
 {:else if now.missingAccess !== undefined && !needsOnlyConfirmation}
   {@const { kind, text } = now.missingAccess}

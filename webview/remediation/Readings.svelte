@@ -24,33 +24,33 @@
 <details class="readings">
   <summary>{t`What was read: ${readingsSummary(readings, dashboard.nowMs)}`}</summary>
   {#if runbook.through !== ""}<p class="quiet">{runbook.through}</p>{/if}
-    <Table
-      caption={t`The latest reading of each agent`}
-      heads={[t`Agent`, t`Side`, t`Member list`, ...(hasRaft ? [t`Raft`] : [])]}
-    >
-      {#each readings.agents as { id, name, side, listAtMs, raftAtMs, problem } (id)}
-        <tr>
-          <th scope="row">{name}</th>
-          <td>{side}</td>
-          <td>{ageText(listAtMs, dashboard.nowMs)}</td>
-          {#if hasRaft}<td>
-              {raftAtMs === undefined ? "–" : ageText(raftAtMs, dashboard.nowMs)}
-              <span class="quiet"><Sentence text={problem} /></span>
-            </td>{/if}
-        </tr>
-      {/each}
-    </Table>
-    <div class="paste">
-      <label for="paste-text"><Sentence text={t`Paste the output of ${readings.commands}:`} /></label>
-      <textarea id="paste-text" rows="4" spellcheck="false" bind:value={text}></textarea>
-      <p class="offers-row">
-        <label>
-          {t`Printed just now by`}
-          <select bind:value={chosen}>
-            {#each readings.agents as { id, name } (id)}<option value={id}>{name}</option>{/each}
-          </select>
-        </label>
-        <Button label={t`Add Output`} look="tool" onclick={() => add().catch(dashboard.report)} />
-      </p>
-    </div>
+  <Table
+    caption={t`The latest reading of each agent`}
+    heads={[t`Agent`, t`Side`, t`Member list`, ...(hasRaft ? [t`Raft`] : [])]}
+  >
+    {#each readings.agents as { id, name, side, listAtMs, raftAtMs, problem } (id)}
+      <tr>
+        <th scope="row">{name}</th>
+        <td>{side}</td>
+        <td>{ageText(listAtMs, dashboard.nowMs)}</td>
+        {#if hasRaft}<td>
+            {raftAtMs === undefined ? "–" : ageText(raftAtMs, dashboard.nowMs)}
+            <span class="quiet"><Sentence text={problem} /></span>
+          </td>{/if}
+      </tr>
+    {/each}
+  </Table>
+  <div class="paste">
+    <label for="paste-text"><Sentence text={t`Paste the output of ${readings.commands}:`} /></label>
+    <textarea id="paste-text" rows="4" spellcheck="false" bind:value={text}></textarea>
+    <p class="offers-row">
+      <label>
+        {t`Printed just now by`}
+        <select bind:value={chosen}>
+          {#each readings.agents as { id, name } (id)}<option value={id}>{name}</option>{/each}
+        </select>
+      </label>
+      <Button label={t`Add Output`} look="tool" onclick={() => add().catch(dashboard.report)} />
+    </p>
+  </div>
 </details>

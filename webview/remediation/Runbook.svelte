@@ -50,7 +50,11 @@
     </header>
     <StepList steps={runbook.steps} isAlarm={runbook.alarm !== ""} />
     <p class="offers-row">
-      <Button label={t`Open Full Record`} look="link" onclick={() => dashboard.send("openRunbook", { runbook: id })} />
+      <Button
+        label={t`Open Full Record`}
+        look="link"
+        onclick={() => dashboard.send("openRunbook", { runbook: id })}
+      />
       {#if runbook.isAttached}
         <Button
           label={t`Save Incident Report…`}

@@ -16,9 +16,9 @@
     <li class="step step-{step.state}" aria-current={step.state === "current" ? "step" : undefined}>
       <details>
         <summary>
-          <span class="shape" role="img" aria-label={STATES[step.state]}
-            >{step.state === "current" && isAlarm ? "✕" : SHAPES[step.state]}</span
-          >
+          <span class="shape" role="img" aria-label={STATES[step.state]}>
+            {step.state === "current" && isAlarm ? "✕" : SHAPES[step.state]}
+          </span>
           <span class="step-title">{index + 1} {step.title}</span>
           {#if step.state === "done"}<span class="quiet">{clockText(step.verifiedAtMs)}</span>
           {:else if step.outage !== ""}<span class="quiet">{t`⚠ outage`}</span>{/if}

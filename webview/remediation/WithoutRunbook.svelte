@@ -41,7 +41,11 @@
     marks a step as done when it sees the result. Lanekeeper runs nothing.`}
   </p>
   <p class="offers-row">
-    <Button label={t`Start Unmix Runbook…`} look="primary" onclick={() => dashboard.send("startRunbook", {})} />
+    <Button
+      label={t`Start Unmix Runbook…`}
+      look="primary"
+      onclick={() => dashboard.send("startRunbook", {})}
+    />
     {#if !isRingView(view)}<Button
         label={t`Verify Isolation…`}
         onclick={() => dashboard.send("verifyIsolation", {})}

@@ -1,5 +1,11 @@
 /** How far a runbook has come: the time of a step that waits, and the isolation matrix, one table per direction. Pure. */
-import type { IsolationView, NowView, PairView, ReadingCount, ReadingsView } from "../../engine/view/remediation.ts";
+import type {
+  IsolationView,
+  NowView,
+  PairView,
+  ReadingCount,
+  ReadingsView,
+} from "../../engine/view/remediation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 

@@ -27,7 +27,10 @@ export function unreadAgents(context: Context): Record<"withoutList" | "withoutR
 }
 
 /** `problems`: why a server's Raft configuration isn't read now, by the server's id. */
-export function readingsView(context: Context, problems: ReadonlyMap<number, string>): ReadingsView | undefined {
+export function readingsView(
+  context: Context,
+  problems: ReadonlyMap<number, string>,
+): ReadingsView | undefined {
   const { names, poolKind, poolType } = context.journal.case;
   if (poolKind === "ring") return undefined;
   const lists = readingsSince(context, 0);

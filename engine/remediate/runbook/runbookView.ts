@@ -89,7 +89,11 @@ function stillAllowed({ journal, seen, commands: all }: RunbookFacts, nowMs: num
   });
 }
 
-function stepView(journal: Journal, { step, state, verifiedAtMs }: StepProgress, actions: readonly Action[]): StepView {
+function stepView(
+  journal: Journal,
+  { step, state, verifiedAtMs }: StepProgress,
+  actions: readonly Action[],
+): StepView {
   return {
     id: step.id,
     state,

@@ -52,7 +52,9 @@ it("shows step, agents and the time that is left in the status bar", () => {
 it("says why steps that were done are open again", () => {
   const journal = upTo("isolate");
   const log = [...journal.log, { atMs: now, text: "dc2-1 came back." }];
-  expect(reopenedNotice(factsOf({ ...journal, log })).message).toMatch(/: back to “Isolate”. dc2-1 came back.$/);
+  expect(reopenedNotice(factsOf({ ...journal, log })).message).toMatch(
+    /: back to “Isolate”. dc2-1 came back.$/,
+  );
 });
 
 it("puts an alarm before everything else, in the status bar and in the notification", () => {
@@ -71,5 +73,9 @@ it("offers the likeliest kind of merge first, and those of Raft and WAN only whe
     "one-sided",
     "bridge",
   ]);
-  expect(kindChoices("one-sided", false).map(({ mergeKind }) => mergeKind)).toEqual(["one-sided", "pools", "bridge"]);
+  expect(kindChoices("one-sided", false).map(({ mergeKind }) => mergeKind)).toEqual([
+    "one-sided",
+    "pools",
+    "bridge",
+  ]);
 });

@@ -35,8 +35,13 @@ it("offers no selection that leaves a side empty", () => {
 });
 
 it("accepts typed ranges, patterns and names, but nothing that matches no member or all of them", () => {
-  const matched = (text: string) => typedOptions(roster, side(text)).map(({ detail }) => detail.split(" | ")[0]);
-  expect(["10.2.0.0/16", "edge-*", "srv-1,srv-3"].map(matched)).toEqual([["edge-1"], ["edge-1"], ["srv-1, srv-3"]]);
+  const matched = (text: string) =>
+    typedOptions(roster, side(text)).map(({ detail }) => detail.split(" | ")[0]);
+  expect(["10.2.0.0/16", "edge-*", "srv-1,srv-3"].map(matched)).toEqual([
+    ["edge-1"],
+    ["edge-1"],
+    ["srv-1, srv-3"],
+  ]);
   expect(["10.9.0.0/16", "10.0.0.0/8", "nobody"].flatMap(matched)).toEqual([]);
 });
 

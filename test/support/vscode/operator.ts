@@ -78,7 +78,10 @@ export class Operator {
   async observe(address: string): Promise<void> {
     await this.click(this.workbench.page.getByRole("button", { name: "Observe a Pool" }));
     await enterAddress(this.workbench, address);
-    await this.workbench.row(/\d alive/).first().waitFor();
+    await this.workbench
+      .row(/\d alive/)
+      .first()
+      .waitFor();
     await this.workbench.screenshot(`${this.name}-observed`);
   }
 
@@ -109,7 +112,12 @@ export class Operator {
 
   /** Gives access where the page asks for it, and confirms a step only after its commands have run. */
   private async pressButton(page: Frame, { buttons }: StepOnPage): Promise<void> {
-    const wanted = ["Include These Members", "Read Raft over HTTP…", "Show Commands: Remove the rules", "Mark as Done"];
+    const wanted = [
+      "Include These Members",
+      "Read Raft over HTTP…",
+      "Show Commands: Remove the rules",
+      "Mark as Done",
+    ];
     const label = wanted.find((each) => buttons.includes(each));
     if (label === undefined) return;
     // The page may have moved on since it was read.
@@ -147,7 +155,10 @@ export class Operator {
     return true;
   }
 
-  private async saveFiles(section: Locator, names: readonly string[]): Promise<Map<string, string> | undefined> {
+  private async saveFiles(
+    section: Locator,
+    names: readonly string[],
+  ): Promise<Map<string, string> | undefined> {
     const before = readdirSync(this.folder);
     if (!(await succeeds(section.getByText("Save in Workspace").click({ timeout: 5_000 })))) return undefined;
     if (!(await succeeds(this.workbench.notice("Saved ").waitFor({ timeout: 20_000 })))) return undefined;
