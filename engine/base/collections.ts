@@ -31,7 +31,8 @@ export function memoizeByText<T>(most: number, of: (text: string) => T): (text: 
     let entry = known.get(text);
     if (entry === undefined) {
       if (known.size >= most) known.clear();
-      known.set(text, (entry = { value: of(text) }));
+      const copy = copyText(text);
+      known.set(copy, (entry = { value: of(copy) }));
     }
     return entry.value;
   };
@@ -142,4 +143,9 @@ function reached<T>(start: T, next: ReadonlyMap<T, readonly T[]>, seen: Set<T>):
     }
   }
   return found;
+}
+
+/** A string that was sliced from a large text keeps all of that text in memory. Its copy doesn't. */
+export function copyText(text: string): string {
+  return ` ${text}`.slice(1);
 }

@@ -1,4 +1,4 @@
-/** All known lines, in the order in which they are tried. */
+/** All known log lines, in the order in which they are tried. */
 import type { CatalogEntry } from "./entry.ts";
 import { ADMISSION } from "./families/admission.ts";
 import { CONSUL_ACL, CONSUL_API } from "./families/consulApi.ts";

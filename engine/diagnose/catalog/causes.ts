@@ -215,6 +215,7 @@ export const CAUSES: readonly Cause[] = [
       "The server that was asked follows a Raft leader that isn't a live server in its own LAN pool. Either the leader just failed, or it belongs to another cluster that added this server to its Raft.",
     todo: "Run `consul operator raft list-peers -stale` on that server. With `-stale` it answers without a leader. Don't apply firewall rules before you know which cluster the leader belongs to.",
     source: "consul agent/structs/errors.go, ErrLeaderNotTracked; agent/consul/rpc.go, getLeader",
+    fact: () => ({ kind: "leaderUntracked", leader: "" }),
   },
   {
     id: "no-such-member",
@@ -234,12 +235,17 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "ring-other-system",
-    words: /code = Unimplemented desc = unknown (?:service|method) (?<service>[\w./]+)/,
+    words:
+      /unknown (?:service(?= \w+\.)|(?<=Unimplemented desc = unknown )(?:service|method)) (?<service>[\w./]+)/,
     example: "rpc error: code = Unimplemented desc = unknown service logproto.Pusher",
     means:
       "The ring gave an address for {service}, but the program there doesn't have that service. Members of another system are in this ring.",
     todo: "Open the pages /ring and /memberlist of this member and look for instances of another system. To keep the systems apart, give each one its own `cluster_label`. This command writes the steps: `lanekeeper firewall --ring --format gossip-keys`.",
     source: "grpc-go server.go, handleStream",
+    fact: ({ service = "" }) => {
+      const known = /^(?:cortex|logproto|tempopb|mimirpb|ingester\.v1)\.\w+/.exec(service)?.[0];
+      return known === undefined ? undefined : { kind: "otherSystem", service: known };
+    },
   },
   {
     id: "ring-too-few",
@@ -266,6 +272,7 @@ export const CAUSES: readonly Cause[] = [
       "The servers of this datacenter have no leader, so nothing can be written, and most data can't be read.",
     todo: "Check the servers' Raft log lines and list-peers.",
     source: "consul agent/structs/errors.go, ErrNoLeader",
+    fact: () => ({ kind: "quorumLost" }),
   },
   {
     id: "no-datacenter-path",
@@ -338,5 +345,24 @@ export const CAUSES: readonly Cause[] = [
     means: "Another program uses this port. Often it is a second agent of the same or another product.",
     todo: "Give each agent its own ports. If two memberlist products share a port across hosts, they become one pool.",
     source: "Go net package; EADDRINUSE",
+  },
+  {
+    id: "state-too-large",
+    words: /: Remote node state is larger than limit \((?<size>\d+)\)/,
+    example: "failed to receive: Remote node state is larger than limit (21400512)",
+    means:
+      "The pool's state has {size} bytes, and memberlist accepts at most 20 MiB. TCP itself works. Consul 1.7.0 to 1.10.7 is known for this: it never dropped the members that left.",
+    todo: "With those versions, restart the servers one by one, and upgrade. With others, find out what makes the state grow.",
+    source: "memberlist net.go, decryptRemoteState and maxPushStateBytes",
+  },
+  {
+    id: "no-private-address",
+    words: /no private IP address found/i,
+    example:
+      "Failed to get final advertise address: no private IP address found, and explicit IP not provided",
+    means: "memberlist found no private IP address to advertise on this host or pod, so it didn't start.",
+    todo: "Set the bind address or the advertise address to this host's IP address.",
+    todoInRing: "Set `memberlist.bind_addr` or `memberlist.advertise_addr` to the pod's IP address.",
+    source: "memberlist net_transport.go, FinalAdvertiseAddr",
   },
 ];

@@ -1,4 +1,18 @@
-/** The explanation of one kind of line. These are data; `families/` has one file for each family of lines. */
+/** What the catalog says about one kind of log line, and about one cause inside of lines. */
+import type { LogFact } from "../evidence/logFact.ts";
+
+/** The values of a pattern's named groups. */
+export type Names = Readonly<Record<string, string | undefined>>;
+
+/** A fact without its line and its time; distributes over the union. */
+export type BareFact = LogFact extends infer Fact
+  ? Fact extends LogFact
+    ? Omit<Fact, "line" | "atMs" | "poolType"> & Partial<Pick<Fact, "poolType">>
+    : never
+  : never;
+
+/** What a message says about who is in which pool; undefined if this one says nothing about that. */
+type FactReader = (names: Names, message: string) => BareFact | undefined;
 
 /** The program that wrote the line; Raft runs inside Consul and Nomad. */
 export type Speaker =
@@ -39,6 +53,11 @@ export interface CatalogEntry {
   readonly todoInRing?: string;
   /** The upstream file and symbol that writes the line. */
   readonly source: string;
+  readonly fact?: FactReader;
+  /** `todo` is for the usual reasons. If the message has a known cause, the cause's advice replaces it. */
+  readonly isTodoFallback?: true;
+  /** A frequent message that never holds a cause, a member or a gossip address, so none is looked for. */
+  readonly isOnlyCounted?: true;
 }
 
 /** Nomad's servers began as a copy of Consul's, and say many things in the same words. */
@@ -55,11 +74,12 @@ export interface Cause {
   readonly todo: string;
   readonly todoInRing?: string;
   readonly source: string;
+  readonly fact?: FactReader;
 }
 
-/** Something of another product sends gossip to a ring. */
+/** A ring's member got data that it can't read. */
 export const FIND_SENDER =
-  "Find out what runs at that address. It isn't a member of this ring. Remove this ring's names from its join addresses.";
+  "Look for that address on the page /memberlist. If it is there, the sender may be a member of this ring: older versions of Tempo and Cortex write bursts of such lines during a rollout. If it isn't, find out what runs there, and remove this ring's names from its join addresses.";
 
 /** `todo` if nothing needs to be done. */
 export const NOTHING = "Nothing.";

@@ -2,12 +2,19 @@
 import { memoizeByText } from "../../base/collections.ts";
 import { CATALOG } from "./catalog.ts";
 import { CAUSES } from "./causes.ts";
-import type { CatalogEntry, Cause } from "./entry.ts";
+import type { BareFact, CatalogEntry, Cause, Names } from "./entry.ts";
 
 /** An entry or a cause that was found in a message, with the values of its pattern's named groups. */
 export interface Match<Of extends CatalogEntry | Cause> {
   readonly of: Of;
-  readonly names: Readonly<Record<string, string | undefined>>;
+  readonly names: Names;
+}
+
+/** What the catalog knows of a message. */
+export interface Meaning {
+  /** Undefined if no entry matches the whole message. */
+  readonly match: Match<CatalogEntry> | undefined;
+  readonly causes: readonly Match<Cause>[];
 }
 
 /** The entry that matches the whole message. A message that is only similar may mean the contrary. */
@@ -21,6 +28,14 @@ export function findEntry(message: string): Match<CatalogEntry> | undefined {
   return prefix === undefined ? undefined : findEntry(message.slice(prefix.length));
 }
 
+/** The message's entry if that `isOnlyCounted`. This is all the work that most lines of a long log cause. */
+export function findFrequentEntry(message: string): CatalogEntry | undefined {
+  const candidates = candidatesFor(message.slice(0, PREFIX_CHARS));
+  if (!candidates.some(({ isOnlyCounted }) => isOnlyCounted)) return undefined;
+  const entry = candidates.find(({ line }) => line.test(message));
+  return entry?.isOnlyCounted === true ? entry : undefined;
+}
+
 export function findCauses(message: string): Match<Cause>[] {
   const found: Match<Cause>[] = [];
   for (const of of CAUSES) {
@@ -28,6 +43,27 @@ export function findCauses(message: string): Match<Cause>[] {
     if (match !== null) found.push({ of, names: match.groups ?? {} });
   }
   return found;
+}
+
+/** The fact of a message. `match` is its entry, if it has one. */
+export function factOf(message: string, match: Match<CatalogEntry> | undefined): BareFact | undefined {
+  return match === undefined ? searchFact(message) : match.of.fact?.(match.names, message);
+}
+
+/** The patterns of the entries with a fact, without their anchors and without the library's prefix. */
+const SEARCHES = CATALOG.flatMap(({ line, fact }) => {
+  const inner = line.source.replace(/^\^(?:(?:serf|memberlist): )?|\$$/g, "");
+  return fact === undefined ? [] : [{ fact, words: new RegExp(`\\b${inner}(?![^\\s"',;}])`, line.flags) }];
+});
+
+/** A message in an unknown wrapper, or with more words around it, isn't explained. Its fact still counts. */
+function searchFact(text: string): BareFact | undefined {
+  for (const { fact, words } of SEARCHES) {
+    const found = words.exec(text);
+    const read = found === null ? undefined : fact(found.groups ?? {}, found[0]);
+    if (read !== undefined) return read;
+  }
+  return undefined;
 }
 
 /** Enough to get past `memberlist: ` and tell its messages apart, and mostly before the first name or number. */

@@ -1,5 +1,5 @@
-/** What a reader of pasted text returns for a line, and what it is told about the lines before. */
-import type { AgentLog, LogFact } from "../evidence/logFact.ts";
+/** What a reader of the parser returns for a line, and what it gets to know about the lines before. */
+import type { AgentLog } from "../evidence/logFact.ts";
 import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence/evidence.ts";
 import type { PoolType, RaftPeer } from "../../view/view.ts";
 
@@ -30,12 +30,12 @@ export interface TableHead {
   readonly hasDatacenters: boolean;
 }
 
-/** A row of a table. A member's is `isCut` if its end is missing, and with it the state or the datacenter. */
+/** A row of a table. A member's is `isTruncated` if its end is missing, and with it the state or the datacenter. */
 export interface Row<Value> {
   /** Index of its line. */
   readonly at: number;
   readonly value: Value;
-  readonly isCut?: boolean;
+  readonly isTruncated?: boolean;
 }
 
 /** Rows that follow each other, with or without the header above them. Others of the same table may come later. */
@@ -46,22 +46,6 @@ export interface Rows<Value> extends TableHead {
   /** Whether it begins there in all rows. */
   readonly isAligned: boolean;
   readonly rows: readonly Row<Value>[];
-}
-
-/** What one message of a log tells. */
-export interface Told {
-  readonly host: string;
-  readonly product: AgentLog["product"];
-  /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
-  readonly program: AgentLog["program"] | "serf";
-  readonly facts: readonly LogFact[];
-  /** The agent's own address, when the line says it. */
-  readonly ip: string;
-  readonly self: string;
-  /** The line may tell of a member, but not in words that we know; or a program shortened it. */
-  readonly isUnread: boolean;
-  readonly isStart: boolean;
-  readonly mentioned: readonly string[];
 }
 
 /** What a value in JSON or another notation has of members and of Raft. */
@@ -85,8 +69,13 @@ export interface FoundPeers {
   readonly unread: readonly string[];
 }
 
-/** One or more recognised lines; `next` is the first line after them. */
-export type Block = { readonly next: number } & (
+/** One or more lines that a reader knows. */
+export type Block = {
+  /** The first line after them. */
+  readonly next: number;
+  /** What is left to read of that line, if the block ends inside of it. */
+  readonly rest?: string;
+} & (
   | { readonly kind: "members"; readonly table: Rows<SeenMember> }
   | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
   /** Whole lists and Raft configurations that were found by their fields, and lines between them that may be more. */
@@ -105,17 +94,16 @@ export type Block = { readonly next: number } & (
       readonly ip: string;
       readonly started?: AgentLog["product"];
     }
-  | { readonly kind: "log"; readonly told: readonly Told[] }
   | { readonly kind: "leftOut" }
   | { readonly kind: "ignorable" }
 );
 
 /**
- * Looks at `lines[at]`. If it recognises that line, it reads all lines that belong to it. `open` is the table that was
- * read last and may go on: there, less is needed to recognise a row.
+ * Looks at `lines[at]`. If it recognizes that line, it reads all lines that belong to it. `open` is the table that was
+ * read last and may go on: there, less is needed to recognize a row.
  */
 export type BlockReader = (
-  lines: string[],
+  lines: readonly string[],
   at: number,
   command: Command,
   open: TableHead | undefined,

@@ -1,8 +1,9 @@
 /** The cells of a table's row, for rows that no pattern of a whole row matches. */
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { MemberState } from "../../view/view.ts";
+import { STATE } from "./tokens.ts";
 
-/** A member's name. It may have single blanks, since two or more separate the columns. */
+/** A member's name. It may have single spaces, since two or more separate the columns. */
 export const NAME = String.raw`[^ \t]+(?: [^ \t]+){0,20}?`;
 
 export interface Cell {
@@ -10,14 +11,13 @@ export interface Cell {
   readonly text: string;
 }
 
-/** Serf's words for the state of a member. */
-export const STATE = /^(?:none|alive|leaving|left|failed)$/;
+export const STATE_CELL = new RegExp(`^${STATE}$`);
 
 const LINE_CHARS_MAX = 4_000;
 /** What people put in place of an address, or of a part of it. */
 const MASK = /[*#•█…?<>[\]()]|x{2}|\bx\b|\.\.\.|redact|remov|hidden|mask/i;
 
-/** Whether the line has columns with more than a single blank between them. */
+/** Whether the line has columns with more than a single space between them. */
 export function hasColumns(line: string): boolean {
   return /\S(?: {2,}|\t)\s*\S/.test(line.slice(0, LINE_CHARS_MAX));
 }
@@ -25,7 +25,7 @@ export function hasColumns(line: string): boolean {
 /** The beginning of an IPv4 address, or a port at the end; not a time since boot, nor a place in a source. */
 const ADDRESS = /^\d{1,3}\.(?!\d{4})[\dx*]|^\S*(?: \S+)?:\d{4,5}$/i;
 
-/** The cells of a row; a row whose columns have a single blank between them is split at each. */
+/** The cells of a row; a row whose columns have a single space between them is split at each. */
 export function cellsOf(line: string): Cell[] {
   const text = line.slice(0, LINE_CHARS_MAX);
   return [...text.matchAll(hasColumns(text) ? /[^ \t]+(?: [^ \t]+)*/g : /\S+/g)].map((match) => ({
@@ -47,7 +47,7 @@ export function columnOf(line: string): number {
   return isKept && !/[^\x20-\x7e]/.test(first.text) ? second.start : -1;
 }
 
-/** A comment of reStructuredText. Chinese, Japanese and Korean sentences have no blanks, and no host has a name in these scripts. */
+/** A comment of reStructuredText. Chinese, Japanese and Korean sentences have no spaces, and no host has a name in these scripts. */
 const NO_NAME = /^\.\.\s|[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]/;
 /** Who wrote the next message of a chat, and when. */
 const SPEAKER = /^@?\p{L}[\p{L}\d .'_-]{0,40}\s[[(—-]? ?(?:\w+ at )?\d{1,2}:\d\d(?: ?[AP]M)?[\])]?$/iu;
@@ -77,7 +77,7 @@ export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): 
   // Dots stand for rows that were left out.
   if (/^(?:\.{3,}|…|\[(?:\.{3}|…|snip)\])$/.test(text)) return above !== "nothing";
   const cells = cellsOf(text);
-  const hasState = cells.some(({ text: cell }, index) => index > 0 && STATE.test(cell));
+  const hasState = cells.some(({ text: cell }, index) => index > 0 && STATE_CELL.test(cell));
   if (hasColumns(text)) return above !== "nothing" || hasState || ADDRESS.test(cells[1]?.text ?? "");
   // Other lines than sentences: a name alone, or the beginning of one.
   return (
@@ -104,13 +104,13 @@ export function tagsOf(text: string): Readonly<Record<string, string>> {
     if (equals > 0) {
       key = part.slice(0, equals).trim();
       tags[key] = part.slice(equals + 1);
-    } else if (key !== "" && !PLACES.has(key)) tags[key] = `${tags[key] ?? ""},${part}`;
+    } else if (key !== "" && !LOCATION_TAGS.has(key)) tags[key] = `${tags[key] ?? ""},${part}`;
   }
   return tags;
 }
 
 /** Tags whose value has no comma: what follows one there is the next tag, cut off. */
-const PLACES: ReadonlySet<string> = new Set(["dc", "datacenter", "region"]);
+const LOCATION_TAGS: ReadonlySet<string> = new Set(["dc", "datacenter", "region"]);
 /** Tags of Consul's and Nomad's agents, which all name their role too. */
 const AGENT_TAG = /(?:^|,)(?:acls|ap|bootstrap|build|expect|ft_\w+|raft_vsn|segment|vsn|vsn_max|vsn_min)=/g;
 
@@ -118,7 +118,7 @@ const AGENT_TAG = /(?:^|,)(?:acls|ap|bootstrap|build|expect|ft_\w+|raft_vsn|segm
  * What is left of an agent's tags if their end is cut off; undefined if they are whole. The last tag may be half, and counts for
  * nothing.
  */
-export function factsOfCut(text: string): AgentFacts | undefined {
+export function factsOfTruncatedTags(text: string): AgentFacts | undefined {
   if (text !== "" && !text.includes("=")) return NO_FACTS;
   const found = text.match(AGENT_TAG) ?? [];
   // Newer releases of `consul members -detailed` print `ap` and `segment` for every member, also for a plain Serf agent.

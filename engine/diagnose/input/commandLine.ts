@@ -1,12 +1,19 @@
-/** Reads typed commands with their shell prompts, headings by `tail` or by people, and lines that can be ignored. */
+/** Reads typed commands with their shell prompts, headings, an agent's banner, and lines that can be ignored. */
+import { parseHostPort } from "../../base/address.ts";
 import { NO_COMMAND, type Block, type Command, type TableHead } from "./block.ts";
 import { hasColumns } from "./cells.ts";
-import { isDated } from "./envelope.ts";
-import { TABLE_ROW } from "./marks.ts";
 import { isRemark, promptOf } from "./terminal.ts";
+import { isDated, STATE, TABLE_ROW } from "./tokens.ts";
 
 /** Prefixes that run a command elsewhere. Only that of `ssh` names the host whose output follows. */
-const ELSEWHERE = String.raw`(?:sudo (?:-\w \w+ |-\w+ )*|time |date [^;&|]{0,40}(?:;|&&) ?|[A-Z_]+=\S* |watch (?:-\S+ |\d+ )*|ssh (?:-[bcDEeFIiJLlmOopQRSWw] [^\s-]\S* |-\S+ )*(?:[^\s@]+@)?(?<host>\w[\w.-]*) |docker (?:compose )?exec (?:-\S+ )*\S+ |kubectl (?:(?!-- )\S+ ){2,12}-- |ip netns exec \S+ )*`;
+const ELSEWHERE = `(?:${[
+  String.raw`sudo (?:-\w \w+ |-\w+ )*`,
+  String.raw`time |date [^;&|]{0,40}(?:;|&&) ?|[A-Z_]+=\S* |watch (?:-\S+ |\d+ )*`,
+  String.raw`ssh (?:-[bcDEeFIiJLlmOopQRSWw] [^\s-]\S* |-\S+ )*(?:[^\s@]+@)?(?<host>\w[\w.-]*) `,
+  String.raw`docker (?:compose )?exec (?:-\S+ )*\S+ `,
+  String.raw`kubectl (?:(?!-- )\S+ ){2,12}-- `,
+  String.raw`ip netns exec \S+ `,
+].join("|")})*`;
 const PROGRAM = new RegExp(
   String.raw`^${ELSEWHERE}["']?(?:\S*\/)?(?<program>consul|serf|nomad|curl|journalctl|docker|kubectl|z?cat|head|tail|[ez]?grep|rg|awk|sed|wget|http) (?<words>[!-~].*)$`,
 );
@@ -26,7 +33,7 @@ const JQ = /\bjq (?:-\S+ )*'(?![^']*(?:select|\[-?\d))([^']*)'/;
 
 /** A typed command: the host where it ran, which pool it asks for, and whether its output is filtered. */
 export function readCommand(
-  lines: string[],
+  lines: readonly string[],
   at: number,
   command: Command = NO_COMMAND,
   open?: TableHead,
@@ -70,7 +77,7 @@ export function readCommand(
 const ROTATED = /(\.log)[.-]\d+$|-\d{10,}(\.log)$/;
 
 /** `==> a.log <==`, `# host b1`, `--- dc2 ---`: the output of another agent may follow. */
-export function readHeading(lines: string[], at: number): Block | undefined {
+export function readHeading(lines: readonly string[], at: number): Block | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const text =
     /^==> (\S.*?) <==$/.exec(line)?.[1] ??
@@ -102,26 +109,43 @@ export function isLeftOut(line: string): boolean {
   return line !== "" && line.length <= 100 && LEFT_OUT.test(line);
 }
 
+const HAS_STATE = new RegExp(String.raw`\b${STATE}\b`);
+
 /** A remark that stands for rows of the open table. It may look like a heading or a ruler: `--- snip ---`. */
 export function readLeftOut(
-  lines: string[],
+  lines: readonly string[],
   at: number,
   _command: Command,
   open: TableHead | undefined,
 ): Block | undefined {
   const line = lines[at] ?? "";
   if (open === undefined || !isLeftOut(line)) return undefined;
-  return hasColumns(line) && /\d/.test(line) && /\b(?:alive|left|failed)\b/.test(line)
-    ? undefined
-    : { kind: "leftOut", next: at + 1 };
+  const isRow = hasColumns(line) && /\d/.test(line) && HAS_STATE.test(line);
+  return isRow ? undefined : { kind: "leftOut", next: at + 1 };
 }
 
 /** Empty lines, rulers, code fences, and remarks of the commands that say nothing about a pool. */
-export function readIgnorable(lines: string[], at: number): Block | undefined {
+export function readIgnorable(lines: readonly string[], at: number): Block | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const isIgnorable =
     /^[\s\-=*_.~`#>|+\u2026\u2500-\u257f]*$/.test(line) ||
     isRemark(line) ||
     /^(?:Force leaving|\d+ (?:nodes|members)|Keyring)/.test(line);
   return isIgnorable ? { kind: "ignorable", next: at + 1 } : undefined;
+}
+
+/** `==> Starting Serf agent...`, and the fields that are listed below it. */
+export function readBanner(lines: readonly string[], at: number): Block | undefined {
+  const line = (lines[at] ?? "").slice(0, 500);
+  const banner = { kind: "banner", next: at + 1, name: "", ip: "" } as const;
+  if (line.startsWith("==> Starting")) {
+    const named = (["consul", "nomad"] as const).find((product) => line.toLowerCase().includes(product));
+    return { ...banner, started: named ?? "serf" };
+  }
+  if (line.startsWith("==> ")) return banner;
+  const [, label, value = ""] = /^ {4,}([A-Za-z][\w .()/-]{2,40}): '?([^' ]*)/.exec(line) ?? [];
+  if (label === undefined) return undefined;
+  const address = label === "Bind addr" ? parseHostPort(value, 1) : undefined;
+  const ip = address?.ok === true ? address.value.host : label === "Cluster Addr" ? value : "";
+  return { ...banner, name: /^Node name$/i.test(label) ? value : "", ip };
 }

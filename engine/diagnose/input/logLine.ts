@@ -1,288 +1,247 @@
 /**
- * Splits lines of agents' logs into parts: `2026/11/23 01:36:48 [INFO] serf: …` (Serf, and Consul before 1.7),
- * `2026-11-23T01:38:28.257Z [ERROR] agent.server.memberlist.lan: …` (Consul), its JSON form, both without a time, and the
- * logfmt of Loki, Tempo, Mimir and Alertmanager. `envelope.ts` has opened what was around them.
+ * Classifies lines as log lines, and splits those into time, level, logger and message. The formats:
+ *
+ *     2026/11/23 01:36:48 [INFO] serf: …                       Serf, and Consul before 1.7
+ *     2026-11-23T01:38:28.257Z [ERROR] agent.server.raft: …    Consul and Nomad, also as JSON
+ *     level=warn ts=… caller=… msg="…" err="…"                 Loki, Tempo, Mimir, Alertmanager; also as JSON
  */
-import type { AgentLog } from "../evidence/logFact.ts";
+import { asList, asText, field, type JsonRecord } from "../../base/foreignJson.ts";
+import { isoMs } from "../../base/time.ts";
 import type { PoolType } from "../../view/view.ts";
-import { isoMs, utcMs } from "../../base/time.ts";
-import { asList, asRecord, asText, field, parseJson } from "../../base/foreignJson.ts";
-import { openEnvelope, type Opened } from "./envelope.ts";
+import { findEntry } from "../catalog/lookup.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { isPlainMessage, openEnvelope } from "./envelope.ts";
+import { findHostColumn, type Opened } from "./exports.ts";
+import type { Line } from "./line.ts";
+import { GO_TIME, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "./tokens.ts";
 
 export interface LogLine {
   /** Host or container that the envelope names, "" without one. */
   readonly host: string;
-  readonly atMs: number | undefined;
-  /** From the logger's name too. Nomad's loggers for clients, workers and HTTP do not tell it from Consul. */
+  /** A text that has the time in it, for `timeIn`: few messages need theirs. */
+  readonly time: string;
+  /** Nomad's loggers for clients, workers and HTTP don't tell it from Consul. */
   readonly product: AgentLog["product"];
   /** From the logger's name, such as `…serf.lan`. */
   readonly poolType: PoolType | undefined;
-  /** As written, `INFO` or `WARN`; "" where the line has none. */
+  /** Such as `INFO` or `WARN`; "" where the line has none. */
   readonly level: string;
-  /** The logger, such as `agent.server.memberlist.lan`; "" in the format without one. */
+  /** Such as `agent.server.memberlist.lan`; "" where the line has none. */
   readonly logger: string;
+  /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
   readonly text: string;
-  /** The error, where the format has a field of its own for it; "" elsewhere. */
-  readonly reason: string;
-  readonly more: readonly string[];
-  readonly time: string;
 }
 
-const OLD =
-  /^\s*(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)(?:\.\d{1,9})? \[(TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(.*)$/s;
-const NEW =
-  /^\s*(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:?\d\d)) \[(TRACE|DEBUG|INFO|WARN|ERROR)\] +(?:[\w./@-]+\.go:\d+: (?:([\w.@-]+): )?|([\w.@-]+): )(.*)$/s;
-/** Agents that write to syslog leave out the date, because syslog adds its own. So do people who quote a line. */
-const UNDATED = /^\s*\[(TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:((?:agent|nomad)(?:\.[\w-]+)+): )?(.*)$/s;
+/** Makes the stage that finds the log messages in each line. A CSV header holds for all later parts of its text. */
+export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {
+  let hostColumn: number | undefined;
+  return (lines) =>
+    lines.map((line) => {
+      const { text, number, lastNumber, width, isTruncated } = line;
+      const messages = readLogLines(text, hostColumn);
+      if (messages.length > 0) return { text, number, lastNumber, width, isTruncated, messages };
+      hostColumn = findHostColumn(text) ?? hostColumn;
+      return line;
+    });
+}
+
 /** The beginning of a line has all that matters. A Raft configuration of many servers may follow. */
-export const LOG_CHARS_MAX = 8_000;
-/** A message in any form has one of these words. Most lines of a machine's journal have none. */
+const LOG_CHARS_MAX = 8_000;
+/** A message in any format has one of these words. Most lines of a machine's journal have none. */
 const ANY_WORD = /trace|debug|info|warn|err|agent|nomad|consul|serf|raft|memberlist|msg|message|received/i;
 
-/** One message; undefined when it is no line of a log. */
-export function readLogLine(opened: Opened): LogLine | undefined {
-  const line = opened.text.slice(0, LOG_CHARS_MAX);
-  const read =
-    readNew(line) ??
-    readOld(line) ??
-    readUndated(line) ??
-    readJsonLine(line) ??
-    readLogfmt(line) ??
-    readLoose(line);
-  if (read === undefined) return undefined;
-  const atMs = read.atMs ?? timeIn(opened.time);
-  return {
-    ...read,
-    host: opened.host,
-    atMs,
-    time: atMs === undefined ? "" : new Date(atMs).toISOString(),
-    text: withPlainQuotes(read.text),
-  };
-}
-
-/** All messages in a line as it stands in a text. `hostColumn` is where a CSV file names the host. */
-export function readLogLines(whole: string, hostColumn?: number): readonly LogLine[] {
-  if (!ANY_WORD.test(whole)) return [];
-  const read = openEnvelope(whole, hostColumn).flatMap((opened) => readLogLine(opened) ?? []);
+export function readLogLines(line: string, hostColumn?: number): readonly LogLine[] {
+  // Most lines stand as the agent wrote them. This path decides how fast a log is read.
+  const plain = readDated(line, "");
+  if (plain !== undefined && isPlainMessage(plain.text)) return [plain];
+  if (!ANY_WORD.test(line)) return [];
+  const read = openEnvelope(line, hostColumn)
+    .map(readOpened)
+    .filter((message) => message !== undefined);
   const [one] = read;
-  if (one === undefined || read.length > 1 || one.atMs !== undefined) return read;
+  if (one === undefined || read.length > 1 || /\d\d:\d\d|\d{10}/.test(one.time)) return read;
   // The time and the logger may stand in fields of their own.
-  const { atMs, logger, product, poolType } = readAnyForm(whole);
-  return [{ ...one, atMs, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
+  const { time, logger, product, poolType } = readUnknownFormat(line);
+  return [{ ...one, time, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
 }
 
-const LOGGER = /\b(?:agent|nomad)(?:\.[\w-]+)+/;
-
-/**
- * A line in a form that we don't know, such as the fields of an export or a message that somebody wrote off. Its time and logger
- * may stand anywhere, and quotes are of the form as often as of the message.
- */
-export function readAnyForm(whole: string): LogLine {
-  const line = whole.slice(0, LOG_CHARS_MAX);
-  const [opened] = line.startsWith("{") ? openEnvelope(line) : [];
-  const { host, time, text } = opened ?? { host: "", time: "", text: line };
-  const logger = LOGGER.exec(line)?.[0] ?? "";
-  const product = logger === "" ? productSaid(text) : productOf(logger);
-  const plain = text.replace(/(?<!\\)\\+"|""/g, '"').trim();
-  return {
-    ...NO_LINE,
-    host,
-    atMs: timeIn(time) ?? timeIn(line),
-    product,
-    poolType: poolTypeOf(logger),
-    logger,
-    text: plain,
-  };
+function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
+  const line = text.slice(0, LOG_CHARS_MAX);
+  const read =
+    fields === undefined
+      ? (readDated(line, host) ?? readUndated(line) ?? readLogfmt(line) ?? readLoose(line))
+      : readJsonFields(fields);
+  if (read === undefined || (read.host === host && time === "")) return read;
+  return { ...read, host, time: /\d\d:\d\d|\d{10}/.test(read.time) ? read.time : time };
 }
 
-function readNew(line: string): LogLine | undefined {
-  const match = NEW.exec(line);
+function logLine(time: string, level: string, logger: string, text: string, host = ""): LogLine {
+  const poolType = logger.endsWith(".lan") ? "lan" : logger.endsWith(".wan") ? "wan" : undefined;
+  const product = logger === "" ? productIn(text) : logger.startsWith("nomad") ? "nomad" : "consul";
+  return { host, time, product, poolType, level: level === "ERR" ? "ERROR" : level, logger, text };
+}
+
+/** Before Consul 1.7 the logger was a part of the message. Plain Serf has no Raft and no datacenters. */
+function productIn(text: string): AgentLog["product"] {
+  if (/^nomad\b|^raft: .*:4647\b/.test(text)) return "nomad";
+  const isConsul =
+    /^(?:consul\b|raft: |agent: \([LW]AN\))/.test(text) || text.includes("part of wrong datacenter");
+  return isConsul ? "consul" : "serf";
+}
+
+/** `monitor` and the debug archives may name the place in the source before the logger. */
+const HCLOG_START = new RegExp(
+  String.raw`^\s*(${ISO_TIME}) \[(${LEVEL_NAME})\] +(?:[\w./@-]+\.go:\d+: )?(?:([\w.@-]+): )?`,
+);
+const GO_START = new RegExp(String.raw`^\s*(${GO_TIME}) \[(${LEVEL_NAME})\] +`);
+/** Agents that write to syslog leave out the date, because syslog adds its own. So do people who quote a line. */
+const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${LOGGER}): )?`);
+
+function readDated(line: string, host: string): LogLine | undefined {
+  const match = HCLOG_START.exec(line) ?? GO_START.exec(line);
   if (match === null) return undefined;
-  // `monitor` and the archives that it is part of may name the place in the source before the logger.
-  const [, time = "", level = "", placed = "", own = "", text = ""] = match;
-  const logger = placed || own;
-  return {
-    ...NO_LINE,
-    atMs: isoMs(time),
-    product: logger === "" ? productSaid(text) : productOf(logger),
-    poolType: poolTypeOf(logger),
-    level,
-    logger,
-    text,
-  };
-}
-
-function readOld(line: string): LogLine | undefined {
-  const old = OLD.exec(line);
-  if (old === null) return undefined;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = old.slice(1, 7).map(Number);
-  const [level = "", text = ""] = old.slice(7);
-  const atMs = utcMs([year, month, day], [hour, minute, second]);
-  return { ...NO_LINE, atMs, product: productSaid(text), level, text };
+  return logLine(match[1] ?? "", match[2] ?? "", match[3] ?? "", line.slice(match[0].length), host);
 }
 
 function readUndated(line: string): LogLine | undefined {
-  const match = UNDATED.exec(line);
-  if (match === null) return undefined;
-  const [, level = "", logger = "", text = ""] = match;
-  const product = logger === "" ? productSaid(text) : productOf(logger);
-  return { ...NO_LINE, product, poolType: poolTypeOf(logger), level, logger, text };
+  const [start, level = "", logger = ""] = UNDATED_START.exec(line) ?? [];
+  return start === undefined ? undefined : logLine("", level, logger, line.slice(start.length));
 }
 
-/** A logger of Consul or Nomad, or a library inside of them, behind a level in any spelling or without one. */
+/** A logger, or a library's name, behind a level in any spelling or without one. */
 const LOOSE = new RegExp(
-  String.raw`^(?<before>.{0,120}?)(?<!\S)(?:\[?(?<level>trace|debug|info|warn(?:ing)?|err(?:or)?)\]?:?\s+|(?<![a-z] )(?=(?:agent|nomad)\.|memberlist: \w+ |serf: Event))` +
-    String.raw`(?:(?<logger>(?:agent|nomad)(?:\.[\w-]+)+): |(?=(?:agent|nomad|consul|serf|raft|memberlist): ))(?<text>\S.*)$`,
+  String.raw`^(?<before>.{0,120}?)(?<!\S)` +
+    String.raw`(?:\[?(?<level>trace|debug|info|warn(?:ing)?|err(?:or)?)\]?:?\s+|` +
+    String.raw`(?<![a-z] )(?=(?:agent|nomad)\.|memberlist: \w+ |serf: Event))` +
+    String.raw`(?:(?<logger>${LOGGER}): |(?=(?:agent|nomad|consul|serf|raft|memberlist): ))(?<text>\S.*)$`,
   "is",
 );
+
+/** What is left of a line when syslog, a viewer or a person has changed its time and level, or removed them. */
+function readLoose(line: string): LogLine | undefined {
+  const found = /agent|nomad|consul|serf|raft|memberlist/.test(line) ? LOOSE.exec(line)?.groups : undefined;
+  const { before = "", level = "", logger = "", text = "" } = found ?? {};
+  // Between quotes, the end of the message is not known. Before a table's row, `nomad.eu:` is a host.
+  if (found === undefined || before.includes('"') || (level === "" && isTableLine(text))) return undefined;
+  return logLine(before, levelNamed(level), logger, text);
+}
+
+function levelNamed(level: string): string {
+  return level.toUpperCase().replace(/ING$/, "");
+}
+
+const ANY_LOGGER = new RegExp(String.raw`\b${LOGGER}`);
+
+/** A line in a format that we don't know. Its time and logger may stand anywhere, and its quotes may be escaped. */
+export function readUnknownFormat(whole: string): LogLine {
+  const line = whole.slice(0, LOG_CHARS_MAX);
+  const [opened] = line.startsWith("{") ? openEnvelope(line) : [];
+  const text = (opened?.text || line).replace(/(?<!\\)\\+"|""/g, '"').trim();
+  return logLine(opened?.time || line, "", ANY_LOGGER.exec(line)?.[0] ?? "", text, opened?.host);
+}
+
+/** A line without time and level: a message as people quote it, or a line of a banner. */
+export function readBareLine({ host, time, text }: Opened): LogLine {
+  return logLine(time, "", "", text, host);
+}
+
+function readJsonFields(record: JsonRecord): LogLine | undefined {
+  const textOf = (name: string): string => asText(field(record, name)) ?? "";
+  const values = new Map<string, string>();
+  for (const [key, value] of Object.entries(record)) {
+    // MetalLB calls its fields `node name` and `node addr`.
+    const name = key.slice(key.lastIndexOf(" ") + 1);
+    const list = asList(value)?.filter((one) => typeof one === "string");
+    if (list !== undefined) values.set(name, `[${list.join(", ")}]`);
+    else if (typeof value === "string" || typeof value === "number") values.set(name, String(value));
+  }
+  if (!values.has("@message")) return readKeyValues(values, "");
+  // Consul and Nomad with `log_json`: the fields follow the message, as in their other format.
+  let fields = "";
+  for (const [name, value] of values)
+    if (!name.startsWith("@"))
+      fields += /^[^[].*\s/s.test(value) ? ` ${name}="${value}"` : ` ${name}=${value}`;
+  const text = fields === "" ? textOf("@message") : `${textOf("@message")}:${fields}`;
+  return logLine(textOf("@timestamp"), levelNamed(textOf("@level")), textOf("@module") || "agent", text);
+}
+
+const KEY_VALUE = /(?:^|\s)(\w+)=(?:"((?:[^"\\]|\\.)*)"|(\S+))/g;
+/** Grafana's Explore shows a message without its quotes. It reaches to the next of the usual fields. */
+const UNQUOTED_MESSAGE = /(?:^|\s)msg=([^"\s]+ (?!\w+=).*?)(?=\s(?:ts|level|caller|err|error|component)=|$)/;
+
+function readLogfmt(line: string): LogLine | undefined {
+  if (!/(?:msg|received|memberlist)=/.test(line)) return undefined;
+  const values = new Map<string, string>();
+  const unquoted = line.includes('msg="') ? undefined : UNQUOTED_MESSAGE.exec(line)?.[1];
+  if (unquoted !== undefined) values.set("msg", unquoted);
+  KEY_VALUE.lastIndex = 0;
+  for (let pair = KEY_VALUE.exec(line); pair !== null; pair = KEY_VALUE.exec(line)) {
+    const [name, value] = [pair[1] ?? "", pair[2] ?? pair[3] ?? ""];
+    if (!values.has(name)) values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
+  }
+  return readKeyValues(values, line);
+}
+
+function withLineBreaks(value: string): string {
+  return value.replaceAll("\\n", "\n").replaceAll("\\t", "\t");
+}
+
+/** Alertmanager passes on memberlist's lines with their date and level, and MetalLB with their place in the source. */
+const INNER_START = new RegExp(String.raw`^(?:${GO_TIME} )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?`);
+/** The files through which dskit and go-kit pass memberlist's own lines. They drop its prefix. */
+const MEMBERLIST_CALLER = /^$|\b(?:memberlist_logger|log|stdlib)\.go:/;
+
+/** The fields that the catalog's patterns expect behind a message. */
+function fieldsAfter(message: string): readonly string[] {
+  if (/^(?:Node event(?: - .*)?|Notify\w+)$/i.test(message)) return ["event", "name", "node", "addr"];
+  if (message === "unknown state key") return ["key", "logger"];
+  return ["instance", "node", "msgType", "remote", "join_members", "reached_nodes", "codec"];
+}
+
+function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLine | undefined {
+  // Alertmanager writes an event of a member, and in older versions a line of memberlist, without `msg`.
+  const written = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
+  if (written === undefined) return undefined;
+  const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
+  const caller = values.get("caller") ?? values.get("source") ?? "";
+  const lostPrefix =
+    (caller.includes("memberlist_logger") && /^[A-Z]/.test(message)) ||
+    (MEMBERLIST_CALLER.test(caller) && findEntry(`memberlist: ${message}`)?.of.saidBy === "memberlist");
+  const named = fieldsAfter(message).filter((name) => values.has(name));
+  const fields = named.map((name) => ` ${name}=${values.get(name) ?? ""}`).join("");
+  const error = values.get("err") ?? values.get("error");
+  const text = [
+    lostPrefix ? "memberlist: " : "",
+    message,
+    fields && `:${fields}`,
+    error && `\n${withLineBreaks(error)}`,
+  ].join("");
+  const logger = ANY_LOGGER.exec(values.get("module") ?? values.get("logger") ?? "")?.[0] ?? "";
+  const read = logLine(
+    values.get("ts") ?? values.get("time") ?? line,
+    levelNamed(values.get("level") ?? ""),
+    logger,
+    text,
+  );
+  // Other programs with memberlist inside, such as Docker, keep its prefix and write `time` for `ts`.
+  const isRing = caller === "" ? lostPrefix && !values.has("time") : !written.startsWith("memberlist: ");
+  return logger === "" ? { ...read, product: isRing ? "ring" : "serf" } : read;
+}
+
 const DAY = /(\d{4})[-/](\d\d)[-/](\d\d)/;
 const SYSLOG_DAY = /\b[A-Z][a-z]{2} +(\d\d?)\b/;
 const CLOCK = /(?<![\d:])(\d\d?):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?/;
 const EPOCH = /(?<![\w.])(1\d{9})(?:\.?(\d{3})\d{0,6})?(?!\w)/;
 
-/** The first time in these words, in any form. Without a year, it is only good for comparing lines with each other. */
-export function timeIn(words: string): number | undefined {
-  const [, hour, minute, second, part = "0", zone = "Z"] = CLOCK.exec(words) ?? [];
+/** The first time in this text, in any form, in ms since 1970. Without a year, it is only good for comparing lines. */
+export function timeIn(text: string): number | undefined {
+  const exact = isoMs(text);
+  if (exact !== undefined) return exact;
+  const [, hour, minute, second, part = "0", zone = "Z"] = CLOCK.exec(text) ?? [];
   if (hour === undefined) {
-    const [, seconds, ms = "000"] = EPOCH.exec(words) ?? [];
+    const [, seconds, ms = "000"] = EPOCH.exec(text) ?? [];
     return seconds === undefined ? undefined : Number(seconds + ms);
   }
-  const day = DAY.exec(words)?.slice(1) ?? ["1970-01", (SYSLOG_DAY.exec(words)?.[1] ?? "1").padStart(2, "0")];
+  const day = DAY.exec(text)?.slice(1) ?? ["1970-01", (SYSLOG_DAY.exec(text)?.[1] ?? "1").padStart(2, "0")];
   return isoMs(`${day.join("-")}T${hour.padStart(2, "0")}:${minute}:${second}.${part}${zone}`);
-}
-
-/** What is left of a line when syslog, a viewer or a person has changed its time and level, or taken them away. */
-function readLoose(line: string): LogLine | undefined {
-  const found = /agent|nomad|consul|serf|raft|memberlist/.test(line) ? LOOSE.exec(line)?.groups : undefined;
-  const { before = "", text = "" } = found ?? {};
-  // Between quotes, the end of the message is not known.
-  if (found === undefined || before.includes('"')) return undefined;
-  const logger = found["logger"] ?? "";
-  return {
-    ...NO_LINE,
-    atMs: timeIn(before),
-    product: logger === "" ? productSaid(text) : productOf(logger),
-    poolType: poolTypeOf(logger),
-    level: (found["level"] ?? "").toUpperCase().replace(/ING$/, ""),
-    logger,
-    text,
-  };
-}
-
-/** Consul with `log_json`: message, logger and fields of a line as one text. */
-function readJsonLine(line: string): LogLine | undefined {
-  if (!line.trimStart().startsWith("{") || !line.includes('"@message"')) return undefined;
-  const json = parseJson(line);
-  const record = json.ok ? asRecord(json.value) : undefined;
-  if (record === undefined) return undefined;
-  const fields = Object.entries(record).flatMap(([key, value]) => {
-    const text = key.startsWith("@") ? undefined : fieldText(value);
-    return text === undefined ? [] : [`${key}=${text}`];
-  });
-  const message = asText(field(record, "@message")) ?? "";
-  const logger = asText(field(record, "@module")) ?? "";
-  return {
-    ...NO_LINE,
-    atMs: isoMs(asText(field(record, "@timestamp")) ?? ""),
-    product: productOf(logger),
-    poolType: poolTypeOf(logger),
-    level: (asText(field(record, "@level")) ?? "").toUpperCase(),
-    logger,
-    text: fields.length === 0 ? message : `${message}: ${fields.join(" ")}`,
-  };
-}
-
-/** As the other format has it; undefined for what it has in another form. */
-function fieldText(value: unknown): string | undefined {
-  const list = asList(value);
-  if (list !== undefined) return `[${list.filter((one) => typeof one === "string").join(", ")}]`;
-  if (typeof value !== "string" && typeof value !== "number") return undefined;
-  const text = String(value);
-  return /\s/.test(text) ? `"${text}"` : text;
-}
-
-/**
- * Reads logfmt, as Loki, Tempo, Mimir and Alertmanager write it: `level=warn ts=… caller=memberlist_logger.go:74 msg="…"
- * err="…"`. It lacks memberlist's own prefix. Other programs with memberlist inside, such as Docker, keep that prefix.
- */
-function readLogfmt(line: string): LogLine | undefined {
-  if (!/(?:msg|received)=/.test(line)) return undefined;
-  const values = logfmtFields(line);
-  // Alertmanager writes an event of a member without a message.
-  const said = values.get("msg") ?? values.get("received");
-  if (said === undefined) return undefined;
-  const caller = values.get("caller") ?? values.get("source") ?? "";
-  const isMemberlist =
-    /\b(?:memberlist_logger|delegate|cluster)\.go:/.test(caller) || /\bcomponent="?cluster\b/.test(line);
-  const logger = LOGGER.exec(values.get("module") ?? values.get("logger") ?? "")?.[0] ?? "";
-  const isRing = caller !== "" && !said.startsWith("memberlist: ");
-  // Alertmanager hands on memberlist's lines with their date and level, and MetalLB with their place in the source.
-  const text = said.replace(/^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?/, "");
-  const isEvent = /^(?:Node event(?: - .*)?|Notify\w+)$/i.test(said);
-  const fields = isEvent
-    ? ["event", "name", "node", "addr"]
-    : said === "unknown state key"
-      ? ["key", "logger"]
-      : ["instance", "node", "msgType", "remote", "join_members", "reached_nodes", "codec"];
-  const named = fields.flatMap((name) => {
-    const value = values.get(name);
-    return value === undefined ? [] : [`${name}=${value}`];
-  });
-  const about = named.length === 0 ? "" : `: ${named.join(" ")}`;
-  const isOwnWord = isMemberlist && /^[A-Z]|^(?:discarding|failed to receive)/.test(text);
-  return {
-    ...NO_LINE,
-    atMs: timeIn(values.get("ts") ?? values.get("time") ?? "") ?? timeIn(line),
-    product: logger === "" ? (isRing ? "ring" : "serf") : productOf(logger),
-    poolType: poolTypeOf(logger),
-    level: (values.get("level") ?? "").toUpperCase(),
-    text: `${isOwnWord && caller.includes("memberlist_logger") ? "memberlist: " : ""}${text}${about}`,
-    reason: values.get("err") ?? values.get("error") ?? "",
-  };
-}
-
-/** The first value of each name. */
-function logfmtFields(line: string): ReadonlyMap<string, string> {
-  const values = new Map<string, string>();
-  for (const [, name = "", quoted, bare] of line.matchAll(/(?:^|\s)(\w+)=(?:"((?:[^"\\]|\\.)*)"|(\S+))/g))
-    if (!values.has(name)) values.set(name, (quoted ?? bare ?? "").replace(/\\(["\\])/g, "$1"));
-  return values;
-}
-
-const NO_LINE: LogLine = {
-  host: "",
-  atMs: undefined,
-  product: "serf",
-  poolType: undefined,
-  level: "",
-  logger: "",
-  text: "",
-  reason: "",
-  more: [],
-  time: "",
-};
-
-/** Chats and word processors change them. */
-function withPlainQuotes(text: string): string {
-  return /[\u201c-\u201f]/.test(text) ? text.replace(/[\u201c-\u201f]/g, '"') : text;
-}
-
-function productOf(logger: string): AgentLog["product"] {
-  return /^nomad\b/.test(logger) ? "nomad" : "consul";
-}
-
-/**
- * Before Consul 1.7 the logger's name was a part of the message. Only Consul refuses a member for its datacenter, and plain Serf
- * has no Raft.
- */
-function productSaid(text: string): AgentLog["product"] {
-  if (/^nomad\b|^raft: .*:4647\b/.test(text)) return "nomad";
-  return /^(?:consul\b|raft: |agent: \((?:LAN|WAN)\))|part of wrong datacenter/.test(text)
-    ? "consul"
-    : "serf";
-}
-
-function poolTypeOf(module: string): PoolType | undefined {
-  if (module.endsWith(".lan")) return "lan";
-  return module.endsWith(".wan") ? "wan" : undefined;
 }

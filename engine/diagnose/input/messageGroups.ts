@@ -2,16 +2,11 @@
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
-import type { Match } from "../catalog/lookup.ts";
+import type { Match, Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
+import type { Cursor } from "./line.ts";
 import { timeIn, type LogLine } from "./logLine.ts";
-
-/** What the catalog knows of a message. */
-export interface Meaning {
-  /** Undefined if no entry matches the whole message. */
-  readonly match: Match<CatalogEntry> | undefined;
-  readonly causes: readonly Match<Cause>[];
-}
+import { splitMessage } from "./logMessage.ts";
 
 /** One message, without its secrets. */
 export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | "product"> {
@@ -71,14 +66,6 @@ const MEMBERS_MAX = 9;
 /** So much of an unknown message tells its group. */
 const KEY_CHARS = 200;
 
-/** Where a message stands in its text. */
-export interface Position {
-  readonly line: number;
-  readonly lineEnd: number;
-  /** The lines above it, which may say that it is a secret. */
-  readonly above: () => string;
-}
-
 interface OpenGroup extends Omit<MessageGroup, "lastAtMs"> {
   count: number;
   readonly lines: TextLine[];
@@ -94,19 +81,22 @@ export class MessageCounter {
 
   constructor(private readonly from: string) {}
 
-  add(message: LogLine, meaning: Meaning, position: Position): void {
+  /** `below`: how many more lines the message has. */
+  add(message: LogLine, meaning: Meaning, cursor: Cursor, below: number): void {
     const { match, causes } = meaning;
     this.count += 1;
     if (match === undefined && causes.length === 0) this.unknown += 1;
-    let key = match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\d+/g, "#")}`;
+    let key =
+      match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
     for (const { of } of causes) key += `|${of.id}`;
-    const group = this.groups.get(key) ?? this.open(key, message, meaning, position);
+    const group = this.groups.get(key) ?? this.open(key, message, meaning, cursor, below);
     if (group === undefined) return;
     group.count += 1;
     group.lastTime = message.time;
     if (group.lines.length < LINES_MAX) {
-      const text = group.count === 1 ? group.first.text : hiderFor(message, position)(message.text);
-      group.lines.push({ from: this.from, line: position.line, text: detached(text) });
+      const text =
+        group.count === 1 ? group.first.text : hiderFor(message, cursor)(splitMessage(message.text).text);
+      group.lines.push({ from: this.from, line: cursor.line.number, text: detached(text) });
     }
     const member = group.members.length < MEMBERS_MAX ? match?.names["member"] : undefined;
     if (member !== undefined && !group.members.includes(member)) group.members.push(detached(member));
@@ -121,13 +111,14 @@ export class MessageCounter {
     return { groups, count, unknown, isCutOff: Math.min(room.warnings, room.others) < 0 };
   }
 
-  private open(key: string, message: LogLine, { match, causes }: Meaning, position: Position) {
-    const { host, level, logger, product, text, more, time } = message;
+  private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: Cursor, below: number) {
+    const { host, level, logger, product, time } = message;
+    const { text, more } = splitMessage(message.text);
     const isAboutPool = POOL_WORDS.test([logger, text, ...more, match?.of.saidBy].join(" "));
     const room = isAboutPool && WARNING.test(level) ? "warnings" : "others";
     if (match === undefined && --this.room[room] < 0) return undefined;
-    const hide = hiderFor(message, position);
-    const { line, lineEnd } = position;
+    const hide = hiderFor(message, cursor);
+    const [line, lineEnd] = [cursor.line.number, cursor.moveTo(cursor.at + below).line.lastNumber];
     const first = detached({
       line,
       lineEnd,
@@ -161,8 +152,9 @@ export class MessageCounter {
   }
 }
 
-function hiderFor({ text, more }: LogLine, { above }: Position): (text: string) => string {
-  return hideSecretsOf([[above(), text, ...more].join("\n  ")]);
+function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {
+  const { text, more } = splitMessage(message.text);
+  return hideSecretsOf([[cursor.above(), text, ...more].join("\n  ")]);
 }
 
 /** The messages of several texts together. */

@@ -8,7 +8,7 @@ export interface Notation {
   /** Index of the first character after it. */
   readonly end: number;
   /** The text ends before the value does. What was begun last is left out, if it is no list. */
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
 }
 
 /** `&api.AgentMember{`, `[]*api.AgentMember{`, `map[string]string{`, `map[`, `Member(` */
@@ -19,7 +19,7 @@ const IPV6 = /\[[0-9a-f]*:[0-9a-f:.]+\]:\d{1,5}/iy;
 const KEY = /:?([A-Za-z_][\w-]*)\s*(?:=>|=|:)\s*/y;
 const SEPARATOR = /\s*(?:=>|=|:)\s*/y;
 const WORD = /[^\s,;()[\]{}"']+/y;
-const BLANK = /[\s,;]*/y;
+const GAP = /[\s,;]*/y;
 const CLOSING: Readonly<Record<string, string>> = { "[": "]", "{": "}", "(": ")" };
 const DEPTH_MAX = 40;
 
@@ -29,7 +29,7 @@ export function readNotation(text: string, from = 0): Notation {
 }
 
 class Reader {
-  private isCut = false;
+  private isTruncated = false;
 
   constructor(
     private readonly text: string,
@@ -38,7 +38,7 @@ class Reader {
 
   read(): Notation {
     const value = this.value(0);
-    return { value, end: this.at, isCut: this.isCut };
+    return { value, end: this.at, isTruncated: this.isTruncated };
   }
 
   private value(depth: number): unknown {
@@ -61,9 +61,9 @@ class Reader {
     const record = Object.create(null) as Record<string, unknown>;
     let isRecord = false;
     for (;;) {
-      this.take(BLANK);
+      this.take(GAP);
       if (this.at >= this.text.length) {
-        this.isCut = true;
+        this.isTruncated = true;
         break;
       }
       if (this.text.charAt(this.at) === closing) {
@@ -76,7 +76,7 @@ class Reader {
         key = value;
         value = this.value(depth + 1);
       }
-      if (this.isCut && !hasList(value)) break;
+      if (this.isTruncated && !hasList(value)) break;
       if (key === undefined) list.push(value);
       else record[key] = value;
       isRecord ||= key !== undefined;
@@ -95,7 +95,7 @@ class Reader {
       if (character === "\\") this.at += 1;
       text += this.text.charAt(this.at);
     }
-    this.isCut = true;
+    this.isTruncated = true;
     return text;
   }
 

@@ -6,6 +6,7 @@ import type { RaftPeer } from "../../view/view.ts";
 import type { Coverage, MemberList, SeenMember, TextLine } from "../evidence/evidence.ts";
 import type { Row, Rows, TableForm, TableHead } from "./block.ts";
 import { hasColumns, mayBeRow } from "./cells.ts";
+import type { Cursor } from "./line.ts";
 
 const SHOWN_MAX = 200;
 
@@ -41,8 +42,11 @@ export class OpenTable<Value> implements TableHead {
   hasPartitions: boolean;
   hasDatacenters: boolean;
   hasHeader: boolean;
-  /** The first line after its last row. */
-  next: number;
+  /** The numbers of its first and its last line in the text. */
+  readonly firstNumber: number;
+  lastNumber: number;
+  /** The index of the first line after its last row. */
+  private next: number;
   /** The first line after it and the empty lines below it. */
   private reach = 0;
   readonly values: Value[] = [];
@@ -53,15 +57,14 @@ export class OpenTable<Value> implements TableHead {
   private column: number;
   private readonly keys = new Set<string>();
   private readonly unread: TextLine[] = [];
-  private readonly cut: TextLine[] = [];
+  private readonly truncated: TextLine[] = [];
   /** Lines below the last row: part of the table only if another row follows. */
   private below: TextLine[] = [];
 
   constructor(
     private readonly kind: RowKind<Value>,
     head: TableStart,
-    readonly first: number,
-    private readonly lineAt: (at: number) => TextLine,
+    first: Cursor,
   ) {
     this.form = head.form;
     this.hasPartitions = head.hasPartitions;
@@ -69,21 +72,26 @@ export class OpenTable<Value> implements TableHead {
     this.hasHeader = head.hasHeader;
     this.column = head.column;
     this.isAligned = head.isAligned;
-    this.next = first + (head.hasHeader ? 1 : 0);
+    this.firstNumber = first.line.number;
+    this.lastNumber = first.line.number;
+    this.next = first.index + (head.hasHeader ? 1 : 0);
   }
 
   /** Whether these rows may belong to this table, by what stands above them. `sort` puts a header between the rows. */
-  goesOn({ form, hasHeader, column, rows }: Rows<Value>, at: number): boolean {
+  continuesWith({ form, hasHeader, column, rows }: Rows<Value>, { index }: Cursor): boolean {
     if (form !== this.form && this.values.length > 0) return false;
     if (!hasHeader) return true;
-    const isSorted = !this.hasHeader && this.next === at && this.column === column && column >= 0;
+    const isSorted = !this.hasHeader && this.next === index && this.column === column && column >= 0;
     return isSorted && !rows.some(({ value }) => this.keys.has(this.kind.key(value)));
   }
 
   /** Takes over what a header between the rows says, or the first row below unread ones. */
-  adopt({ form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart, at: number): void {
+  adopt(
+    { form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart,
+    cursor: Cursor,
+  ): void {
     this.isAligned &&= isAligned && column === this.column;
-    if (hasHeader) this.next = at + 1;
+    if (hasHeader) this.extendTo(cursor);
     else if (this.values.length > 0) return;
     this.form = form;
     this.column = column;
@@ -93,54 +101,58 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /** Adds a row; false if its name shows that another table begins. */
-  add({ at, value, isCut }: Row<Value>): boolean {
+  add({ value, isTruncated }: Row<Value>, cursor: Cursor): boolean {
     const key = this.kind.key(value);
     const above = this.values.at(-1);
     if (this.keys.has(key) && (above === undefined || !this.kind.isCopy(value, above))) return false;
     if (key !== "") this.keys.add(key);
-    this.unread.push(...this.below);
-    this.below = [];
+    this.takeLinesBelow();
     this.values.push(value);
-    if (isCut === true) this.cut.push(this.lineAt(at));
-    this.next = at + 1;
+    if (isTruncated === true) this.truncated.push(cursor.quote());
+    this.extendTo(cursor);
     return true;
   }
 
   /** Notes an empty line or a ruler. */
-  passEmpty(at: number): void {
-    if (at === Math.max(this.next, this.reach)) this.reach = at + 1;
+  addEmpty({ index }: Cursor): void {
+    if (index === Math.max(this.next, this.reach)) this.reach = index + 1;
   }
 
-  /** Notes a remark in place of rows. Further down, it speaks of this table only if another row follows. */
-  passLeftOut(at: number): void {
-    if (at !== this.next && at !== this.reach) return void this.below.push(this.lineAt(at));
-    this.unread.push(this.lineAt(at));
-    this.next = at + 1;
+  /** Notes a remark in place of rows. Further down, it is about this table only if another row follows. */
+  addLeftOut(cursor: Cursor): void {
+    if (cursor.index !== this.next && cursor.index !== this.reach)
+      return void this.below.push(cursor.quote());
+    this.unread.push(cursor.quote());
+    this.extendTo(cursor);
   }
 
   /** Notes a line that was not understood. Right below the rows it is one of them, unless it is a sentence. */
-  passOver(at: number, text: string): void {
+  addUnread(cursor: Cursor, text: string): void {
     if (this.isSentence(text)) return;
     if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
+    // Hiding secrets takes time, and nobody is shown more than the first lines.
+    const isShown = this.unread.length + this.below.length <= SHOWN_MAX;
+    this.below.push(
+      isShown ? cursor.quote(text) : { from: cursor.part.from, line: cursor.line.number, text: "" },
+    );
     const hasBegun = this.hasHeader || this.values.length > 0;
-    const isBelow = this.next === at || (this.reach === at && hasColumns(text));
-    if (!(hasBegun && isBelow) && !mayBeRow(text, "nothing")) {
-      this.below.push(this.shown(at));
-      return;
-    }
-    this.unread.push(...this.below, this.shown(at));
+    const isBelow = this.next === cursor.index || (this.reach === cursor.index && hasColumns(text));
+    if (!(hasBegun && isBelow) && !mayBeRow(text, "nothing")) return;
+    this.takeLinesBelow();
+    this.extendTo(cursor);
+  }
+
+  private takeLinesBelow(): void {
+    for (const line of this.below) this.unread.push(line);
     this.below = [];
-    this.next = at + 1;
   }
 
-  /** Hiding secrets takes time, and nobody is shown more than the first lines. */
-  private shown(at: number): TextLine {
-    const first =
-      this.unread.length + this.below.length > SHOWN_MAX ? (this.unread[0] ?? this.below[0]) : undefined;
-    return first === undefined ? this.lineAt(at) : { from: first.from, line: at + 1, text: "" };
+  private extendTo({ index, line }: Cursor): void {
+    this.next = index + 1;
+    this.lastNumber = line.number;
   }
 
-  /** Words that go on where each row has the blanks before its second column. */
+  /** Words that go on where each row has the spaces before its second column. */
   private isSentence(text: string): boolean {
     return this.column > 0 && text.length > this.column && !hasColumns(text) && /\S \S+ \S/.test(text);
   }
@@ -155,7 +167,7 @@ export class OpenTable<Value> implements TableHead {
   }
 
   get coverage(): Coverage {
-    return { unread: this.unread, cut: this.cut };
+    return { unread: this.unread, cut: this.truncated };
   }
 }
 

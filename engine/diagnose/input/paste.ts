@@ -1,252 +1,118 @@
 /**
- * Reads pasted text, from one agent or from several, with or without shell prompts. Returns the evidence in it, and the
- * lines that were not understood. Never throws; bounded by `LINES_MAX` and the limits of the readers.
+ * Reads a pasted text or a log of any size, in one pass. Each part of it goes through the same stages:
+ *
+ *     decode          colors, curly quotes, a mail's source                      decode.ts
+ *     separate        the sides of a diff, the outputs of several hosts          outputs.ts
+ *     strip quotes    a mail's `>`                                               stripPrefixes.ts
+ *     unwrap logs     lines that a screen wrapped or truncated                   unwrapLogs.ts
+ *     classify        log lines, out of their envelopes                          logLine.ts
+ *     clean tables    all other lines: numbers, frames, prompts, wrapped rows    stripPrefixes.ts, unwrapTables.ts
+ *     parse           lists, Raft's peers, commands, log messages                parser.ts
+ *
+ * A new shape of input belongs into one of them. What none understands is reported as unread. Never throws.
  */
-import { detached } from "../../base/json.ts";
 import { RepeatedSecrets } from "../../base/repeatedSecrets.ts";
-import type { Evidence, TextLine } from "../evidence/evidence.ts";
-import type { Block, BlockReader, Rows } from "./block.ts";
-import { readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
-import { aboveLine, readJoinedRows, shownLine, splitLines, takeDiffApart, takeHostsApart } from "./lines.ts";
-import { logReader, readBanner, readBareFact, readCommandResult } from "./logBlocks.ts";
-import { LOG_CHARS_MAX, readAnyForm, readLogLine, readLogLines } from "./logLine.ts";
-import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
-import { findCauses, findEntry } from "../catalog/lookup.ts";
-import { continuationEnd, isJsonPart, openEnvelope, withoutEnvelope } from "./envelope.ts";
-import { takeMarksAway } from "./marks.ts";
-import { PasteReader } from "./pasteReader.ts";
+import { decode } from "./decode.ts";
+import { mapRuns, type Line } from "./line.ts";
+import { createClassifier, readLogLines } from "./logLine.ts";
+import { separateOutputs } from "./outputs.ts";
+import { Parser, type Paste } from "./parser.ts";
 import { hideInQuotes } from "./quotedSecrets.ts";
-import { readRingPage } from "./ringPages.ts";
-import { readMembers, readPeers } from "./tables.ts";
-import { plainPrompts } from "./terminal.ts";
-import { valueReader } from "./values.ts";
-import { joinWrapped, joinWrappedLogs } from "./wrapped.ts";
+import { stripQuotes, stripTableMarks } from "./stripPrefixes.ts";
+import { normalizePrompts } from "./terminal.ts";
+import { unwrapLogs } from "./unwrapLogs.ts";
+import { unwrapTables } from "./unwrapTables.ts";
 
-export interface Paste {
-  readonly evidence: Evidence;
-  readonly messages: MessageSummary;
-  readonly lines: number;
-  /** The first lines that were not understood; `unreadCount` counts all of them. */
-  readonly unread: readonly TextLine[];
-  readonly unreadCount: number;
-  /** The text has more lines or lists than are read. */
-  readonly isCutOff: boolean;
-}
-
-/** Most unread lines that are shown. */
-const UNREAD_MAX = 20;
-
-/** The order matters: a log line, which is looked for before, may contain anything, and root's `#` looks like a heading. */
-function readersOfOnePart(): readonly BlockReader[] {
-  return [
-    readRingPage,
-    readJoinedRows,
-    readMembers,
-    readPeers,
-    readLeftOut,
-    valueReader(),
-    readIgnorable,
-    readCommand,
-    readBannerOrHeading,
-    readCommandResult,
-    readBareFact,
-  ];
-}
+export type { Paste };
 
 /** `from` names the text for people, for example by its file name. */
 export function readPaste(text: string, from: string): Paste {
-  const reader = new PasteStream(from);
-  reader.add(text);
-  return reader.end();
+  const stream = new PasteStream(from);
+  stream.add(text);
+  return stream.end();
 }
 
-/** Characters of a log that are read at once. */
-const PART_CHARS = 2_000_000;
+/** Characters of a log that are read at once. A paste is shorter, so the stages see all of it together. */
+const PART_CHARS = 1_000_000;
 /** Most characters of a text that is no log, which is read as a whole. */
 const WHOLE_CHARS_MAX = 256_000_000;
-/** How far from its end a part may be cut, in lines. */
-const BOUNDARY_LINES = 100;
 
-/** Reads a text that comes in pieces. Of a log that is larger than memory, only what it tells is kept. */
+/** Reads a text that comes in pieces. Of a log, only the facts and the groups of messages stay in memory. */
 export class PasteStream {
-  private readonly reader: PasteReader;
-  private readonly readLog = logReader();
-  private readonly unread: TextLine[] = [];
-  private readonly counter: MessageCounter;
+  private readonly classify = createClassifier();
+  private readonly parser: Parser;
   private readonly secrets = new RepeatedSecrets();
-  private counted = 0;
-  private unreadCount = 0;
-  private open = "";
-  /** As long as `open` is shorter, nobody looks for the end of a part. */
+  /** What has come and is not read yet. */
+  private pending = "";
+  /** Doubles while no part can end, so that a long text that is no log isn't searched again and again. */
   private partChars = PART_CHARS;
-  /** The lines that are being read, and how many came before. */
-  private lines: string[] = [];
-  private linesBefore = 0;
+  private lineCount = 0;
   private isCutOff = false;
 
   constructor(private readonly from: string) {
-    this.counter = new MessageCounter(from);
-    this.reader = new PasteReader(
-      from,
-      (at) => this.lineAt(at),
-      (text, place) => readPaste(text, place).evidence,
-    );
+    this.parser = new Parser(from, readPaste);
   }
 
   add(text: string): void {
     if (this.isCutOff) return;
-    this.open += text;
-    while (this.open.length > this.partChars) {
-      const end = endOfPart(this.open, this.partChars);
+    this.pending += text;
+    while (this.pending.length > this.partChars && !this.isCutOff) {
+      const end = findPartEnd(this.pending, this.partChars);
       if (end === undefined) this.partChars *= 2;
       else {
-        this.read(this.open.slice(0, end));
-        this.open = this.open.slice(end);
+        this.readPart(this.pending.slice(0, end));
+        this.pending = this.pending.slice(end);
         this.partChars = PART_CHARS;
       }
     }
-    this.isCutOff = this.open.length > WHOLE_CHARS_MAX;
+    this.isCutOff ||= this.pending.length > WHOLE_CHARS_MAX;
   }
 
   end(): Paste {
-    this.read(this.open);
-    this.open = "";
-    if (this.isCutOff) this.reader.breakOff(this.linesBefore);
-    const paste = {
-      evidence: this.reader.evidence(),
-      messages: this.counter.end(),
-      lines: this.linesBefore,
-      unread: this.unread,
-      unreadCount: this.unreadCount,
-      isCutOff: this.isCutOff || this.reader.hasMoreLists,
-    };
+    this.readPart(this.pending);
+    this.pending = "";
+    const paste = this.parser.end(this.lineCount, this.isCutOff);
     return this.secrets.isEmpty ? paste : hideInQuotes(paste, this.secrets.hide);
   }
 
-  private read(text: string): void {
+  private readPart(text: string): void {
     this.secrets.collect(text);
-    const { lines, isCutOff } = splitLines(text);
-    for (const own of [...takeDiffApart(lines), ...takeHostsApart(lines)])
-      this.reader.takeHost(own, this.linesBefore);
-    takeMarksAway(lines);
-    plainPrompts(lines);
-    joinWrapped(lines);
-    joinWrappedLogs(lines);
-    this.lines = lines;
-    this.counted = 0;
+    const { lines, count, isCutOff } = decode(text, this.lineCount + 1);
+    this.lineCount += count;
     this.isCutOff ||= isCutOff;
-    const readers = [this.readLog, ...readersOfOnePart()];
-    const before = this.linesBefore;
-    for (let at = 0; at < lines.length;) {
-      const block = firstBlock(readers, lines, at, this.reader);
-      if (block === undefined || block.next === at + 1 || block.kind === "log")
-        this.count(at, block === undefined || ["log", "banner", "found"].includes(block.kind));
-      if (block === undefined) {
-        this.unreadCount += 1;
-        if (this.unread.length < UNREAD_MAX) this.unread.push(this.lineAt(before + at));
-        this.reader.passOver(before + at, lines[at] ?? "");
-        at += 1;
-        continue;
-      }
-      this.reader.take(before === 0 ? block : movedDown(block, before), before + at);
-      // A reader may leave the rest of its last line to be read next. That line is shorter then, so the loop ends.
-      at = block.next;
+    const { outputs, rest } = separateOutputs(lines);
+    for (const output of outputs) {
+      const parser = new Parser(this.from, readPaste);
+      parser.parse(this.prepare(output.lines));
+      this.parser.addOutput(output, parser.end(0, false).evidence);
     }
-    this.linesBefore += lines.length;
+    this.parser.parse(this.prepare(rest));
   }
 
-  private count(at: number, isMessage: boolean): void {
-    const { lines, linesBefore } = this;
-    const whole = lines[at] ?? "";
-    if (at < this.counted || whole.trim() === "") return;
-    const next = continuationEnd(lines, at + 1);
-    const below = lines.slice(at + 1, next).map((line) => withoutEnvelope(line, whole));
-    for (const opened of openEnvelope(whole)) {
-      if (isJsonPart(whole) && isJsonPart(opened.text)) continue;
-      const read = readLogLine(opened) ?? { ...readAnyForm(""), text: opened.text };
-      const [text = "", ...others] = [...read.text.split("\n"), read.reason, ...below].map((line) =>
-        line.slice(0, 2_000).trim(),
-      );
-      const more = others.filter((line) => line !== "" && line !== '"');
-      const meaning = { match: findEntry(text), causes: findCauses([text, ...more].join("\n")) };
-      if (!isMessage && meaning.match === undefined) continue;
-      this.counted = next;
-      this.counter.add({ ...read, level: read.level.replace(/^ERR$/, "ERROR"), text, more }, meaning, {
-        line: linesBefore + at + 1,
-        lineEnd: linesBefore + next,
-        above: () => aboveLine(lines, at).slice(-2_000),
-      });
-    }
-  }
-
-  private lineAt(at: number): TextLine {
-    const index = at - this.linesBefore;
-    const text = shownLine(this.lines[index] ?? "", aboveLine(this.lines, index));
-    return { from: this.from, line: at + 1, text };
+  private prepare(lines: readonly Line[]): readonly Line[] {
+    const classified = this.classify(unwrapLogs(stripQuotes(lines)));
+    return mapRuns(
+      classified,
+      ({ messages }) => messages.length === 0,
+      (run) => unwrapTables(normalizePrompts(stripTableMarks(run))),
+    );
   }
 }
 
 /** A line of any program's log. A machine's journal has an agent's lines among many others. */
 const TIMED = /^[^\s"{[].{0,100}\d\d:\d\d:\d\d/;
+/** How far back from its limit a part may end, in lines. */
+const BOUNDARY_LINES = 100;
 
-/** Where a log can be cut: between two of its messages. Undefined in any other text. */
-function endOfPart(text: string, from: number): number | undefined {
-  let end = text.lastIndexOf("\n", from) + 1;
+/** Where a log can be split: between two of its messages. Undefined in any other text. */
+function findPartEnd(text: string, limit: number): number | undefined {
+  let end = text.lastIndexOf("\n", limit) + 1;
   for (let count = 0; end > 0 && count < BOUNDARY_LINES; count += 1) {
     const start = text.lastIndexOf("\n", end - 2) + 1;
     const next = text.indexOf("\n", end);
-    const isBetween = [text.slice(start, end - 1), text.slice(end, next < 0 ? undefined : next)].every(
-      (line) => TIMED.test(line) || readLogLines(line.slice(0, LOG_CHARS_MAX)).length > 0,
-    );
-    if (isBetween) return end;
+    const around = [text.slice(start, end - 1), text.slice(end, next < 0 ? undefined : next)];
+    if (around.every((line) => TIMED.test(line) || readLogLines(line).length > 0)) return end;
     end = start;
   }
   return undefined;
-}
-
-/** The block as it stands in the whole text. Its strings are copies: a part of a text keeps all of it in memory. */
-function movedDown(block: Block, lines: number): Block {
-  const rows = <Value>(table: Rows<Value>): Rows<Value> => ({
-    ...table,
-    rows: table.rows.map((row) => ({ ...row, at: row.at + lines })),
-  });
-  const next = block.next + lines;
-  switch (block.kind) {
-    case "members":
-      return { ...block, next, table: rows(block.table) };
-    case "peers":
-      return { ...block, next, table: rows(block.table) };
-    case "found":
-    case "outputs":
-      return { ...block, next, unreadAt: block.unreadAt.map((at) => at + lines) };
-    case "log":
-      return {
-        ...block,
-        next,
-        told: block.told.map((told) => {
-          if (told.facts.length === 0) return told;
-          const own = detached(told);
-          return { ...own, facts: own.facts.map((fact) => ({ ...fact, line: fact.line + lines })) };
-        }),
-      };
-    default:
-      return { ...block, next };
-  }
-}
-
-function firstBlock(
-  readers: readonly BlockReader[],
-  lines: string[],
-  at: number,
-  { command, open }: PasteReader,
-): Block | undefined {
-  for (const read of readers) {
-    const block = read(lines, at, command, open);
-    if (block !== undefined) return block;
-  }
-  return undefined;
-}
-
-function readBannerOrHeading(lines: string[], at: number): Block | undefined {
-  return readHeading(lines, at) ?? readBanner(lines, at);
 }

@@ -19,7 +19,7 @@ const INSTANCE =
 const POD = /^\S*alertmanager\S*-\d+ +\d\/\d +Running /;
 const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
 
-export function readRingPage(lines: string[], at: number, command: Command): Block | undefined {
+export function readRingPage(lines: readonly string[], at: number, command: Command): Block | undefined {
   const line = lines[at] ?? "";
   if (OWN_METRIC.test(line) && METRIC.test(line)) return readMetrics(lines, at);
   if (PAGE.test(line) && lines.slice(at, at + HEAD_LINES).some((each) => TITLE.test(each)))
@@ -86,7 +86,7 @@ function storeBlock(keys: readonly string[], system: string, next: number): Bloc
   return { kind: "found", next, lists: [], raft: [], counts: [], stores: [{ keys, system }], unreadAt: [] };
 }
 
-function readSource(lines: string[], at: number, command: Command): Block | undefined {
+function readSource(lines: readonly string[], at: number, command: Command): Block | undefined {
   const tables: PageTable["records"][] = [];
   const isEnd = (line = "</html>"): boolean => line.includes("</html>") || promptOf(line)?.isSure === true;
   let end = at;
@@ -98,14 +98,14 @@ function readSource(lines: string[], at: number, command: Command): Block | unde
   if (end === at) return undefined;
   // The page ends without a newline, so the next prompt or page follows in its last line.
   const [, rest] = /<\/html>(.*)/.exec(lines[end] ?? "") ?? [];
-  if (rest !== undefined) lines[end] = rest;
-  const isCut = rest === undefined && lines[end - 1]?.includes("</html>") !== true;
+  const isTruncated = rest === undefined && lines[end - 1]?.includes("</html>") !== true;
   const found = findRecords(
     tables.map((SortedMembers) => ({ SortedMembers })),
-    { ...command, isPartial: command.isPartial || isCut },
+    { ...command, isPartial: command.isPartial || isTruncated },
   );
   const keys = tables.flat().flatMap((record) => record["Key"] ?? []);
-  return { kind: "found", next: end, ...found, stores: [{ keys, system: "" }], unreadAt: [] };
+  const block: Block = { kind: "found", next: end, ...found, stores: [{ keys, system: "" }], unreadAt: [] };
+  return rest === undefined ? block : { ...block, rest };
 }
 
 // Reads the source of a page's table, as `curl` prints it: the first row names the fields of the others.
@@ -146,13 +146,13 @@ export function readPageTable(lines: readonly string[], at: number): PageTable |
       else if (name === "table" && token.startsWith("</")) isOpen = false;
     }
   }
-  const [header = [], ...others] = rows.map((cells) => cells.map((cell) => withoutEntities(cell).trim()));
+  const [header = [], ...others] = rows.map((cells) => cells.map((cell) => decodeEntities(cell).trim()));
   const records = others.map((cells) =>
     Object.fromEntries(header.map((name, index) => [name, cells[index] ?? ""])),
   );
   return { records, next };
 }
 
-export function withoutEntities(text: string): string {
+export function decodeEntities(text: string): string {
   return text.replace(/&(#?\w+);/g, (entity, name: string) => ENTITIES.get(name) ?? entity);
 }

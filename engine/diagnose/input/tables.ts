@@ -20,15 +20,16 @@ import type { BlockReader, Row, Rows, TableForm, TableHead } from "./block.ts";
 import {
   cellsOf,
   columnOf,
-  factsOfCut,
+  factsOfTruncatedTags,
   hasColumns,
   isMasked,
   listedState,
   NAME,
   rowEnd,
-  STATE,
+  STATE_CELL,
   tagsOf,
 } from "./cells.ts";
+import { ROW_WITH_PORT, STATE, TABLE_HEADER, TABLE_ROW } from "./tokens.ts";
 
 /** How the cells of each column are written. */
 const CELLS = {
@@ -37,7 +38,7 @@ const CELLS = {
   host: String.raw`\S+:\d{1,5}`,
   address: String.raw`\S+`,
   port: String.raw`\d{1,5}`,
-  state: "none|alive|leaving|left|failed",
+  state: STATE,
   type: "server|client|unknown",
   flag: "true|false",
   version: String.raw`\d+`,
@@ -76,16 +77,17 @@ const LINE_CHARS_MAX = 4_000;
 /** Reads the header and the rows below it, or rows without one, up to a line that is none. */
 function readTable<Value>(
   { header, headOf, forms, rowOf }: Table<Value>,
-  lines: string[],
+  lines: readonly string[],
   at: number,
   open: TableHead | undefined,
-): { readonly next: number; readonly table: Rows<Value> } | undefined {
+): { readonly next: number; readonly rest?: string; readonly table: Rows<Value> } | undefined {
   const first = (lines[at] ?? "").slice(0, 1_000);
   const hasHeader = header.test(first);
   const above = open !== undefined && forms.includes(open.form) ? open : undefined;
   const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
   const rows: Row<Value>[] = [];
   let form = hasHeader ? head?.form : undefined;
+  let rest: string | undefined;
   let next = hasHeader ? at + 1 : at;
   for (; next < lines.length; next += 1) {
     const line = lines[next] ?? "";
@@ -94,17 +96,18 @@ function readTable<Value>(
     // No list has some rows with a type and others with tags.
     if (read === undefined || (form !== undefined && read.form !== form)) break;
     form = read.form;
-    rows.push({ at: next, value: read.value, ...(read.isCut === true ? { isCut: true } : {}) });
+    rows.push({ at: next, value: read.value, ...(read.isTruncated === true ? { isTruncated: true } : {}) });
     if (end === line.length) continue;
     // The header is read next.
-    lines[next] = line.slice(end);
+    rest = line.slice(end);
     break;
   }
   if (form === undefined) return undefined;
   const column = columnOf(lines[at] ?? "");
   const isAligned = column >= 0 && rows.every((one) => columnOf(lines[one.at] ?? "") === column);
   const { hasPartitions, hasDatacenters } = head ?? PLAIN_HEAD;
-  return { next, table: { form, hasHeader, hasPartitions, hasDatacenters, column, isAligned, rows } };
+  const table = { form, hasHeader, hasPartitions, hasDatacenters, column, isAligned, rows };
+  return rest === undefined ? { next, table } : { next, rest, table };
 }
 
 const AGENT = row("name endpoint state rest?", "$");
@@ -133,7 +136,7 @@ const SERVER = row(
   "name address? port state flag? version protocol:version? build:word datacenter:word region:word tags?",
   "$",
 );
-const CUT_SERVER = row("name address? port state", String.raw`\s`);
+const TRUNCATED_SERVER = row("name address? port state", String.raw`\s`);
 
 const SERVERS: Table<SeenMember> = {
   header: /^\s{0,12}Name\s+Addr(?:ess)?\s+Port\s+Status\s+(?:Leader|Proto)\b/,
@@ -145,7 +148,7 @@ const SERVERS: Table<SeenMember> = {
     const cells: Cells | undefined =
       whole?.["flag"] === undefined && head === undefined
         ? undefined
-        : (whole ?? CUT_SERVER.exec(`${line} `)?.groups);
+        : (whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups);
     if (cells === undefined) return undefined;
     const { name = "", address = "", port, state = "", tags } = cells;
     const { build = "", datacenter = "", region = "" } = cells;
@@ -161,7 +164,7 @@ const SERVERS: Table<SeenMember> = {
       firstSeenMs: undefined,
       id: undefined,
     };
-    return { form: "nomad", value, isCut: whole === undefined };
+    return { form: "nomad", value, isTruncated: whole === undefined };
   },
 };
 
@@ -190,12 +193,14 @@ export const readPeers: BlockReader = (lines, at, _command, open) => {
   return read && { kind: "peers", ...read };
 };
 
+const SINGLE_SPACE_BEFORE_STATE = new RegExp(String.raw` (?=${STATE} {2})(?<=\S {2,}\S+ )`);
+
 /** A row whose address was made unreadable or left out: the name and the state count all the same. */
 function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
   // The mask may be wider than the address was.
-  const line = whole.replace(/ (?=(?:alive|left|failed) {2})(?<=\S {2,}\S+ )/, "  ");
+  const line = whole.replace(SINGLE_SPACE_BEFORE_STATE, "  ");
   const cells = cellsOf(line);
-  const state = cells.findIndex(({ text }, index) => index > 0 && STATE.test(text));
+  const state = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
   const [name, address] = [cells[0], state > 1 ? (cells[1]?.text ?? "") : ""];
   // Without columns, it is a sentence unless a port stands before the state.
   const isRow = hasColumns(line) ? head !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
@@ -214,21 +219,21 @@ function agentOf(
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {
     // Every agent of Consul has a datacenter.
-    const isCut =
+    const isTruncated =
       head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
     const agent = typeFacts(typed, head?.hasPartitions === true);
-    return { form: "types", value: { ...seen, agent, known: "type" }, isCut };
+    return { form: "types", value: { ...seen, agent, known: "type" }, isTruncated };
   }
   if (head?.form === "types" && !rest.includes("="))
     return {
       form: "types",
       value: { ...seen, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
-      isCut: true,
+      isTruncated: true,
     };
-  const cut = factsOfCut(rest);
-  const agent = cut === undefined ? agentFacts(tagsOf(rest)) : cut;
-  const isCut = cut !== undefined && cut.datacenter === "";
-  return { form: "tags", value: { ...seen, agent, known: "tags" }, isCut };
+  const truncated = factsOfTruncatedTags(rest);
+  const agent = truncated ?? agentFacts(tagsOf(rest));
+  const isTruncated = truncated?.datacenter === "";
+  return { form: "tags", value: { ...seen, agent, known: "tags" }, isTruncated };
 }
 
 /** `unknown` has only the first column. */
@@ -247,3 +252,22 @@ function typeFacts(
     partition: hasPartitions ? partitionName(partition) : "",
   };
 }
+
+/** The spaces before a row: a name, an address with its port, and a state follow. Nomad's port is a column. */
+const BEFORE_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+:\d{1,5}\s+${STATE}(?:\s|$))`);
+const BEFORE_NOMAD_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+\s+\d{1,5}\s+${STATE}(?:\s|$))`);
+const JOINED_CHARS_MAX = 1_000_000;
+
+/** A table in one line, as a chat leaves it or with `\n` written out; or with each cell in a line of its own. */
+export const readJoinedRows: BlockReader = (lines, at) => {
+  let next = at + 1;
+  if (lines[at] === "Node" && lines[next] === "Address") while (/^\S+$/.test(lines[next] ?? "")) next += 1;
+  const line = lines.slice(at, next).join("  ");
+  // Values in JSON and other notations have a reader of their own.
+  if (line.length > JOINED_CHARS_MAX || !TABLE_ROW.test(line) || /["{]/.test(line)) return undefined;
+  const between = ROW_WITH_PORT.test(line) ? BEFORE_ROW : BEFORE_NOMAD_ROW;
+  const rows = line.includes("\\n") ? line.split(/(?:\\r)?\\n/) : line.trim().split(between);
+  const count = rows.filter((one) => TABLE_ROW.test(one)).length;
+  if (count < (TABLE_HEADER.test(rows[0] ?? "") && rows.length > 1 ? 1 : 2)) return undefined;
+  return { kind: "outputs", next, texts: [rows.join("\n")], unreadAt: [] };
+};

@@ -1,6 +1,6 @@
 /** What a terminal shows around the output of a command: prompts, and remarks of shells, `ssh`, `kubectl` and `time`. */
-
 import { hasColumns } from "./cells.ts";
+import type { Line } from "./line.ts";
 
 /** What the line has besides its prompt. */
 export interface Prompt {
@@ -48,17 +48,21 @@ const ANY_SIGN = /[$#%>❯➜λ»▶┌╭@]| (?:in|on|via) /;
 const COMMAND = /(?:consul|serf|nomad) (?:members|server members|operator raft|catalog|info)\b/;
 const BEFORE_COMMAND = new RegExp(String.raw`^(\s{0,12}\S.{0,120}?[^\w\s./=-]\s*)(?=${COMMAND.source})`);
 
-/** Puts a plain `$` in place of each prompt that nobody knows, but that stands before one of our commands. */
-export function plainPrompts(lines: string[]): void {
-  const odd = new Set<string>();
-  for (const line of lines) {
-    if (line.length >= 1_000 || !COMMAND.test(line)) continue;
-    const before = BEFORE_COMMAND.exec(line)?.[1]?.trim();
-    if (before !== undefined && promptOf(before) === undefined && odd.size < 20) odd.add(before);
-  }
-  for (const prompt of odd)
-    for (const [at, line] of lines.entries())
-      if (line.startsWith(prompt) && !hasColumns(line)) lines[at] = `$ ${line.slice(prompt.length).trim()}`;
+const UNKNOWN_PROMPTS_MAX = 20;
+
+/** A prompt that we don't know shows itself by standing before one of our commands. It becomes a plain `$`. */
+export function normalizePrompts(lines: readonly Line[]): readonly Line[] {
+  const before = lines.map(({ text }) =>
+    COMMAND.test(text) ? BEFORE_COMMAND.exec(text)?.[1]?.trim() : undefined,
+  );
+  const prompts = [...new Set(before)]
+    .filter((prompt) => prompt !== undefined)
+    .filter((prompt) => promptOf(prompt) === undefined)
+    .slice(0, UNKNOWN_PROMPTS_MAX);
+  return lines.map((line) => {
+    const prompt = prompts.find((one) => line.text.startsWith(one) && !hasColumns(line.text));
+    return prompt === undefined ? line : { ...line, text: `$ ${line.text.slice(prompt.length).trim()}` };
+  });
 }
 
 export function promptOf(line: string): Prompt | undefined {
@@ -89,7 +93,7 @@ const REMARKS: readonly RegExp[] = [
   /^\s*(?:(?:`{3,}|~{3,})[^`]{0,80}|\{(?:code|noformat)[^}]{0,80}\}|\[\/?(?:code|source)[^\]]{0,80}\]|(?:<\/?(?:pre|code|samp|div|p)\b[^>]{0,200}>)+)\s*$/,
 ];
 
-/** Whether the line tells only of the terminal, or marks where its text begins and ends. */
+/** Whether the line is only about the terminal, or marks where its text begins and ends. */
 export function isRemark(line: string): boolean {
   return REMARKS.some((remark) => remark.test(line));
 }

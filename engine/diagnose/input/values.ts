@@ -5,20 +5,19 @@
 import { fail, ok, type Result } from "../../base/result.ts";
 import { asList, asRecord, asText, field, parseJson } from "../../base/foreignJson.ts";
 import type { Block, BlockReader, Command, Found } from "./block.ts";
-import { cellsOf, hasColumns, mayBeRow, STATE } from "./cells.ts";
+import { cellsOf, hasColumns, mayBeRow, STATE_CELL } from "./cells.ts";
 import { readNotation, wordValue } from "./notation.ts";
 import { readPageTable } from "./ringPages.ts";
 import { findRecords, isRecordOfPool, mayBeOfPool } from "./records.ts";
 import { isRemark, promptOf } from "./terminal.ts";
+import { STATE } from "./tokens.ts";
 
 /** Most characters, in total, that are read in vain because a value never ends or says nothing about a pool. */
-const VAIN_CHARS_MAX = 64_000_000;
+const WASTED_CHARS_MAX = 64_000_000;
 /** Parsing a value takes about four times as long as finding its end. */
 const READ_COST = 4;
 /** Matches the beginning of a list or an object, but not `[INFO]` or `{{ template }}`. */
 const BEGINNING = /^\s*(?:\[\s*(?:\{|\]|"|$)|\{\s*(?:"|\}|$))/;
-/** What Ansible writes before a task's result. */
-const RESULT = /^[a-z]+: \[[^\]]{1,200}\](?:: \w+!)? => (?=[[{])/;
 /** A bracket, with the name of a type before it. */
 const TYPED = /(?:[&*]|\[\])*[\w.]*[[{(]/;
 const FIELD = /(?:^|[\s"'{(,:])(?:name|node|addr|address|suffrage)["']?\s*(?:=>|:|=)\s*["']?\S/i;
@@ -27,9 +26,11 @@ const FIELD_LINES_MAX = 12;
 /** Most lines of a value that is no valid JSON. */
 const NOTATION_LINES_MAX = 50_000;
 /** The header or a row of a table, inside of a text. */
-const TABLE =
-  /^[ \t]*(?:Node|Name)[ \t]+(?:Address|ID)[ \t]|:\d{1,5}[ \t]+(?:alive|leaving|left|failed)(?:\s|$)/m;
-const OUTPUT = /"(?:Node|Name) +(?:Address|ID) |"[^"]*:\d{1,5} +(?:alive|leaving|left|failed)/;
+const TABLE = new RegExp(
+  String.raw`^[ \t]*(?:Node|Name)[ \t]+(?:Address|ID)[ \t]|:\d{1,5}[ \t]+${STATE}(?:\s|$)`,
+  "m",
+);
+const OUTPUT = new RegExp(String.raw`"(?:Node|Name) +(?:Address|ID) |"[^"]*:\d{1,5} +${STATE}`);
 
 /** A value with the lines that it takes. `rest` is what follows it in its last line. */
 interface Read {
@@ -37,7 +38,7 @@ interface Read {
   readonly next: number;
   readonly rest: string;
   /** Where another value begins that has no end. */
-  readonly cutAt?: number;
+  readonly truncatedAt?: number;
 }
 
 export function valueReader(): BlockReader {
@@ -46,15 +47,14 @@ export function valueReader(): BlockReader {
 }
 
 class ValueReader {
-  private charsLeft = VAIN_CHARS_MAX;
+  private charsLeft = WASTED_CHARS_MAX;
   /** The first line that was not read in vain already. */
-  private fresh = 0;
+  private untried = 0;
 
-  read(lines: string[], at: number, command: Command): Block | undefined {
+  read(lines: readonly string[], at: number, command: Command): Block | undefined {
     const chars = this.charsLeft;
-    lines[at] = (lines[at] ?? "").replace(RESULT, "");
     const json = this.json(lines, at);
-    const whole = json && this.form(lines, this.stream(lines, json), command);
+    const whole = json && this.form(this.stream(lines, json), command);
     // `[]` may begin the name of a type.
     const isRead = whole !== undefined || (json !== undefined && json.rest.trim() === "");
     const block = isRead ? whole : (this.notation(lines, at, command) ?? this.lines(lines, at, command));
@@ -85,7 +85,8 @@ class ValueReader {
       let at = read.next;
       while (lines[at] === "") at += 1;
       const next = this.json(lines, at);
-      if (next === undefined && /^\s*\{/.test(lines[at] ?? "")) return { ...read, value: values, cutAt: at };
+      if (next === undefined && /^\s*\{/.test(lines[at] ?? ""))
+        return { ...read, value: values, truncatedAt: at };
       if (next === undefined || !isRecordOfPool(next.value)) break;
       values.push(next.value);
       read = next;
@@ -93,12 +94,11 @@ class ValueReader {
     return { ...read, value: values };
   }
 
-  private form(lines: string[], { value, next, rest, cutAt }: Read, command: Command): Block | undefined {
-    const block = formOf(value, next, command, cutAt === undefined ? [] : [cutAt]);
+  private form({ value, next, rest, truncatedAt }: Read, command: Command): Block | undefined {
+    const block = formOf(value, next, command, truncatedAt === undefined ? [] : [truncatedAt]);
     // If the output ends without a newline, the shell prints its mark or its next prompt right after the value.
     if (block === undefined || rest.trim() === "" || rest.trim() === "%") return block;
-    lines[next - 1] = rest;
-    return { ...block, next: next - 1 };
+    return { ...block, next: next - 1, rest };
   }
 
   /** What programs print of their values, and JSON that was cut short. */
@@ -113,18 +113,22 @@ class ValueReader {
     while (end < lines.length && end < at + NOTATION_LINES_MAX && !isOutside(lines[end] ?? "")) end += 1;
     const text = lines.slice(at, end).join("\n");
     this.charsLeft -= READ_COST * (text.length + 1);
-    const { value, end: endAt, isCut } = readNotation(text, Math.max(0, line.slice(0, 300).search(TYPED)));
+    const {
+      value,
+      end: endAt,
+      isTruncated,
+    } = readNotation(text, Math.max(0, line.slice(0, 300).search(TYPED)));
     const next = at + text.slice(0, endAt).split("\n").length;
-    return formOf(value, next, command, isCut ? [next - 1] : []);
+    return formOf(value, next, command, isTruncated ? [next - 1] : []);
   }
 
   private lines(lines: readonly string[], at: number, command: Command): Block | undefined {
     const table = readHeadedTable(lines, at);
     if (table !== undefined) return blockOf(findRecords(table.records, command), table.next, table.unread);
-    if (at < this.fresh) return undefined;
+    if (at < this.untried) return undefined;
     const chosen = command.columns && readChosenColumns(lines, at, command.columns);
     if (chosen !== undefined) {
-      this.fresh = chosen.next;
+      this.untried = chosen.next;
       return blockOf(findRecords(chosen.records, command), chosen.next, chosen.unread);
     }
     const printed = readPrinted(lines, at);
@@ -135,12 +139,12 @@ class ValueReader {
       return blockOf(findRecords(picked.records, { ...command, isPartial: true }), picked.next, []);
     const page = readPageTable(lines, at);
     if (page !== undefined) {
-      this.fresh = page.next;
+      this.untried = page.next;
       return blockOf(findRecords(page.records, command), page.next, []);
     }
     if (!isFieldLine(lines[at] ?? "")) return undefined;
     const { records, next } = readFieldLines(lines, at);
-    this.fresh = next;
+    this.untried = next;
     // Alertmanager's page: the cluster, then each of its peers. The first may be in one record with their heading.
     if (records[0] !== undefined && "Peers" in records[0])
       return blockOf(
@@ -254,7 +258,7 @@ function readFieldLines(lines: readonly string[], at: number): FieldLines {
     }
     const field = FIELD_LINE.exec(line);
     if (field === null) {
-      // Ids above a record, items of a list, and blanks between records.
+      // Ids above a record, items of a list, and spaces between records.
       if (/^\s*(?:- )?\S*$/.test(line) && (line === "" || /^\s/.test(line) || line.startsWith("- ")))
         continue;
       // Any line that stands where the next record begins, such as `[[members]]` or `-[ RECORD 2 ]-`.
@@ -366,7 +370,7 @@ const PICKED = /^(\S+)\s+(\d[\d.:]+)\s+(consul|node|server|client)\s+([\w-]+)$/;
 function readPicked(lines: readonly string[], at: number): Omit<HeadedTable, "unread"> {
   return rowsFrom(lines, at, (line) => {
     const [, name, address, role, dc] = PICKED.exec(line) ?? [];
-    return name === undefined || STATE.test(dc ?? "") ? undefined : { name, address, role, dc };
+    return name === undefined || STATE_CELL.test(dc ?? "") ? undefined : { name, address, role, dc };
   });
 }
 
@@ -387,13 +391,13 @@ function rowsFrom(
 function readHeadedTable(lines: readonly string[], at: number): HeadedTable | undefined {
   const header = (lines[at] ?? "").slice(0, 1_000);
   if (!/addr|\bip\b/i.test(header)) return undefined;
-  // PowerShell underlines each column, and may leave a single blank between two.
+  // PowerShell underlines each column, and may leave a single space between two.
   const ruler = /^-+(?: +-+){2,} *$/.exec(lines[at + 1] ?? "")?.[0] ?? "";
   const starts = cellsOf(header).map(({ start }) => start);
   if (ruler !== "") starts.splice(0, Infinity, ...[...ruler.matchAll(/-+/g)].map(({ index }) => index));
   const columns = header.includes("\t") ? splitAtTabs(header) : splitAt(header, starts);
   if (![NAME, ADDRESS, KIND].every((column) => columns.some((text) => column.test(text)))) return undefined;
-  // `awk` and `cut` leave single blanks. So does a sentence, but it has other words too.
+  // `awk` and `cut` leave single spaces. So does a sentence, but it has other words too.
   const isNarrow = ruler === "" && !hasColumns(header);
   if (isNarrow && !columns.every((text) => [NAME, ADDRESS, KIND].some((one) => one.test(text))))
     return undefined;

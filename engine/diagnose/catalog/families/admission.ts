@@ -1,5 +1,6 @@
 /** memberlist hears of a member and admits or refuses it. Source: memberlist state.go, aliveNode. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { refusedHere } from "../facts.ts";
 
 export const ADMISSION: readonly CatalogEntry[] = [
   {
@@ -13,6 +14,12 @@ export const ADMISSION: readonly CatalogEntry[] = [
       "Two agents use the name {member}: one at {mine}, which this agent keeps, and one at {theirs}. This happens when two pools with the same names have met, or when a host was cloned.",
     todo: "Check whether {theirs} belongs to another pool. If it does, the pools are merging. If not, give one of the two agents another node name.",
     source: "memberlist state.go, aliveNode",
+    fact: ({ member = "", mine = "", theirs = "" }) => ({
+      kind: "addressConflict",
+      name: member,
+      mine,
+      theirs,
+    }),
   },
   {
     id: "address-updated",
@@ -35,6 +42,7 @@ export const ADMISSION: readonly CatalogEntry[] = [
       "The pool gossips about {member}, but this agent doesn't accept it: {reason}. Other members did, because only members that accept it pass it on.",
     todo: "Find out which members list {member}. The pools may have merged in part already.",
     source: "memberlist state.go, aliveNode (the alive delegate)",
+    fact: refusedHere,
   },
   {
     id: "alive-version",
@@ -58,6 +66,7 @@ export const ADMISSION: readonly CatalogEntry[] = [
       "{member} at {address} is outside the IP ranges that this agent allows (serf_lan_allowed_cidrs and similar settings), so this agent didn't accept it.",
     todo: "If {member} belongs to another cluster, find out who joined it. Each agent checks only for itself, so others may have accepted it. If {member} is one of yours, add its IP range.",
     source: "memberlist state.go, aliveNode; config.go, IPAllowed",
+    fact: refusedHere,
   },
   {
     id: "alive-blocked",
@@ -69,6 +78,7 @@ export const ADMISSION: readonly CatalogEntry[] = [
       "This agent dropped gossip from {from} about a member, because the member's address is outside the allowed IP ranges: {reason}.",
     todo: "The allow list worked. Find out why {from} gossips into this pool.",
     source: "memberlist net.go, handleAlive",
+    fact: refusedHere,
   },
   {
     id: "address-update-rejected",
@@ -84,7 +94,7 @@ export const ADMISSION: readonly CatalogEntry[] = [
   },
   {
     id: "message-unencoded",
-    line: /^memberlist: (?:Failed to (?:encode|encrypt|compress|parse) .+|Encryption of message failed): (?<reason>.+)$/,
+    line: /^memberlist: (?:Failed to (?:(?:encode|encrypt|compress) .+|parse (?:address|local|remote).*)|Encryption of message failed): (?<reason>.+)$/,
     example: "memberlist: Failed to encode message for broadcast: EOF",
     saidBy: "memberlist",
     weight: "watch",

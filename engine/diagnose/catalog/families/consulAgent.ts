@@ -32,6 +32,18 @@ export const CONSUL_AGENT: readonly CatalogEntry[] = [
     means: "The agent compared its own state with the catalog, and wrote the differences there.",
     todo: NOTHING,
     source: "consul agent/local/state.go, SyncChanges",
+    isOnlyCounted: true,
+  },
+  {
+    id: "check-passing",
+    line: /^(?:Check status updated: check=\S+ status=passing|Check "[^"]+" (?:is passing|status is now passing))$/,
+    example: "Check status updated: check=service:web status=passing",
+    saidBy: "Consul",
+    weight: "routine",
+    means: "A health check of this agent ran and passed.",
+    todo: NOTHING,
+    source: "consul agent/checks/check.go, StatusHandler",
+    isOnlyCounted: true,
   },
   {
     id: "coordinate-skipped",
@@ -62,6 +74,7 @@ export const CONSUL_AGENT: readonly CatalogEntry[] = [
     means: "The agent couldn't store a network coordinate: {reason}. This is a consequence, not the cause.",
     todo: "Find out why there is no leader.",
     source: "consul agent/agent.go, sendCoordinate; agent/consul/coordinate_endpoint.go",
+    isTodoFallback: true,
   },
   {
     id: "rpc-connection-lost",
@@ -72,6 +85,7 @@ export const CONSUL_AGENT: readonly CatalogEntry[] = [
     means: "A connection between agents on the RPC port (8300) stopped answering and was closed: {reason}.",
     todo: "Check the network and the other agent. Either packets on port 8300 are dropped, or the other agent was killed.",
     source: "hashicorp/yamux session.go, keepalive",
+    isTodoFallback: true,
   },
   {
     id: "rpc-accept-failed",
@@ -126,6 +140,7 @@ export const CONSUL_AGENT: readonly CatalogEntry[] = [
     means: "The agent's HTTP API has one more path. The agent lists all of them at each start.",
     todo: NOTHING,
     source: "consul internal/resource/http/http.go, NewHandler",
+    isOnlyCounted: true,
   },
   {
     id: "cache-failed",

@@ -21,6 +21,7 @@ export const CONSUL_API: readonly CatalogEntry[] = [
     means: "A client used this agent's HTTP API: a person, a program, or an observer such as Lanekeeper.",
     todo: NOTHING,
     source: "consul agent/http.go, wrap",
+    isOnlyCounted: true,
   },
   {
     id: "api-request-failed",

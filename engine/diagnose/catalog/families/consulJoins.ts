@@ -1,5 +1,6 @@
 /** A Consul agent joins, and servers hear of each other over LAN and WAN. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { poolTypeNamed, splitAddresses } from "../facts.ts";
 
 export const CONSUL_JOINS: readonly CatalogEntry[] = [
   {
@@ -12,6 +13,10 @@ export const CONSUL_JOINS: readonly CatalogEntry[] = [
       "The agent joins because of its join list or a `consul join` command. If the gossip keys fit, Consul refuses a LAN join only where the datacenter names or the segments differ, and a WAN join only from members that aren't servers.",
     todo: "Check that the addresses belong to its own datacenter (LAN), or to servers (WAN).",
     source: "consul agent/agent.go, JoinLAN and JoinWAN; agent/retry_join.go",
+    fact: ({ pool, addresses }) =>
+      addresses === undefined
+        ? undefined
+        : { kind: "joinStarted", addresses: splitAddresses(addresses), poolType: poolTypeNamed(pool) },
   },
   {
     id: "consul-joined",
@@ -22,6 +27,10 @@ export const CONSUL_JOINS: readonly CatalogEntry[] = [
     means: "This agent exchanged member lists with that many addresses. Both sides are now one pool.",
     todo: NOTHING,
     source: "consul agent/agent.go, JoinLAN and JoinWAN; agent/retry_join.go",
+    fact: ({ pool, cluster, agents = "0" }) =>
+      pool === undefined && agents === "0"
+        ? undefined
+        : { kind: "joinSucceeded", poolType: poolTypeNamed(pool ?? cluster) },
   },
   {
     id: "consul-join-failed",
@@ -32,6 +41,12 @@ export const CONSUL_JOINS: readonly CatalogEntry[] = [
     means: "This agent couldn't join any of the addresses. The reasons follow, one per address.",
     todo: "Check the reason for each address. With retry_join, the agent keeps trying.",
     source: "consul agent/agent.go, JoinLAN and JoinWAN; agent/retry_join.go",
+    fact: ({ pool }, message) => {
+      const text = pool === "WAN" ? /Must be a server to join WAN cluster/.exec(message)?.[0] : undefined;
+      return text === undefined
+        ? undefined
+        : { kind: "joinFailed", address: "", refusal: "notWanMember", text, poolType: "wan" };
+    },
   },
   {
     id: "auto-encrypt-failed",
@@ -57,13 +72,19 @@ export const CONSUL_JOINS: readonly CatalogEntry[] = [
   },
   {
     id: "lan-server-added",
-    line: /^(?:consul: )?[Aa]dding (?<plane>LAN |WAN )?server:? (?:server=)?"?(?<server>\S+) \(Addr: \S+?\) \(DC: (?<datacenter>.+?)\)"?$/,
+    line: /^(?:consul: )?[Aa]dding (?<plane>LAN |WAN )?server:? (?:server=)?"?(?<server>\S+) \(Addr: (?<tcp>tcp\/)?(?<ip>\S+?)(?::\d+)?\) \(DC: (?<datacenter>.+?)\)"?$/,
     example: 'Adding LAN server: server="web-3 (Addr: tcp/10.1.0.3:8300) (DC: dc1)"',
     saidBy: "Consul",
     weight: "routine",
     means: "{server} of {datacenter} is a server, and this agent may now send requests to it.",
     todo: "If {server} belongs to another cluster with the same datacenter name, this agent now sends requests to it, and a leader adds it to Raft.",
     source: "consul agent/consul/server_serf.go, lanNodeJoin; client_serf.go, nodeJoin",
+    fact: ({ plane, tcp, server = "", ip = "", datacenter = "" }, message) => {
+      // Consul before 0.7 says the same of the WAN pool, where a server is called `node.dc`. So does Nomad.
+      const isOldLan = message.startsWith("consul: ") && !server.endsWith(`.${datacenter}`);
+      const isLan = plane === undefined ? tcp !== undefined || isOldLan : plane === "LAN ";
+      return isLan ? { kind: "serverSeen", name: server, ip, datacenter, poolType: "lan" } : undefined;
+    },
   },
   {
     id: "lan-server-updated",

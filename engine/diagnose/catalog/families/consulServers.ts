@@ -1,5 +1,6 @@
 /** A Consul leader updates its catalog after gossip brings news of members. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { expectDiffers } from "../facts.ts";
 
 export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   {
@@ -21,6 +22,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
     means: "{leader} announced in a gossip event that it is the leader.",
     todo: "If {leader} is a server of another cluster, its events reach this pool. The two pools have merged.",
     source: "consul agent/consul/server_serf.go, localEvent",
+    fact: ({ leader = "" }) => ({ kind: "leaderElected", leader }),
   },
   {
     id: "client-in-lan",
@@ -34,7 +36,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "non-server-in-wan",
-    line: /^(?:Non-server in server-only area: non_server=|consul: non-server in WAN pool: )(?<member>\S+)(?: area=(?<area>\S+))?(?: .*)?$/,
+    line: /^(?:Non-server in server-only area: non_server=|(?:consul: )?non-server in WAN pool: )(?<member>\S+)(?: area=(?<area>\S+))?(?: .*)?$/,
     example: "Non-server in server-only area: non_server=web-3 area=wan",
     saidBy: "Consul",
     weight: "act",
@@ -42,6 +44,10 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "{member} is in the gossip pool of the {area|wan} area, where only servers belong, but its tags aren't those of a server.",
     todo: "Find the join list that brought {member} here, and correct it before you remove {member}.",
     source: "consul agent/router/serf_adapter.go, handleMemberEvent",
+    fact: ({ member = "", area }, message) =>
+      area === "wan" || message.includes("WAN pool")
+        ? { kind: "nonServer", member, pool: "consul" }
+        : undefined,
   },
   {
     id: "server-in-wrong-cluster",
@@ -53,6 +59,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "{member}, a server of {datacenter}, is in the LAN pool of this client, which belongs to another datacenter. The client doesn't use it, but the two pools have met.",
     todo: "Run `consul members -detailed` on an agent of each datacenter, and give the output to `lanekeeper diagnose`. Don't force-leave any member yet.",
     source: "consul agent/consul/client_serf.go, nodeJoin",
+    fact: ({ member = "", datacenter = "" }) => ({ kind: "serverElsewhere", server: member, datacenter }),
   },
   {
     id: "leader-loop-ended",
@@ -88,7 +95,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "reconcile-skipped",
-    line: /^skipping reconcile of node: member="?\{(?<member>\S+) .*$/s,
+    line: /^skipping reconcile of node: member="?\{(?<member>\S+) (?:(?<ip>\S+) \d+ map\[(?<tags>.*?)\])?.*$/s,
     example: 'skipping reconcile of node: member="{web-3 10.1.0.3 8301 map[role:node] alive 1 5 2 2 5 4}"',
     saidBy: "Consul",
     weight: "act",
@@ -96,6 +103,10 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "{member} is in the gossip pool, but its tags aren't those of a Consul agent. It isn't added to the catalog.",
     todo: "Find out how a program that isn't Consul joined the pool.",
     source: "consul agent/consul/leader.go, reconcileMember",
+    fact: ({ member = "", ip, tags = "" }) =>
+      ip === undefined
+        ? undefined
+        : { kind: "notReconciled", name: member, ip, role: /(?:^|\s)role:(\S+)/.exec(tags)?.[1] ?? "" },
   },
   {
     id: "reconcile-failed",
@@ -110,7 +121,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "bootstrap-conflict",
-    line: /^Two nodes are in bootstrap mode\. Only one node should be in bootstrap mode, not adding Raft peer\.?: node_to_add=(?<added>\S+) other=(?<other>\S+)$/,
+    line: /^Two nodes are in bootstrap mode[^=]*: node_to_add=(?<added>\S+) other=(?<other>\S+)$/,
     example:
       "Two nodes are in bootstrap mode. Only one node should be in bootstrap mode, not adding Raft peer.: node_to_add=web-3 other=web-1",
     saidBy: "Consul",
@@ -119,10 +130,11 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "{added} and {other} both run in bootstrap mode, so each may lead its own cluster. The leader doesn't add {added} to Raft.",
     todo: "Turn off bootstrap mode on all but one. If they belong to two clusters, these have met in one LAN pool.",
     source: "consul agent/consul/leader.go, joinConsulServer",
+    fact: ({ added = "", other = "" }) => ({ kind: "bootstrapConflict", node: added, other }),
   },
   {
     id: "bootstrap-expects-differ",
-    line: /^(?:consul: )?Member (?:\{(?<old>\S+) .*\} )?has a conflicting expect value\. All nodes should expect the same number\.(?:: member="\{(?<member>\S+) .*)?$/,
+    line: /^(?:consul: )?Member (?:\{(?<old>\S+) .*\} )?has a conflicting expect value\.(?: All nodes should expect the same number\.)?(?:: member="\{(?<member>\S+) .*)?$/,
     example:
       'Member has a conflicting expect value. All nodes should expect the same number.: member="{web-3 10.1.0.3 8301 map[dc:dc1 expect:5] alive 1 5 2 2 5 4}"',
     saidBy: "Consul",
@@ -131,6 +143,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "{member}{old} has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
     todo: "Set the same `bootstrap_expect` on all servers. If {member}{old} belongs to another cluster, the two have met in one LAN pool.",
     source: "consul agent/consul/server_serf.go, maybeBootstrap",
+    fact: expectDiffers,
   },
   {
     id: "bootstrap-disabled",
@@ -249,7 +262,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "leader-untracked",
-    line: /^Raft has a leader but other tracking of the node would indicate that the node is unhealthy or does not exist\. The network may be misconfigured\.: leader=(?<leader>\S+)$/,
+    line: /^Raft has a leader but other tracking of the node [^=]*: leader=(?<leader>\S+)$/,
     example:
       "Raft has a leader but other tracking of the node would indicate that the node is unhealthy or does not exist. The network may be misconfigured.: leader=10.2.0.3:8300",
     saidBy: "Consul",
@@ -258,6 +271,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "This server follows {leader} in Raft, but {leader} isn't a live server in its LAN pool. Either that leader just failed or was blocked, or it belongs to another cluster that added this server to its Raft.",
     todo: "Run `consul operator raft list-peers -stale` here. If {leader} belongs to another cluster, the two Raft clusters have merged and this is the losing side. {saveRaft}",
     source: "consul agent/consul/rpc.go, getLeader",
+    fact: ({ leader = "" }) => ({ kind: "leaderUntracked", leader }),
   },
   {
     id: "raft-log-verified",
@@ -269,6 +283,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
     means: "This server compared a part of its Raft log with the leader's checksum for it.",
     todo: NOTHING,
     source: "consul agent/consul/server_log_verification.go, makeLogVerifyReportFn",
+    isOnlyCounted: true,
   },
   {
     id: "raft-log-differs",
@@ -281,6 +296,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
       "This server's Raft log differs from what the leader has for the same entries. Damage on the way is rare. If servers of two clusters have met, this is the sign that another cluster's leader overwrote this server's log.",
     todo: "First run `consul snapshot save -stale saved-$(date +%s).snap` on a server of each side, and keep any backup from before. Then run `consul operator raft list-peers -stale` on the servers of both sides and compare.",
     source: "consul agent/consul/server_log_verification.go, makeLogVerifyReportFn",
+    fact: () => ({ kind: "raftLogDiffers" }),
   },
   {
     id: "raft-log-damaged",
@@ -322,6 +338,11 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
     means: "A new server was healthy for long enough (10 s by default) and gets a vote in Raft.",
     todo: "If it belongs to another cluster, the merge has reached Raft. {saveRaft}",
     source: "consul agent/consul/autopilot; raft-autopilot reconcile.go",
+    fact: (_, message) => {
+      const [, id, address = ""] =
+        /(?:ID: "?|\bid=)([\w.:-]+)"? (?:Address: "?|address=)([\w.:[\]-]+)/.exec(message) ?? [];
+      return id === undefined ? undefined : { kind: "raftPeerPromoted", id, address };
+    },
   },
   {
     id: "failed-event-skipped",

@@ -23,6 +23,21 @@ export const CONTAINER_NETWORKS: readonly CatalogEntry[] = [
     source: "moby libnetwork/networkdb, handleNodeEvent",
   },
   {
+    id: "swarm-node-gossip",
+    line: /^Node (?<member>\w+)\/(?<address>\S+), (?<event>joined|left) gossip cluster$/,
+    example: "Node 9b21c07e55d4/10.1.0.3, joined gossip cluster",
+    saidBy: "Docker",
+    weight: "routine",
+    means: "The Swarm node {member} at {address} {event} the gossip of overlay networks.",
+    todo: "Check that {member} is a node of this swarm.",
+    source: "moby libnetwork/networkdb, NotifyJoin and NotifyLeave",
+    fact: ({ member = "", address = "", event }) => ({
+      kind: event === "joined" ? "memberJoined" : "memberLeft",
+      name: member,
+      ip: address,
+    }),
+  },
+  {
     id: "swarm-sync-timeout",
     line: /^Bulk sync to node (?<member>\S+) timed out$/,
     example: "Bulk sync to node 9b21c07e55d4 timed out",

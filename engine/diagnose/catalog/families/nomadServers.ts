@@ -1,5 +1,6 @@
 /** Nomad's servers: how they find each other, through a join list or through Consul, and when they found a cluster. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { expectDiffers } from "../facts.ts";
 
 export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   {
@@ -57,7 +58,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   {
     id: "nomad-server-added",
     // Up to 1.9 `server="web-3.global (Addr: 10.1.0.3:4647) (DC: dc1)"`.
-    line: /^adding server: (?:server="|name=)(?<server>\S+)\.(?<region>[^\s.]+) \(?(?:Addr: |addr=)\S+ .+$/,
+    line: /^adding server: (?:server="|name=)(?<server>\S+)\.(?<region>[^\s.]+) \(?(?:Addr: (?!tcp\/)|addr=)\S+ .+$/,
     example: "adding server: name=web-3.global addr=10.1.0.3:4647 dc=dc1",
     saidBy: "Nomad",
     weight: "routine",
@@ -67,7 +68,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "nomad-server-removed",
-    line: /^removing server: (?:server="|name=)(?<server>\S+)\.(?<region>[^\s.]+) \(?(?:Addr: |addr=)\S+ .+$/,
+    line: /^removing server: (?:server="|name=)(?<server>\S+)\.(?<region>[^\s.]+) \(?(?:Addr: (?!tcp\/)|addr=)\S+ .+$/,
     example: "removing server: name=web-3.global addr=10.1.0.3:4647 dc=dc1",
     saidBy: "Nomad",
     weight: "watch",
@@ -95,6 +96,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
     means: "The HTTP API answered a request.",
     todo: NOTHING,
     source: "nomad command/agent/http.go, wrap",
+    isOnlyCounted: true,
   },
   {
     id: "nomad-health-unknown",
@@ -174,7 +176,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "nomad-stranger",
-    line: /^non-server in gossip pool: member=(?<member>\S+)$/,
+    line: /^(?:nomad: )?non-server in gossip pool: (?:member=)?(?<member>\S+)$/,
     example: "non-server in gossip pool: member=web-3",
     saidBy: "Nomad",
     weight: "act",
@@ -182,6 +184,7 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
       "{member} is in the gossip pool of the Nomad servers, but its tags aren't those of a Nomad server. Usually it is a Consul or Serf agent.",
     todo: "Find the join list that brought {member} here, and correct it before you remove {member}.",
     source: "nomad nomad/serf.go, updatePeer and deletePeer",
+    fact: ({ member = "" }) => ({ kind: "nonServer", member, pool: "nomad" }),
   },
   {
     id: "nomad-bootstraps",
@@ -196,19 +199,20 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "nomad-expects-differ",
-    line: /^peer has a conflicting expect value\. All nodes should expect the same number: member="\{(?<member>\S+) .*$/,
+    line: /^(?:nomad: )?peer (?:\{(?<old>\S+) .*\} )?has a conflicting expect value\. All nodes should expect the same number\.?(?:: member="?\{(?<member>\S+) .*)?$/,
     example:
       'peer has a conflicting expect value. All nodes should expect the same number: member="{web-3.global 10.1.0.3 4648 map[expect:5 region:global] alive 1 5 2 2 5 4}"',
     saidBy: "Nomad",
     weight: "act",
     means:
-      "{member} of this region has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
+      "{member}{old} of this region has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
     todo: "Set the same `bootstrap_expect` on all servers of the region. If {member} belongs to another cluster, the two have met because their regions have the same name.",
     source: "nomad nomad/serf.go, maybeBootstrap",
+    fact: expectDiffers,
   },
   {
     id: "nomad-bootstrap-conflict",
-    line: /^(?:nomad: )?skipping adding Raft peer because an existing peer is in bootstrap mode and only one server should be in bootstrap mode: existing_peer=(?<other>\S+) joining_peer=(?<added>\S+)$/,
+    line: /^(?:nomad: )?skipping adding Raft peer because an existing peer is in bootstrap mode[^=]*: existing_peer=(?<other>\S+) joining_peer=(?<added>\S+)$/,
     example:
       "skipping adding Raft peer because an existing peer is in bootstrap mode and only one server should be in bootstrap mode: existing_peer=web-1.global joining_peer=web-3.global",
     saidBy: "Nomad",
@@ -217,6 +221,11 @@ export const NOMAD_SERVERS: readonly CatalogEntry[] = [
       "{added} and {other} both bootstrap a cluster alone (`bootstrap_expect = 1`), so the leader doesn't add {added} to Raft.",
     todo: "Nothing, if {added} is this server and {other} is in another region (the part after the last dot): the check compares all regions. If not, two clusters have met, or `bootstrap_expect` is wrong.",
     source: "nomad nomad/leader.go, addRaftPeer",
+    // Nomad says it of servers of other regions too, which never share its Raft.
+    fact: ({ added = "", other = "" }) =>
+      added.split(".").at(-1) === other.split(".").at(-1)
+        ? { kind: "bootstrapConflict", node: other, other: added }
+        : undefined,
   },
   {
     id: "nomad-region-unknown",

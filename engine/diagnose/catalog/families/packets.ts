@@ -1,5 +1,6 @@
 /** memberlist reads packets on its UDP port. */
 import { FIND_SENDER, type CatalogEntry } from "../entry.ts";
+import { refusedHere } from "../facts.ts";
 
 export const PACKETS: readonly CatalogEntry[] = [
   {
@@ -14,6 +15,7 @@ export const PACKETS: readonly CatalogEntry[] = [
     todo: "If {from} belongs to this pool, give it the key. If it belongs to another pool, don't: the key keeps the pools apart. Look for the join list or reused address that leads it here.",
     todoInRing: FIND_SENDER,
     source: "memberlist net.go, ingestPacket",
+    fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
   {
     id: "packet-undecodable",
@@ -27,6 +29,7 @@ export const PACKETS: readonly CatalogEntry[] = [
     todo: "Compare the fingerprints of both gossip keys. If they match, a program that isn't an agent sends to this port.",
     todoInRing: FIND_SENDER,
     source: "memberlist net.go, handlePing and its neighbours",
+    fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
   {
     id: "packet-type-unknown",
@@ -37,6 +40,7 @@ export const PACKETS: readonly CatalogEntry[] = [
     means:
       "{from} sent a packet that isn't a gossip message. If {from} has a gossip key and this agent has none, encrypted packets look like this.",
     todo: "Compare the gossip keys of the two. If they match, find out what sends to this port.",
+    todoInRing: FIND_SENDER,
     source: "memberlist net.go, handleCommand",
   },
   {
@@ -62,7 +66,7 @@ export const PACKETS: readonly CatalogEntry[] = [
   },
   {
     id: "label-unacceptable",
-    line: /^memberlist: discarding (?<form>packet|stream) with unacceptable label "(?<label>.*)": (?:from=)?(?<from>\S+)$/,
+    line: /^memberlist: (?<reason>discarding (?<form>packet|stream)(?: connection)? with unacceptable label "?(?<label>.*?)"?): (?:from=)?(?<from>\S+)$/,
     example: 'memberlist: discarding packet with unacceptable label "tempo": from=10.1.0.3:7946',
     saidBy: "memberlist",
     weight: "act",
@@ -70,6 +74,7 @@ export const PACKETS: readonly CatalogEntry[] = [
       "{from} belongs to a pool with the label “{label}”, but this pool has a different label. The label kept them apart.",
     todo: "Find the join entry or the Kubernetes service that names members of both. If you are introducing a label right now, this splits the pool. `lanekeeper rules memberlist-label-missing` shows the three rounds that avoid it.",
     source: "memberlist net.go, ingestPacket and handleConn",
+    fact: refusedHere,
   },
   {
     id: "label-double",

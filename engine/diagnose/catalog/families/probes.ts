@@ -1,5 +1,6 @@
 /** memberlist probes a member, and what follows from the answer. Source: SWIM §3.1, §4.2; memberlist state.go. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { ringMember } from "../facts.ts";
 
 export const PROBES: readonly CatalogEntry[] = [
   {
@@ -23,6 +24,7 @@ export const PROBES: readonly CatalogEntry[] = [
       "This agent got no answer from {member}: not to its ping, not through other members, not over TCP. It now reports {member} as suspect to the pool. {member} has some seconds to refute.",
     todo: "Check whether {member} refutes (it logs “Refuting a suspect message”) or is marked failed. If it refutes again and again, packets between the two get lost, or one of them is overloaded.",
     source: "memberlist state.go, probeNode",
+    fact: ringMember,
   },
   {
     id: "marked-failed",
@@ -34,6 +36,7 @@ export const PROBES: readonly CatalogEntry[] = [
       "{member} didn't refute in time, so this agent marks it as failed. The more members confirm a suspicion, the shorter that time is.",
     todo: "Check {member} and the network to it.",
     source: "memberlist state.go, suspectNode; suspicion.go",
+    fact: ringMember,
   },
   {
     id: "refute-suspect",
@@ -45,6 +48,7 @@ export const PROBES: readonly CatalogEntry[] = [
       "{by} suspected this agent. This agent is alive and refuted with a higher incarnation number. It also lowers its own health score, which makes it more patient with others.",
     todo: "If it repeats, this agent answers too slowly (CPU, swapping, a full network queue), or UDP packets from {by} to it get lost.",
     source: "memberlist state.go, suspectNode and refute",
+    fact: ringMember,
   },
   {
     id: "refute-dead",
@@ -114,6 +118,7 @@ export const PROBES: readonly CatalogEntry[] = [
     means: "This host couldn't send the ping: {reason}.",
     todo: "Check this host. The cause is its firewall (“operation not permitted”), its routes (“no route to host”, “network is unreachable”), or its interface.",
     source: "memberlist state.go, probeNode; net.go, handleIndirectPing",
+    isTodoFallback: true,
   },
   {
     id: "ack-send-failed",
@@ -126,6 +131,7 @@ export const PROBES: readonly CatalogEntry[] = [
       "This agent was pinged and couldn't send the answer: {reason}. The member that pinged it will suspect it.",
     todo: "Check this host's own firewall and routes for that address.",
     source: "memberlist net.go, handlePing and handleIndirectPing",
+    isTodoFallback: true,
   },
   {
     id: "gossip-send-failed",

@@ -53,6 +53,10 @@ export const RAFT: readonly CatalogEntry[] = [
     means: "This server is now {state}.",
     todo: "Nothing for a single change. If it keeps changing between follower and candidate, no server can win the election.",
     source: "raft raft.go, runFollower, runCandidate and runLeader",
+    fact: (_, message) => {
+      const found = /follower state(?:.* leader(?:-address)?=(\S*)| \(Leader: "(.*?)"\))/i.exec(message);
+      return found === null ? undefined : { kind: "raftFollows", leader: found[1] ?? found[2] ?? "" };
+    },
   },
   {
     id: "raft-vote",
@@ -63,6 +67,10 @@ export const RAFT: readonly CatalogEntry[] = [
     means: "An election is in progress. This line counts a vote.",
     todo: NOTHING,
     source: "raft raft.go, runCandidate",
+    fact: (_, message) => {
+      const votes = /election won.*? tally[=:] ?(\d+)/i.exec(message)?.[1];
+      return votes === undefined ? undefined : { kind: "raftWon", votes: Number(votes) };
+    },
   },
   {
     id: "raft-vote-rejected",
@@ -76,7 +84,7 @@ export const RAFT: readonly CatalogEntry[] = [
   },
   {
     id: "raft-quorum-lost",
-    line: /^(?:raft: )?failed to contact(?: quorum of nodes, stepping down|: server-id=.*| \S+ in \S+)$/i,
+    line: /^(?:raft: )?failed to contact(?:(?<quorum> quorum of nodes, stepping down)|: server-id=.*| \S+ in \S+)$/i,
     example: "failed to contact quorum of nodes, stepping down",
     saidBy: "Raft",
     weight: "act",
@@ -84,6 +92,7 @@ export const RAFT: readonly CatalogEntry[] = [
       "The leader can't reach one or all of the other servers on their RPC port. Without more than half of them it steps down, and nothing can be written.",
     todo: "Restore the servers or the network. If you just blocked servers of another cluster that are still Raft peers, repair Raft first: open the RPC port (Consul 8300, Nomad 4647), remove those peers one by one, then block again.",
     source: "raft raft.go, checkLeaderLease",
+    fact: ({ quorum }) => (quorum === undefined ? undefined : { kind: "quorumLost" }),
   },
   {
     id: "raft-heartbeat-failed",
@@ -120,7 +129,7 @@ export const RAFT: readonly CatalogEntry[] = [
   },
   {
     id: "raft-configuration",
-    line: /^(?:raft: )?(?:updating configuration: command=(?<command>Add\w+|Promote|DemoteVoter) server-id=(?<server>\S*) server-addr=(?<address>\S*) servers=.*|Updating configuration with (?!RemoveServer).*)$/i,
+    line: /^(?:raft: )?(?:updating configuration: command=(?<command>Add\w+|Promote|DemoteVoter)(?=.* server-id=(?<server>\S*))(?=.* server-addr=(?<address>\S*)).*|Updating configuration with (?!RemoveServer).*)$/i,
     example:
       'updating configuration: command=AddNonvoter server-id=578440f4 server-addr=10.1.0.3:8300 servers="[{Suffrage:Voter ID:0148 Address:10.1.0.1:8300}]"',
     saidBy: "Raft",
@@ -128,6 +137,13 @@ export const RAFT: readonly CatalogEntry[] = [
     means: "The leader changes the Raft peers. The list in this line is the new one.",
     todo: "If the server belongs to another cluster, the merge has reached Raft. {saveRaft}",
     source: "raft raft.go, appendConfigurationEntry",
+    fact: ({ server, address }, message) => {
+      const old = /\((\S+), (\S+)\)/.exec(message);
+      const id = server ?? old?.[1];
+      return id === undefined || !/Add(?:Nonvoter|Voter|Staging)/.test(message)
+        ? undefined
+        : { kind: "raftPeerAdded", id, address: address ?? old?.[2] ?? "" };
+    },
   },
   {
     id: "raft-configuration-removal",
@@ -170,6 +186,8 @@ export const RAFT: readonly CatalogEntry[] = [
       "The log of {peer} differs from the leader's. The leader goes back and will overwrite it from entry {next}. If the server was only away, this is normal. If it belongs to another cluster, it loses its own log.",
     todo: "If {peer} belongs to another cluster, the merge has reached Raft. {saveRaft}",
     source: "raft replication.go, replicateTo",
+    fact: ({ peer, next }) =>
+      peer === undefined ? undefined : { kind: "raftHistoryForced", address: peer, next: Number(next) },
   },
   {
     id: "raft-previous-log",

@@ -1,10 +1,11 @@
 /** The memberlist client that Loki, Tempo, Mimir and similar systems share: it keeps their rings, and gossips over TCP. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { ringMember, splitAddresses } from "../facts.ts";
 
 export const RING_CLIENT: readonly CatalogEntry[] = [
   {
     id: "ring-joining",
-    line: /^(?:joining memberlist cluster|memberlist fast-join starting)(?:: join_members=.*)?$/,
+    line: /^(?:joining memberlist cluster(?:: join_members=(?<members>.*))?|memberlist fast-join starting(?:: join_members=.*)?)$/,
     example: "joining memberlist cluster",
     saidBy: "Loki, Tempo or Mimir",
     weight: "watch",
@@ -13,16 +14,22 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
     todo: "Check that the names in `join_members` lead only to this system. The line appears again, as a warning, for every failed attempt.",
     source:
       "grafana/dskit kv/memberlist/memberlist_client.go, joinMembersOnStartup and joinMembersWithRetries",
+    fact: ({ members }) =>
+      members === undefined ? undefined : { kind: "ringJoin", addresses: splitAddresses(members) },
   },
   {
     id: "ring-joined",
-    line: /^(?:joining memberlist cluster succeeded|re-joined memberlist cluster|joined memberlist cluster|joined cluster|memberlist fast-join finished)(?:: reached_nodes=\d+)?$/,
+    line: /^(?:joining memberlist cluster succeeded|re-joined memberlist cluster|joined memberlist cluster|joined cluster|memberlist fast-join finished)(?:: reached_nodes=(?<reached>\d+))?$/,
     example: "joining memberlist cluster succeeded",
     saidBy: "Loki, Tempo or Mimir",
     weight: "routine",
     means: "This process exchanged member lists with those that it reached. They are one pool.",
     todo: "Compare `reached_nodes` with the size of the system. If it is larger, this process reached another pool too.",
     source: "grafana/dskit kv/memberlist/memberlist_client.go, running and joinMembersOnStartup",
+    fact: ({ reached }, message) =>
+      reached !== undefined && message.startsWith("joining")
+        ? { kind: "ringJoined", reached: Number(reached) }
+        : undefined,
   },
   {
     id: "ring-join-failed",
@@ -58,7 +65,7 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
   },
   {
     id: "ring-label",
-    line: /^Using memberlist cluster label and node name$/,
+    line: /^Using memberlist cluster label and node name(?:: node=(?<node>\S+))?$/,
     example: "Using memberlist cluster label and node name",
     saidBy: "Loki, Tempo or Mimir",
     weight: "routine",
@@ -66,6 +73,8 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
       "This process gossips with this label and this name. An empty `cluster_label` lets any other pool in.",
     todo: "Give each system its own `cluster_label`, in the three rounds that `lanekeeper rules memberlist-label-missing` shows. If you set it everywhere at once, it splits a running pool.",
     source: "grafana/dskit kv/memberlist/memberlist_client.go, buildMemberlistConfig",
+    fact: ({ node = "" }) =>
+      ringMember({ member: node }) && { kind: "ringMember", member: node, isSelf: true },
   },
   {
     id: "ring-message-http",
@@ -87,6 +96,18 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
       "{from|A program} sent something to the gossip port that these systems don't send. It may be another product that uses memberlist, such as Alertmanager.",
     todo: "Find out what runs at that address, and remove this member from its join addresses.",
     source: "grafana/dskit kv/memberlist/tcp_transport.go, handleConnection",
+  },
+  {
+    id: "ring-codec-unknown",
+    line: /^(?:failed to (?:decode received value|parse remote state): )?unknown codec for key(?:.*? codec=(?<codec>[\w.]+))?.*$/,
+    example: "failed to parse remote state: unknown codec for key: codec=usagestats.jsonCodec",
+    saidBy: "Loki, Tempo or Mimir",
+    weight: "act",
+    means:
+      "Gossip brought a value in the format {codec|of another program}, which this process can't read. A member of another product or version wrote it.",
+    todo: "Open the page /memberlist of this member and look for members of another system.",
+    source: "grafana/dskit kv/memberlist/memberlist_client.go, MergeRemoteState",
+    fact: ({ codec }) => (codec === undefined ? undefined : { kind: "unknownCodec", codec }),
   },
   {
     id: "ring-addresses",
@@ -132,7 +153,7 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
   },
   {
     id: "ring-forgotten",
-    line: /^autoforget removed ingester (?<member>\S+) from the ring because it was not healthy after \S+$/,
+    line: /^autoforget removed ingester (?<member>\S+) from the ring(?: because .+)?$/,
     example:
       "autoforget removed ingester loki-ingester-2 from the ring because it was not healthy after 1m0s",
     saidBy: "Loki, Tempo or Mimir",
@@ -140,15 +161,24 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
     means: "{member} hadn't renewed its entry in the ring for that long, so this process removed it.",
     todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --format gossip-keys`.",
     source: "grafana/loki pkg/ingester/ingester.go, setupAutoForget",
+    fact: ({ member = "" }) => ({ kind: "ringInstance", member, system: "loki" }),
   },
   {
     id: "memberlist-event",
-    line: /^(?:Node event|NotifyJoin|NotifyLeave|NotifyUpdate)(?:: .*?\b(?:name|node)=(?<member>\S+)(?: addr=(?<address>\S+))?)?$/,
+    line: /^(?:[Nn]ode event(?: - forcing sync(?=: event=))?|NotifyJoin|NotifyLeave|NotifyUpdate)(?:: .*?\b(?:name|node)=(?<member>\S+)(?: addr=(?<address>\S+))?)?$/,
     example: "Node event: event=NodeJoin name=edge-21 addr=10.1.0.21",
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",
     means: "{member|A member} joined or left this memberlist pool, or changed.",
     todo: "Check that {member|that member} belongs to this cluster. Many unknown members at once mean that two clusters merged.",
     source: "metallb internal/speakerlist; prometheus/alertmanager cluster/delegate.go",
+    fact: ({ member: name, address }, message) => {
+      if (name === undefined || address === undefined) return undefined;
+      const ip = message.startsWith("Notify") ? address.replace(/:\d+$/, "") : address;
+      if (/^NotifyJoin|event=(?:NodeJoin|0)\b/.test(message)) return { kind: "memberJoined", name, ip };
+      return /^NotifyLeave|event=(?:NodeLeave|1)\b/.test(message)
+        ? { kind: "memberLeft", name, ip }
+        : undefined;
+    },
   },
 ];

@@ -26,13 +26,18 @@ export const RING_WORK: readonly CatalogEntry[] = [
   },
   {
     id: "alertmanager-state-unknown",
-    line: /^unknown state key(?:: key=.*)?$/,
+    line: /^unknown state key(?:: key=(?<key>.*))?$/,
     example: "unknown state key",
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",
     means: "A peer sent state that this Alertmanager doesn't have yet, or doesn't know (`key`).",
     todo: "Nothing during a start. If it repeats, a peer has another version, or belongs to another system.",
     source: "prometheus/alertmanager cluster/delegate.go, MergeRemoteState and NotifyMsg",
+    // Grafana names its logger. Each may receive its own keys too early, but never those of the other.
+    fact: ({ key = "" }) => {
+      const codec = /^(?:silences|notificationlog):\d+$|^(?:sil|nfl)(?= logger=)/.exec(key)?.[0];
+      return codec === undefined ? undefined : { kind: "unknownCodec", codec };
+    },
   },
   {
     id: "ring-scheduler-lost",

@@ -1,5 +1,6 @@
 /** The serf command's own lines, and the banner it prints when it starts. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { splitAddresses } from "../facts.ts";
 
 export const SERF_AGENT: readonly CatalogEntry[] = [
   {
@@ -41,6 +42,7 @@ export const SERF_AGENT: readonly CatalogEntry[] = [
     means: "This agent joins the pool of {addresses}, because of its join list or a `serf join` command.",
     todo: "Check that the addresses belong to its own pool. A plain Serf pool refuses no agent.",
     source: "serf cmd/serf/command/agent/agent.go, Join",
+    fact: ({ addresses = "" }) => ({ kind: "joinStarted", addresses: splitAddresses(addresses) }),
   },
   {
     id: "serf-joined",
@@ -52,6 +54,7 @@ export const SERF_AGENT: readonly CatalogEntry[] = [
       "This agent exchanged member lists with that many addresses. Everything that both sides knew is now one pool, however many were contacted.",
     todo: NOTHING,
     source: "serf cmd/serf/command/agent/agent.go, Join",
+    fact: () => ({ kind: "joinSucceeded" }),
   },
   {
     id: "serf-join-error",
@@ -94,6 +97,7 @@ export const SERF_AGENT: readonly CatalogEntry[] = [
       "This agent passes the event {event} to its event handlers. The serf line before shows the member.",
     todo: NOTHING,
     source: "serf cmd/serf/command/agent/agent.go, eventLoop",
+    isOnlyCounted: true,
   },
   {
     id: "force-leave",
@@ -126,6 +130,7 @@ export const SERF_AGENT: readonly CatalogEntry[] = [
       "{client} connected to this agent's RPC port. It can be the serf command, a monitor, or an observer such as Lanekeeper.",
     todo: "Nothing, unless {client} isn't on this host. Any client that can reach the RPC port can make the agent join any pool.",
     source: "serf cmd/serf/command/agent/ipc.go, listen",
+    isOnlyCounted: true,
   },
   {
     id: "serf-rpc-auth",

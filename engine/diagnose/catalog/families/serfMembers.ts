@@ -1,10 +1,11 @@
 /** Changes in Serf's member list. Consul and Nomad write the same lines through their own loggers. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { memberEvent } from "../facts.ts";
 
 export const SERF_MEMBERS: readonly CatalogEntry[] = [
   {
     id: "member-join",
-    line: /^serf: EventMemberJoin: (?<member>.+) (?<address>\S+)$/,
+    ...memberEvent("Join", "memberJoined"),
     example: "serf: EventMemberJoin: web-3 10.1.0.3",
     saidBy: "Serf",
     weight: "routine",
@@ -15,7 +16,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
   },
   {
     id: "member-failed",
-    line: /^serf: EventMemberFailed: (?<member>.+) (?<address>\S+)$/,
+    ...memberEvent("Failed", "memberFailed"),
     example: "serf: EventMemberFailed: web-3 10.1.0.3",
     saidBy: "Serf",
     weight: "act",
@@ -26,7 +27,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
   },
   {
     id: "member-leave",
-    line: /^serf: EventMemberLeave: (?<member>.+) (?<address>\S+)$/,
+    ...memberEvent("Leave", "memberLeft"),
     example: "serf: EventMemberLeave: web-3 10.1.0.3",
     saidBy: "Serf",
     weight: "routine",
@@ -37,7 +38,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
   },
   {
     id: "member-force-left",
-    line: /^serf: EventMemberLeave \(forced\): (?<member>.+) (?<address>\S+)$/,
+    ...memberEvent("Leave \\(forced\\)", "memberForced"),
     example: "serf: EventMemberLeave (forced): web-3 10.1.0.3",
     saidBy: "Serf",
     weight: "routine",
@@ -55,6 +56,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
     means: "{member} was failed or left for so long that this agent removed it from its list.",
     todo: NOTHING,
     source: "serf serf.go, reap",
+    fact: ({ member = "" }) => ({ kind: "memberReaped", name: member, ip: "" }),
   },
   {
     id: "member-force-reaped",
@@ -65,6 +67,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
     means: "A force-leave with -prune was run for {member}. This agent removed it from its list at once.",
     todo: "Nothing. An agent that didn't receive the force-leave keeps {member}, and may gossip about it to others again.",
     source: "serf serf.go, handlePrune",
+    fact: ({ member = "", address = "" }) => ({ kind: "memberReaped", name: member, ip: address }),
   },
   {
     id: "member-update",
@@ -108,6 +111,7 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
     means: "Only a few members at a time try to reconnect to failed ones. This time, this agent didn't.",
     todo: NOTHING,
     source: "serf serf.go, reconnect",
+    isOnlyCounted: true,
   },
   {
     id: "rejoin-attempt",
@@ -150,6 +154,12 @@ export const SERF_MEMBERS: readonly CatalogEntry[] = [
     means: "{one} and {other} both use the name {member}. Each member keeps the one that it knew first.",
     todo: "Give one of them another name. If many names conflict at once, two pools with the same names have met. Treat them as merged pools.",
     source: "serf serf.go, handleNodeConflict",
+    fact: ({ member = "", one = "", other = "" }) => ({
+      kind: "addressConflict",
+      name: member,
+      mine: one,
+      theirs: other,
+    }),
   },
   {
     id: "own-name-conflict",

@@ -45,6 +45,7 @@ export const SERF_MESSAGES: readonly CatalogEntry[] = [
       "This agent received the user event {event}. Consul announces a new leader in this way (consul:new-leader).",
     todo: NOTHING,
     source: "serf delegate.go, NotifyMsg",
+    isOnlyCounted: true,
   },
   {
     id: "query",
@@ -56,6 +57,7 @@ export const SERF_MESSAGES: readonly CatalogEntry[] = [
       "This agent received a query, or an answer to one: {query}. Names that begin with _serf_ are Serf's own.",
     todo: "Nothing. After _serf_conflict, look for a name conflict.",
     source: "serf delegate.go, NotifyMsg",
+    isOnlyCounted: true,
   },
   {
     id: "old-message",

@@ -1,5 +1,6 @@
 /** memberlist over TCP: joins and push/pull, in which two members exchange their whole tables. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
+import { refusalOf, refusedHere, ringMember } from "../facts.ts";
 
 export const STREAMS: readonly CatalogEntry[] = [
   {
@@ -12,6 +13,7 @@ export const STREAMS: readonly CatalogEntry[] = [
       "{from} opened a TCP connection to the gossip port. It can be a join, the regular push/pull, a TCP ping, or any client that knows the port. The next lines show the result, if there was one.",
     todo: "Nothing, unless {from} shouldn't connect to this agent.",
     source: "memberlist net.go, handleConn",
+    isOnlyCounted: true,
   },
   {
     id: "push-pull-started",
@@ -23,10 +25,11 @@ export const STREAMS: readonly CatalogEntry[] = [
       "This agent exchanges its full member list with the member at {address}. If a name precedes the address, it is the regular exchange (every 30 s in small LAN pools) or a reconnect. If not, it is a join to an address from a list.",
     todo: NOTHING,
     source: "memberlist net.go, sendAndReceiveState",
+    fact: ringMember,
   },
   {
     id: "join-failed",
-    line: /^(?:memberlist: |\* )?[Ff]ailed to join (?<address>\S+): (?<reason>.+)$/,
+    line: /^(?:memberlist: |\* )?[Ff]ailed to join (?!(?:cluster|memberlist|ring): )(?<address>\S+): (?<reason>.+)$/,
     example: "memberlist: Failed to join 10.1.0.3: dial tcp 10.1.0.3:7946: connect: connection refused",
     saidBy: "memberlist",
     weight: "watch",
@@ -34,6 +37,12 @@ export const STREAMS: readonly CatalogEntry[] = [
       "The exchange of member lists with {address} failed: {reason}. This agent accepted nothing from that side.",
     todo: "Check the reason. An agent tries again with `retry_join`, and in Consul since 1.15 also with `start_join`. It doesn't with `join`.",
     source: "memberlist memberlist.go, Join",
+    fact: ({ address = "", reason = "" }) => ({
+      kind: "joinFailed",
+      address,
+      refusal: refusalOf(reason),
+      text: reason,
+    }),
   },
   {
     id: "resolve-failed",
@@ -55,6 +64,7 @@ export const STREAMS: readonly CatalogEntry[] = [
     means: "{from} offered its member list, and this agent refused all of it: {reason}. No member was added.",
     todo: "Find the agent at {from} and the join entry that leads it here. This check compares only names, so it doesn't refuse another cluster with the same name.",
     source: "memberlist net.go, handleConn and mergeRemoteState",
+    fact: refusedHere,
   },
   {
     id: "push-pull-failed",
@@ -64,19 +74,23 @@ export const STREAMS: readonly CatalogEntry[] = [
     weight: "watch",
     means:
       "The regular exchange with {member} failed: {reason}. This agent chooses another member next time.",
-    todo: "If it repeats for many members, TCP on the gossip port is blocked. If the reason names a member, one of the two sides doesn't accept that member.",
+    todo: "Check the reason. If it is a timeout and repeats for many members, TCP on the gossip port may be blocked. If the reason names a member, one of the two sides doesn't accept that member.",
     source: "memberlist state.go, pushPull",
+    fact: ringMember,
+    isTodoFallback: true,
   },
   {
     id: "receive-failed",
-    line: /^memberlist: failed to receive(?: and remove the stream label header)?: (?<reason>.+?) from=(?<from>\S+)$/i,
+    line: /^memberlist: failed to receive(?<header> and remove the stream label header)?: (?<reason>.+?)(?: from=(?<from>\S+))?$/i,
     example:
       "memberlist: failed to receive: Encryption is configured but remote state is not encrypted from=10.1.0.3:41678",
     saidBy: "memberlist",
     weight: "act",
-    means: "This agent couldn't read a TCP connection from {from}: {reason}.",
+    means: "This agent couldn't read a TCP connection from {from|another host}: {reason}.",
     todo: "Check the reason. If it is only an end of file (EOF), it is often a health check or a port scan that doesn't speak gossip.",
     source: "memberlist net.go, handleConn",
+    fact: (names) => (names["header"] === undefined ? refusedHere(names) : undefined),
+    isTodoFallback: true,
   },
   {
     id: "remote-state-unread",
@@ -87,6 +101,7 @@ export const STREAMS: readonly CatalogEntry[] = [
     means: "An exchange with {from} ended before it was complete: {reason}.",
     todo: "Nothing for a single line. If it repeats, check the network and the timeouts of devices in between.",
     source: "memberlist net.go, handleConn",
+    isTodoFallback: true,
   },
   {
     id: "too-many-push-pulls",
@@ -106,8 +121,8 @@ export const STREAMS: readonly CatalogEntry[] = [
     saidBy: "memberlist",
     weight: "act",
     means:
-      "This agent refused a member list of more than 20 MiB before reading it. No working pool has one that large.",
-    todo: "Find out who sends it. The usual reason is a gossip port that is open to other networks.",
+      "This agent refused a member list of more than 20 MiB before reading it. Either the pool's state has grown that large, or the sender isn't an agent.",
+    todo: "Find out who sends it. If it is a member, look for members that left and were never removed. If not, close the gossip port to other networks.",
     source: "memberlist net.go, decryptRemoteState and maxPushStateBytes",
   },
   {

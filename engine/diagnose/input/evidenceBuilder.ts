@@ -11,17 +11,19 @@ import {
   type SeenStore,
   type TextLine,
 } from "../evidence/evidence.ts";
+import { AgentLogs } from "./agentLogs.ts";
 import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
 import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
-import { shownLine, type OwnText } from "./lines.ts";
-import { OpenLogs } from "./openLogs.ts";
+import type { Cursor } from "./line.ts";
+import type { LogLine } from "./logLine.ts";
+import type { Reading } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
+import type { Output } from "./outputs.ts";
 
 /** Most lists that are compared with each other. The second half is for those that show something new. */
 const LISTS_MAX = 128;
 
-/** Lines are counted from 0, over the whole text. */
-export class PasteReader {
+export class EvidenceBuilder {
   command: Command = NO_COMMAND;
   hasMoreLists = false;
   private agent = "";
@@ -29,16 +31,15 @@ export class PasteReader {
   private heading: string | undefined;
   private members: OpenTable<SeenMember> | undefined;
   private peers: OpenTable<RaftPeer> | undefined;
-  private readonly logs = new OpenLogs();
+  private readonly logs = new AgentLogs();
   private readonly lists: MemberList[] = [];
   private readonly raft: RaftConfiguration[] = [];
-  private readonly shown = new Set<string>();
+  private readonly kept = new Set<string>();
   private readonly counts: MemberCount[] = [];
   private readonly stores: SeenStore[] = [];
 
   constructor(
     private readonly from: string,
-    private readonly lineAt: (at: number) => TextLine,
     /** Reads an output that stands inside of a value. */
     private readonly readOutput: (text: string, from: string) => Evidence,
   ) {}
@@ -48,25 +49,25 @@ export class PasteReader {
     return this.members ?? this.peers;
   }
 
-  take(block: Block, at: number): void {
+  addBlock(block: Block, cursor: Cursor): void {
     switch (block.kind) {
       case "members":
-        this.takeMembers(block.table, at);
+        this.addMembers(block.table, cursor);
         break;
       case "peers":
-        this.takePeers(block.table, at);
+        this.addPeers(block.table, cursor);
         break;
       case "found":
         this.closeTable();
-        this.takeFound(block, at);
+        this.addFound(block, cursor);
         break;
       case "outputs":
         this.closeTable();
-        this.takeOutputs(block, at);
+        this.addNestedOutputs(block, cursor);
         break;
       case "prompt":
         this.closeTable();
-        // Whatever follows, the command above has printed all it had to say.
+        // Whatever follows, the command above has ended.
         this.hasListOfCommand = true;
         if (!this.command.isMembers) this.command = { ...this.command, isPartial: false };
         break;
@@ -81,48 +82,51 @@ export class PasteReader {
         this.logs.close();
         break;
       case "heading":
-        this.takeHeading(block, at);
+        this.addHeading(block, cursor);
         break;
       case "banner":
         if (block.started !== undefined) this.logs.close();
-        this.logs.takeBanner(block, this.agent);
-        break;
-      case "log":
-        for (const told of block.told)
-          this.logs.take(told, this.agent, this.command.isPartial, at, this.lineAt);
+        this.logs.addBanner(block, this.agent);
         break;
       case "leftOut":
-        (this.members ?? this.peers)?.passLeftOut(at);
+        (this.members ?? this.peers)?.addLeftOut(cursor);
         break;
       case "ignorable":
-        (this.members ?? this.peers)?.passEmpty(at);
+        (this.members ?? this.peers)?.addEmpty(cursor);
         break;
     }
+  }
+
+  addMessage(message: LogLine, reading: Reading, cursor: Cursor): void {
+    this.logs.add(message, reading, cursor, this.agent, this.command.isPartial);
   }
 
   /** A line that no reader knows: it may be a row of the open table, or the first row of a list. */
-  passOver(at: number, text: string): void {
+  addUnread(cursor: Cursor, text: string): void {
     const table = this.members ?? this.peers;
     const isEnd = isOtherHead(text) || (/:$/.test(text) && !hasColumns(text));
     if (table !== undefined && isEnd) this.closeTable();
-    else if (table !== undefined) table.passOver(at, text);
+    else if (table !== undefined) table.addUnread(cursor, text);
     else if (mayBeRow(text, "nothing") || (this.command.isMembers && !this.hasListOfCommand)) {
-      this.members = new OpenTable(MEMBERS, NO_HEAD, at, this.lineAt);
-      this.members.passOver(at, text);
+      this.members = new OpenTable(MEMBERS, NO_HEAD, cursor);
+      this.members.addUnread(cursor, text);
     }
   }
 
-  /** Reads what one of several hosts printed. `text` begins at this line. */
-  takeHost({ host, text, isPartial }: OwnText, at: number): void {
-    const { lists, raft } = this.readOutput("\n".repeat(at) + text, this.from);
+  /** Adds what was read of one of several interleaved outputs. */
+  addOutput({ host, isPartial }: Output, { lists, raft }: Evidence): void {
     for (const list of lists) this.keep({ ...list, reporter: host, isPartial: list.isPartial || isPartial });
     for (const one of raft) this.keepRaft(one);
   }
 
   /** The text goes on, with more rows or other lists. */
-  breakOff(at: number): void {
-    this.members ??= new OpenTable(MEMBERS, NO_HEAD, at, this.lineAt);
-    this.members.breakOff({ from: this.from, line: at + 1, text: "from here on, the text is not read" });
+  breakOff(cursor: Cursor): void {
+    this.members ??= new OpenTable(MEMBERS, NO_HEAD, cursor);
+    this.members.breakOff({
+      from: this.from,
+      line: cursor.line.number,
+      text: "from here on, the text is not read",
+    });
   }
 
   evidence(): Evidence {
@@ -132,9 +136,9 @@ export class PasteReader {
   }
 
   /** Where the lines above have no heading, one inside of them is more likely a remark than the name of another agent. */
-  private takeHeading({ name, isInside }: Block & { kind: "heading" }, at: number): void {
+  private addHeading({ name, isInside }: Block & { kind: "heading" }, cursor: Cursor): void {
     if (isInside && this.heading === undefined) {
-      this.members?.passEmpty(at);
+      this.members?.addEmpty(cursor);
       if (this.members?.form === "tags") this.members.mayBeSeveral = true;
       return;
     }
@@ -147,17 +151,20 @@ export class PasteReader {
     this.logs.close();
   }
 
-  private takeFound(
+  private addFound(
     { lists, raft, counts, stores, next, unreadAt }: Block & { kind: "found" },
-    at: number,
+    cursor: Cursor,
   ): void {
-    const from = this.place(at, next);
+    const from = this.placeOfBlock(cursor, next);
     this.counts.push(...counts.map((count) => ({ ...count, from })));
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
-    const between = unreadAt.map(this.lineAt);
+    const between = unreadAt.map((at) => cursor.moveTo(at).quote());
+    const coverageOf = (values: readonly string[]): Coverage => ({
+      unread: [...values.map((text) => cursor.quote(text)), ...between],
+      cut: [],
+    });
     for (const { members, unread, command, isCatalog, ring } of lists) {
       this.hasListOfCommand = true;
-      const values = unread.map((text) => ({ from: this.from, line: at + 1, text: shownLine(text) }));
       this.keep({
         from,
         reporter: this.agent,
@@ -167,25 +174,24 @@ export class PasteReader {
         ...(isCatalog ? { isCatalog } : {}),
         ...(ring === undefined ? {} : { ring }),
         beganAs: "",
-        members: members.map((member) => (member.ip === "" ? { ...member, row: this.lineAt(at) } : member)),
-        coverage: { unread: [...values, ...between], cut: [] },
+        members: members.map((member) => (member.ip === "" ? { ...member, row: cursor.quote() } : member)),
+        coverage: coverageOf(unread),
       });
     }
     for (const { peers, unread } of raft) {
-      const values = unread.map((text) => ({ from: this.from, line: at + 1, text: shownLine(text) }));
-      this.keepRaft({ from, peers, coverage: { unread: [...values, ...between], cut: [] } });
+      this.keepRaft({ from, peers, coverage: coverageOf(unread) });
     }
   }
 
   /** Reads the outputs as texts of their own. All their lines stand where the value begins. */
-  private takeOutputs({ texts, next, unreadAt }: Block & { kind: "outputs" }, at: number): void {
-    const from = this.place(at, next);
+  private addNestedOutputs({ texts, next, unreadAt }: Block & { kind: "outputs" }, cursor: Cursor): void {
+    const from = this.placeOfBlock(cursor, next);
     const placed = (lines: readonly TextLine[]): TextLine[] =>
-      lines.map((line) => ({ ...line, from: this.from, line: at + 1 }));
+      lines.map((line) => ({ ...line, from: this.from, line: cursor.line.number }));
     for (const text of texts) {
       const { lists, raft } = this.readOutput(text, from);
       const coverageOf = ({ unread, cut }: Coverage): Coverage => ({
-        unread: [...placed(unread), ...unreadAt.map(this.lineAt)],
+        unread: [...placed(unread), ...unreadAt.map((at) => cursor.moveTo(at).quote())],
         cut: placed(cut),
       });
       for (const list of lists)
@@ -194,33 +200,35 @@ export class PasteReader {
     }
   }
 
-  private takeMembers(table: Rows<SeenMember>, at: number): void {
-    if (this.members?.goesOn(table, at) === true) this.members.adopt(table, at);
-    else this.begin(table, at);
+  private addMembers(table: Rows<SeenMember>, cursor: Cursor): void {
+    if (this.members?.continuesWith(table, cursor) === true) this.members.adopt(table, cursor);
+    else this.begin(table, cursor);
     for (const each of table.rows) {
+      const rowCursor = cursor.moveTo(each.at);
       const isMasked = each.value.ip === "";
-      const row = isMasked ? { ...each, value: { ...each.value, row: this.lineAt(each.at) } } : each;
-      if (this.members?.add(row) === true) continue;
-      this.begin({ ...table, hasHeader: false }, row.at);
-      this.members?.add(row);
+      const row = isMasked ? { ...each, value: { ...each.value, row: rowCursor.quote() } } : each;
+      if (this.members?.add(row, rowCursor) === true) continue;
+      this.begin({ ...table, hasHeader: false }, rowCursor);
+      this.members?.add(row, rowCursor);
     }
   }
 
-  private begin(head: TableStart, at: number): void {
+  private begin(head: TableStart, cursor: Cursor): void {
     this.closeTable();
-    this.members = new OpenTable(MEMBERS, head, at, this.lineAt);
+    this.members = new OpenTable(MEMBERS, head, cursor);
   }
 
-  private takePeers(table: Rows<RaftPeer>, at: number): void {
-    if (!(this.peers?.goesOn(table, at) ?? false)) {
+  private addPeers(table: Rows<RaftPeer>, cursor: Cursor): void {
+    if (!(this.peers?.continuesWith(table, cursor) ?? false)) {
       this.closeTable();
-      this.peers = new OpenTable(PEERS, table, at, this.lineAt);
+      this.peers = new OpenTable(PEERS, table, cursor);
     }
     for (const row of table.rows) {
-      if (this.peers?.add(row) === true) continue;
+      const rowCursor = cursor.moveTo(row.at);
+      if (this.peers?.add(row, rowCursor) === true) continue;
       this.closeTable();
-      this.peers = new OpenTable(PEERS, { ...table, hasHeader: false }, row.at, this.lineAt);
-      this.peers.add(row);
+      this.peers = new OpenTable(PEERS, { ...table, hasHeader: false }, rowCursor);
+      this.peers.add(row, rowCursor);
     }
   }
 
@@ -230,7 +238,7 @@ export class PasteReader {
     [this.members, this.peers] = [undefined, undefined];
     if (peers !== undefined)
       this.keepRaft({
-        from: this.place(peers.first, peers.next),
+        from: this.place(peers.firstNumber, peers.lastNumber),
         peers: peers.values,
         coverage: peers.coverage,
       });
@@ -242,7 +250,7 @@ export class PasteReader {
     // Consul prints a header. If it is missing, somebody picked out some of the rows.
     const isPicked = members.values.length === 0 || (!members.hasHeader && members.form === "types");
     const list: MemberList = {
-      from: this.place(members.first, members.next),
+      from: this.place(members.firstNumber, members.lastNumber),
       reporter: this.agent,
       poolType: members.form === "nomad" ? "wan" : this.command.poolType,
       isPartial: this.command.isPartial || isPicked,
@@ -264,16 +272,20 @@ export class PasteReader {
 
   private keepIn<Kept>(kept: Kept[], one: Kept, content: unknown): void {
     if (kept.length >= LISTS_MAX / 2) {
-      const shown = JSON.stringify(content);
-      if (this.shown.has(shown)) return;
+      const key = JSON.stringify(content);
+      if (this.kept.has(key)) return;
       this.hasMoreLists ||= kept.length >= LISTS_MAX;
       if (this.hasMoreLists) return;
-      this.shown.add(shown);
+      this.kept.add(key);
     }
     kept.push(one);
   }
 
-  private place(at: number, next: number): string {
-    return next - at <= 1 ? `${this.from}, line ${at + 1}` : `${this.from}, lines ${at + 1} to ${next}`;
+  private placeOfBlock(first: Cursor, next: number): string {
+    return this.place(first.line.number, first.moveTo(next - 1).line.lastNumber);
+  }
+
+  private place(first: number, last: number): string {
+    return last <= first ? `${this.from}, line ${first}` : `${this.from}, lines ${first} to ${last}`;
   }
 }

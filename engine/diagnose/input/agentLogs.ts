@@ -1,0 +1,240 @@
+/** Sorts log messages into the logs of their agents, whose lines may alternate, and bounds what is kept of them. */
+import { copyText } from "../../base/collections.ts";
+import type { BareFact } from "../catalog/entry.ts";
+import type { TextLine } from "../evidence/evidence.ts";
+import type { AgentLog, LogFact } from "../evidence/logFact.ts";
+import type { Block } from "./block.ts";
+import type { Cursor } from "./line.ts";
+import { timeIn, type LogLine } from "./logLine.ts";
+import type { Reading } from "./logMessage.ts";
+
+/** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
+type Program = AgentLog["program"] | "serf";
+
+/** What we have read of one agent's log so far. */
+interface OpenLog {
+  reporter: string;
+  ip: string;
+  product: AgentLog["product"];
+  program: Program;
+  facts: LogFact[];
+  readonly unread: TextLine[];
+  /** Each name at its first line. */
+  readonly mentioned: Map<string, number>;
+  hasStart: boolean;
+  isPartial: boolean;
+  /** How many of its lines had its host before them. */
+  hostLines: number;
+}
+
+function newLog(reporter: string): OpenLog {
+  const empty = { facts: [], unread: [], mentioned: new Map<string, number>(), hostLines: 0 };
+  return {
+    reporter,
+    ip: "",
+    product: "serf",
+    program: undefined,
+    hasStart: false,
+    isPartial: false,
+    ...empty,
+  };
+}
+
+/** Facts and logs of one text that are kept as they are. */
+const FACTS_MAX = 100_000;
+const LOGS_MAX = 2_000;
+/** Most unread lines of one log, and most names that it mentions. */
+const LINES_MAX = 1_000;
+
+export class AgentLogs {
+  private readonly logs: OpenLog[] = [];
+  private last: OpenLog | undefined;
+  private readonly byHost = new Map<string, OpenLog>();
+  /** Facts and unread lines of all logs. */
+  private size = 0;
+  private isShortened = false;
+
+  /** `agent` is the one that the text named before, "" if none. `isPartial`: a command picked the lines. */
+  add(message: LogLine, reading: Reading, cursor: Cursor, agent: string, isPartial: boolean): void {
+    const { host, product, poolType } = message;
+    const { number, text } = cursor.line;
+    const log = this.logOf(host, agent);
+    if (log.program !== "serf") log.program = joinPrograms(log.program, programOf(product, text));
+    if (product !== "serf" && log.product !== "nomad") log.product = product;
+    if (host !== "") log.hostLines += 1;
+    log.hasStart ||= reading.isStart;
+    log.isPartial ||= isPartial;
+    log.ip ||= reading.ownIp;
+    log.reporter ||= reading.ownName;
+    // The WAN pool has the servers of other datacenters.
+    if (poolType !== "wan")
+      for (const name of reading.mentioned)
+        if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
+    for (const fact of reading.facts) {
+      if (fact.kind === "serverSeen" && log.product === "serf") log.product = "consul";
+      if (!message.text.startsWith("memberlist: ") && repeatsFailedJoin(log.facts, fact, number)) continue;
+      log.facts.push({ line: number, atMs: timeIn(message.time), poolType, ...fact });
+      this.size += 1;
+    }
+    if (reading.isUnread && log.unread.length < LINES_MAX) {
+      log.unread.push(cursor.quote());
+      this.size += 1;
+    }
+    if (this.size > FACTS_MAX || this.logs.length > LOGS_MAX) this.shorten();
+  }
+
+  addBanner({ name, ip, started }: Block & { readonly kind: "banner" }, agent: string): void {
+    const log = this.logOf("", agent);
+    log.hasStart ||= started !== undefined;
+    if (started !== undefined && started !== "serf") log.product = started;
+    if (name !== "") log.reporter = copyText(name);
+    if (ip !== "") log.ip = copyText(ip);
+  }
+
+  /** Ends all logs: what follows is of other agents, or of a later start. */
+  close(): void {
+    const first = Math.max(0, this.logs.length - this.byHost.size);
+    this.logs.push(...joinFalseHosts(this.logs.splice(first)).filter(isInformative));
+    this.byHost.clear();
+    this.last = undefined;
+  }
+
+  end(from: string): AgentLog[] {
+    this.close();
+    return this.logs.map((log) => ({
+      from,
+      mentioned: [...log.mentioned].map(([name, line]) => ({ name, line })),
+      hasStart: log.hasStart,
+      isPartial: log.isPartial,
+      reporter: log.reporter,
+      ip: log.ip,
+      product: log.product,
+      program: writerOf(log),
+      facts: oldestFirst(log.facts),
+      coverage: { unread: log.unread, cut: [] },
+      ...(this.isShortened ? { isShortened: true } : {}),
+    }));
+  }
+
+  private logOf(host: string, agent: string): OpenLog {
+    const known = host === "" ? this.last : this.byHost.get(host);
+    if (known !== undefined) return (this.last = known);
+    const name = copyText(host);
+    this.last = newLog(name || agent);
+    this.byHost.set(name, this.last);
+    this.logs.push(this.last);
+    return this.last;
+  }
+
+  /** Keeps the first and the last of each fact that repeats. If that is not enough, drops what is in the middle. */
+  private shorten(): void {
+    if (this.logs.length > LOGS_MAX) {
+      const dropped = new Set(removeMiddle(this.logs, LOGS_MAX / 2));
+      for (const [host, log] of this.byHost) if (dropped.has(log)) this.byHost.delete(host);
+      if (this.last !== undefined && dropped.has(this.last)) this.last = undefined;
+      this.isShortened ||= [...dropped].some(isInformative);
+    }
+    const size = (): number => this.logs.reduce((sum, log) => sum + log.facts.length + log.unread.length, 0);
+    if (size() > FACTS_MAX) {
+      for (const log of this.logs) log.facts = firstAndLast(log.facts);
+      for (let each = FACTS_MAX / 2; size() > FACTS_MAX / 2; each = Math.floor(each / 2)) {
+        for (const { facts, unread } of this.logs)
+          for (const kept of [facts, unread]) removeMiddle<unknown>(kept, each);
+        this.isShortened = true;
+      }
+    }
+    this.size = size();
+  }
+}
+
+/** An agent repeats memberlist's line about a failed join, or its own, within this many lines. */
+const REPEAT_LINES = 20;
+
+function repeatsFailedJoin(facts: readonly LogFact[], fact: BareFact, line: number): boolean {
+  if (fact.kind !== "joinFailed") return false;
+  const earlier = facts
+    .slice(-REPEAT_LINES)
+    .reverse()
+    .find(
+      (one) => one.kind !== "joinFailed" || (one.address === fact.address && one.refusal === fact.refusal),
+    );
+  return earlier?.kind === "joinFailed" && line - earlier.line <= REPEAT_LINES;
+}
+
+/** What only these programs write. Docker's name alone says nothing, since it also passes on its containers' lines. */
+const PROGRAMS: readonly (readonly [Program, RegExp])[] = [
+  ["serf", /EventMember/],
+  ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="[^"]{0,30}memberlist: /],
+  ["swarm", /^time="[^"]*" level=\w+ msg="memberlist: /],
+  ["swarm", /(?:joined|left) gossip cluster|NetworkDB stats|Node (?:join|leave) event for/],
+  ["swarm", /change state Node|join memberlist \[|ulk sync to node/],
+  ["metallb", /speakerlist\.go:|component\W{1,5}Member[Ll]ist\b|MetalLB speaker/],
+  ["metallb", /\b[Nn]ode event(?:\\*"|: event=| - forcing)/],
+  ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
+];
+
+function programOf(product: AgentLog["product"], line: string): Program {
+  if (product === "consul" || product === "nomad") return "serf";
+  return PROGRAMS.find(([, words]) => words.test(line))?.[0];
+}
+
+/** A host's journal may have Docker's lines beside those of Serf, Consul or Nomad. Then it is the agent's log. */
+function joinPrograms(before: Program, next: Program): Program {
+  return next === "serf" ? next : (before ?? next);
+}
+
+/** Docker's lines may stand beside those of a ring's member too. Unless a node of Swarm joins, it is the member's log. */
+function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
+  const isOfRing =
+    program === "swarm" && product === "ring" && !facts.some(({ kind }) => kind === "memberJoined");
+  return program === "serf" || isOfRing ? undefined : program;
+}
+
+/** Somebody may paste one line from each of five servers. */
+const FALSE_HOSTS_MIN = 6;
+
+/** Where each line has another word before it, that word is no host, but a request's ID or a time in an unknown form. */
+function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
+  if (logs.length < FALSE_HOSTS_MIN || logs.some(({ hostLines }) => hostLines > 1)) return logs;
+  return [
+    {
+      ...newLog(""),
+      product: logs.find((log) => log.product !== "serf")?.product ?? "serf",
+      program: logs.map((log) => log.program).reduce(joinPrograms),
+      facts: logs.flatMap((log) => log.facts),
+      unread: logs.flatMap((log) => log.unread),
+      mentioned: new Map(logs.flatMap((log) => [...log.mentioned])),
+      hasStart: logs.some((log) => log.hasStart),
+      isPartial: logs.some((log) => log.isPartial),
+    },
+  ];
+}
+
+/** Even a log without a fact may say which program's pages or lines to ask for. */
+function isInformative({ facts, unread, mentioned, product, program, hasStart }: OpenLog): boolean {
+  const isOtherProgram = product === "ring" || program === "swarm" || program === "metallb";
+  return facts.length + unread.length + mentioned.size > 0 || isOtherProgram || hasStart;
+}
+
+/** Viewers may show the newest line first. */
+function oldestFirst(facts: readonly LogFact[]): readonly LogFact[] {
+  const isReversed = (facts.at(0)?.atMs ?? 0) > (facts.at(-1)?.atMs ?? 0);
+  if (!isReversed || facts.some(({ atMs }) => atMs === undefined)) return facts;
+  return [...facts].reverse().sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+}
+
+function firstAndLast(facts: readonly LogFact[]): LogFact[] {
+  const [first, last] = [new Map<string, LogFact>(), new Map<string, LogFact>()];
+  for (const fact of facts) {
+    const key = JSON.stringify({ ...fact, line: 0, atMs: 0 });
+    if (!first.has(key)) first.set(key, fact);
+    last.set(key, fact);
+  }
+  const kept = new Set([...first.values(), ...last.values()]);
+  return facts.filter((fact) => kept.has(fact));
+}
+
+/** Leaves `count` items in the list, and returns the others. */
+function removeMiddle<Item>(list: Item[], count: number): Item[] {
+  return list.splice(Math.floor(count / 2), list.length - count);
+}

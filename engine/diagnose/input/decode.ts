@@ -1,0 +1,80 @@
+/** The first stage: splits a text into lines, and undoes what terminals, mail and chats do to its characters. */
+import { joinLines, newLine, type Line } from "./line.ts";
+
+/** Most lines that are read at once. A log is read in parts, so this limits only other texts. */
+export const LINES_MAX = 300_000;
+/** Enough for `/v1/agent/members`, which lists 100,000 members with their tags in one line. */
+const LINE_CHARS_MAX = 64_000_000;
+
+export interface Decoded {
+  readonly lines: readonly Line[];
+  /** How many lines the text had. A newline at its end starts no line. */
+  readonly count: number;
+  /** The text has more than `LINES_MAX`. */
+  readonly isCutOff: boolean;
+}
+
+export function decode(whole: string, firstNumber: number): Decoded {
+  const text = plainCharacters(removeColors(whole));
+  const lineEnd = /^[^\n]*\r[^\r\n]/.test(text) && !text.trimEnd().includes("\n") ? "\r" : "\n";
+  const lines: Line[] = [];
+  let at = 0;
+  while (at < text.length && lines.length < LINES_MAX) {
+    const newline = text.indexOf(lineEnd, at);
+    const end = newline < 0 ? text.length : newline;
+    const line = text.slice(at, Math.min(end, at + LINE_CHARS_MAX)).trimEnd();
+    lines.push(newLine(line, firstNumber + lines.length));
+    at = end + 1;
+  }
+  return { lines: decodeQuotedPrintable(lines), count: lines.length, isCutOff: at < text.length };
+}
+
+/** A terminal's control sequence; or a color whose escape character a pager, syslog or JSON wrote out. */
+const ESCAPED = /\u001b\[[\d;?]*[A-Za-z]|(?:\^\[|#033|\\u001b|\\x1b|\\033)\[[\d;]*m/g;
+/** A color that lost its escape character. `[5m]` is a duration, and `[main]` a word. */
+const UNESCAPED = /\[\d{1,3}(?:;\d{1,3})*m(?!\])/g;
+/** Only colored text has the code that ends a color. */
+const UNESCAPED_RESET = /\[(?:0{1,2}|39|0;\d\d?)m(?!\])/;
+
+export function removeColors(text: string): string {
+  if (!text.includes("\u001b") && !/\[[\d;]*m/.test(text)) return text;
+  const plain = text.replace(ESCAPED, "");
+  return UNESCAPED_RESET.test(plain) ? plain.replace(UNESCAPED, "") : plain;
+}
+
+/** Chats, wikis and word processors put in curly quotes, invisible marks and no-break spaces. */
+function plainCharacters(text: string): string {
+  const plain = text.replace(/[\u201c-\u201f]/g, '"').replace(/[\ufeff\u200b]/g, "");
+  return plain.includes("\u00a0") ? plain.replace(/[^\n]+/g, plainSpaces) : plain;
+}
+
+/** A single no-break space is part of a member's name, unless the line has no other spaces or is of a log. */
+function plainSpaces(line: string): string {
+  const keepsSingle = line.trim().includes(" ") && !/\d\d:\d\d:\d\d|\[[A-Z]{3,5}\]/.test(line);
+  return line.replace(keepsSingle ? /^\u00a0|\u00a0(?=[ \u00a0])|(?<=[ \u00a0])\u00a0/g : /\u00a0/g, " ");
+}
+
+/** The longest line in the source of a mail. Source: RFC 2045 §6.7. */
+const MAIL_WIDTH = 76;
+
+/** A full line that goes on ends with `=`. It may be two shorter, because an escape such as `=3D` isn't split. */
+function hasSoftBreak({ text }: Line): boolean {
+  return text.length >= MAIL_WIDTH - 2 && text.endsWith("=");
+}
+
+function decodeQuotedPrintable(lines: readonly Line[]): readonly Line[] {
+  if (lines.some(({ width }) => width > MAIL_WIDTH) || lines.filter(hasSoftBreak).length < 2) return lines;
+  const decoded: Line[] = [];
+  let parts: Line[] = [];
+  for (const line of lines) {
+    parts.push(line);
+    if (hasSoftBreak(line) && line !== lines.at(-1)) continue;
+    const text = parts
+      .map((part) => (hasSoftBreak(part) ? part.text.slice(0, -1) : part.text))
+      .join("")
+      .replace(/=([0-7][\dA-F])/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
+    decoded.push(joinLines(parts, text));
+    parts = [];
+  }
+  return decoded;
+}

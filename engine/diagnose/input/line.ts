@@ -1,0 +1,109 @@
+/** The line that goes through the stages of `paste.ts`. A stage returns new lines and never changes those it got. */
+import { hideSecretsOf } from "../../base/hideSecrets.ts";
+import { copyText } from "../../base/collections.ts";
+import type { TextLine } from "../evidence/evidence.ts";
+import type { LogLine } from "./logLine.ts";
+
+export interface Line {
+  readonly text: string;
+  /** Its number in the text, from 1, and that of the last line that was joined to it. */
+  readonly number: number;
+  readonly lastNumber: number;
+  /** Its length before any prefix was stripped. A screen wraps lines by that. */
+  readonly width: number;
+  /** A screen or a viewer dropped its end without leaving a mark. */
+  readonly isTruncated: boolean;
+  /** The log messages in it, once it is classified. Mostly one; an export may have a whole log in one line. */
+  readonly messages: readonly LogLine[];
+}
+
+const NO_MESSAGES: readonly LogLine[] = [];
+
+export function newLine(text: string, number: number, lastNumber = number): Line {
+  return { text, number, lastNumber, width: text.length, isTruncated: false, messages: NO_MESSAGES };
+}
+
+/** One line in place of these. */
+export function joinLines(parts: readonly Line[], text: string): Line {
+  return newLine(text, parts[0]?.number ?? 0, parts.at(-1)?.lastNumber);
+}
+
+/** Replaces each run of neighboring lines that pass the test. */
+export function mapRuns(
+  lines: readonly Line[],
+  isInRun: (line: Line) => boolean,
+  replace: (run: readonly Line[]) => readonly Line[],
+): readonly Line[] {
+  if (!lines.some(isInRun)) return lines;
+  const result: Line[] = [];
+  let run: Line[] = [];
+  const endRun = (): void => {
+    if (run.length === 0) return;
+    for (const line of replace(run)) result.push(line);
+    run = [];
+  };
+  for (const line of lines) {
+    if (isInRun(line)) run.push(line);
+    else {
+      endRun();
+      result.push(line);
+    }
+  }
+  endRun();
+  return result;
+}
+
+/** The lines of a text that are parsed together. A long log has many parts. */
+export interface Part {
+  /** The text's name for people. */
+  readonly from: string;
+  readonly lines: readonly Line[];
+  /** How many lines the parts before it had. */
+  readonly offset: number;
+}
+
+/** The name of a list may make secrets of this many items below it. */
+const LIST_ITEMS_MAX = 50;
+
+/** Points at one line of a part. */
+export class Cursor {
+  readonly line: Line;
+
+  constructor(
+    readonly part: Part,
+    readonly at: number,
+  ) {
+    this.line = part.lines[at] ?? newLine("", (part.lines.at(-1)?.lastNumber ?? 0) + 1);
+  }
+
+  /** Counts the lines that reach the parser, over all parts: neighbors differ by one. */
+  get index(): number {
+    return this.part.offset + this.at;
+  }
+
+  moveTo(at: number): Cursor {
+    return new Cursor(this.part, at);
+  }
+
+  /** What may say that this line is a secret: the line above, or all lines up to the name of the list it is in. */
+  above(): string {
+    const { lines } = this.part;
+    let first = Math.max(0, this.at - 1);
+    while (first > 0 && first > this.at - LIST_ITEMS_MAX && /^\s*-\s/.test(lines[first]?.text ?? ""))
+      first -= 1;
+    const texts = lines.slice(first, this.at).map(({ text }) => text.slice(-SEARCHED_CHARS_MAX));
+    return texts.join("\n").slice(-SEARCHED_CHARS_MAX);
+  }
+
+  /** The line for people, or a value that stands in it: shortened, and without its secrets. */
+  quote(text = this.line.text): TextLine {
+    const searched = text.slice(0, SEARCHED_CHARS_MAX);
+    const hide = hideSecretsOf([`${this.above()}\n${searched}`]);
+    const shown = hide(searched).slice(0, SHOWN_CHARS_MAX).replaceAll("\t", "  ");
+    return { from: this.part.from, line: this.line.number, text: copyText(shown) };
+  }
+}
+
+const SHOWN_CHARS_MAX = 160;
+/** More than is shown, so that shortening leaves no half of a secret. */
+const SEARCHED_CHARS_MAX = 2_000;

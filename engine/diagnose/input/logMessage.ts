@@ -1,0 +1,207 @@
+/** Reads one log message: what the catalog knows of it, and what it says about the agent and its pool. */
+import { copyText, memoize, memoizeByText } from "../../base/collections.ts";
+import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
+import { poolTypeNamed } from "../catalog/facts.ts";
+import { factOf, findCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
+import { openContinuation } from "./envelope.ts";
+import type { Line } from "./line.ts";
+import { readUnknownFormat, timeIn, type LogLine } from "./logLine.ts";
+import { HEAD_CHARS, IPV4 } from "./tokens.ts";
+
+export interface Reading extends Meaning {
+  readonly facts: readonly BareFact[];
+  /** The agent's own address and name, where the message has them; else "". */
+  readonly ownIp: string;
+  readonly ownName: string;
+  /** An agent writes it only when it starts. */
+  readonly isStart: boolean;
+  /** Members and gossip addresses that it names in passing. */
+  readonly mentioned: readonly string[];
+  /** It may be about a member, but not in words that we know, or its end is missing. */
+  readonly isUnread: boolean;
+  /** It ends with a pager's mark, or inside of a quoted value. */
+  readonly looksTruncated: boolean;
+}
+
+/** Messages that surely name a member, and those that may have named one before they were truncated. */
+const NAMES_MEMBER =
+  /\bEventMember(?:Join|Failed|Leave)\b|\bAdding LAN server\b|\badding server: (?!name=)|\bcommand=Add(?:Nonv|V)oter\b/i;
+const MAY_NAME_MEMBER = /\b(?:EventMember|memberlist: |server="|Server \(|joining|peer)/;
+const OWN_ADDRESS = /local-address=(\S+?):\d+|\bNode at (\S+?):\d+ \[/;
+const OWN_NAME = /Member '([^']{1,256})' has conflicting node ID '[^']*' with this agent's ID/;
+/** Nomad's second line about a server that joins; the first has all that counts. */
+const NOMAD_ADDS =
+  /^(?:nomad: adding server:?|adding server:) (?:server="|name=)?([\w.-]+) (?:\(Addr: |addr=)/;
+const START = new RegExp(
+  [
+    String.raw`agent (?:starting|running|started)|Starting \w+ agent|Log data will now|re-join to previously`,
+    "[Ii]nitial configuration|Initializing LAN area|Started DNS|started state syncer", // Raft, Consul
+    "new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent", // Docker
+    "Waiting for gossip to settle|MetalLB speaker starting",
+  ].join("|"),
+);
+/** A member's name in a message of memberlist or Serf, or an address of gossip or Raft in any message. */
+const MENTION = new RegExp(
+  String.raw`(?:memberlist: (?:Suspect|Marking|Failed (?:UDP )?ping:|Was able to connect to)|message \(from:|` +
+    String.raw`message(?:Join|Leave)Type:|attempting reconnect to|EventMemberUpdate:) ([\w.-]+)|` +
+    String.raw`(?<![\d.])(?!127\.0\.0\.|0\.0\.0\.)(${IPV4}):(?:830[01]|464[78]|7946)\b`,
+  "g",
+);
+const TRUNCATION_MARK = /(?:…|\.{3}|(?<![<a-zA-Z_'-])>)$/;
+
+/** The beginning of a message tells what it means. The limit bounds the time that a pattern may take. */
+const MESSAGE_CHARS_MAX = 2_000;
+const MORE_LINES_MAX = 100;
+
+/** The first line of a message, and its other lines without those that are empty or only close a quote. */
+export function splitMessage(message: string): { text: string; more: readonly string[] } {
+  const lines = message
+    .split("\n", 1 + MORE_LINES_MAX)
+    .map((line) => line.slice(0, MESSAGE_CHARS_MAX).trim());
+  return { text: lines[0] ?? "", more: lines.slice(1).filter((line) => line !== "" && line !== '"') };
+}
+
+const NOTHING = {
+  causes: [],
+  facts: [],
+  ownIp: "",
+  ownName: "",
+  isStart: false,
+  mentioned: [],
+  isUnread: false,
+  looksTruncated: false,
+} as const;
+
+const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match: { of, names: {} } }));
+
+/** Logs repeat themselves: a pool of a few thousand members has about this many different events and warnings. */
+const REMEMBERED_MESSAGES = 10_000;
+const REMEMBERED_CHARS_MAX = 400;
+const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
+
+export function readMessage(message: string): Reading {
+  const entry = message.length <= MESSAGE_CHARS_MAX ? findFrequentEntry(message) : undefined;
+  if (entry !== undefined) return countedOnly(entry);
+  return message.length <= REMEMBERED_CHARS_MAX ? readRemembered(message) : readAnew(copyText(message));
+}
+
+function readAnew(message: string): Reading {
+  const { text, more } = splitMessage(message);
+  const whole = [text, ...more].join("\n");
+  const match = findEntry(text);
+  const causes = findCauses(whole);
+  const fact = factOf(text, match);
+  const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
+  const own = OWN_ADDRESS.exec(text);
+  const added = facts.length === 0 ? NOMAD_ADDS.exec(text)?.[1] : undefined;
+  return {
+    match,
+    causes,
+    facts,
+    ownIp: own?.[1] ?? own?.[2] ?? "",
+    ownName: OWN_NAME.exec(whole)?.[1] ?? "",
+    isStart: START.test(text),
+    mentioned: added !== undefined ? [added] : facts.length === 0 ? findMentions(text) : [],
+    isUnread: facts.length === 0 && added === undefined && NAMES_MEMBER.test(text),
+    looksTruncated: more.length === 0 && (TRUNCATION_MARK.test(text) || text.split('"').length % 2 === 0),
+  };
+}
+
+/** An error of a join lists each address that failed. Other errors may have a cause with a fact. */
+function nestedFacts(message: string, { match, causes }: Meaning): readonly BareFact[] {
+  const pool = match?.names["pool"];
+  const failures = [...message.matchAll(/\b[Ff]ailed to join \S+: (?:(?!\\n).)+/g)]
+    .map(([line]) => factOf(line, findEntry(line)))
+    .filter((fact) => fact !== undefined)
+    .map((fact) => (pool === undefined ? fact : { ...fact, poolType: poolTypeNamed(pool) }));
+  if (failures.length > 0) return failures;
+  return causes.flatMap(({ of, names }) => of.fact?.(names, message) ?? []).slice(0, 1);
+}
+
+/** Addresses to join, and those of other datacenters, are no members. */
+function findMentions(text: string): string[] {
+  if (/[Jj]oin\b|discover|\bDC\b/.test(text)) return [];
+  return [...text.matchAll(MENTION)].map(([, name, ip = ""]) => name ?? ip);
+}
+
+/** Reads a message of this line, and doubts what the line's damage may have changed. */
+export function readLogMessage({ text, level }: LogLine, line: Line): Reading {
+  let reading = readMessage(text);
+  if (reading.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
+    const facts = factsOfTruncated(text);
+    const mayName = level === "DEBUG" ? NAMES_MEMBER : MAY_NAME_MEMBER;
+    const mentioned = facts.length === 0 ? findMentions(text.slice(0, text.lastIndexOf(" "))) : [];
+    reading = { ...reading, facts, mentioned, isUnread: facts.length === 0 && mayName.test(text) };
+  }
+  if (reading.isUnread && !line.isTruncated) {
+    // Quotes around the line may have ended the message too early.
+    const facts = factsOfTruncated(readUnknownFormat(line.text).text);
+    reading = { ...reading, facts, isUnread: facts.length === 0 };
+  }
+  return hasMoreEvents(line.text, line.messages.length) ? { ...reading, isUnread: true } : reading;
+}
+
+/** A fact holds for a truncated message only if a longer message would give the same. */
+function factsOfTruncated(text: string): readonly BareFact[] {
+  const left = text.replace(TRUNCATION_MARK, "");
+  const { facts } = readMessage(left);
+  return JSON.stringify(facts) === JSON.stringify(readMessage(`${left}0`).facts) ? facts : [];
+}
+
+/** Whether the line has more member events than messages were found: an unknown envelope may hold a whole log. */
+function hasMoreEvents(line: string, found: number): boolean {
+  if (line.indexOf("EventMember") === line.lastIndexOf("EventMember")) return false;
+  // An export may have a message twice, raw and parsed.
+  return new Set(line.match(/EventMember\w+: [\w.-]+/g)).size > found;
+}
+
+/** What `consul join` and `serf join` print. */
+const JOIN_RESULT = /^\s*(?:\* )?Failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/;
+/** People write these in sentences too. */
+const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
+
+/** A line of no known format counts as a log's if it has a fact, or the words of a message about members. */
+export function readUnknownLine(line: string): { message: LogLine; reading: Reading } | undefined {
+  if (!/[a-z]{4}/.test(line)) return undefined;
+  const message = readUnknownFormat(line);
+  // The quotes and brackets of the format may follow the message.
+  const trimmed = readMessage(message.text.replace(/(?<!["',;}])["',;}]+$/, ""));
+  const reading = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
+  if (JOIN_RESULT.test(line)) return { message: { ...message, product: "serf" }, reading };
+  const { facts, isStart, mentioned } = reading;
+  if (facts.some(({ kind }) => ALSO_IN_PROSE.includes(kind))) return undefined;
+  const isUnread = reading.isUnread || hasMoreEvents(line, 1);
+  const isDatedMention =
+    mentioned.length > 0 && /serf|memberlist|raft/.test(line) && timeIn(message.time) !== undefined;
+  return facts.length > 0 || isUnread || isStart || isDatedMention
+    ? { message, reading: { ...reading, isUnread } }
+    : undefined;
+}
+
+const CONTINUATION_LINES_MAX = 200;
+/** A tab and text, a single quote character, `  error=`, `  | text`. */
+const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
+/** The same where a prefix took the spaces with it. */
+const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
+
+/**
+ * The lines below `lines[at]` that belong to its message, without their envelopes. Older agents write the parts of an
+ * error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog intlogger.go, logPlain.
+ */
+export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
+  const above = lines[at]?.text ?? "";
+  const below: string[] = [];
+  let count = 0;
+  for (let line = lines[at + 1]; line !== undefined; line = lines[at + 1 + below.length]) {
+    if (line.messages[0]?.level || below.length === CONTINUATION_LINES_MAX) break;
+    const text = line.text.slice(0, 2 * HEAD_CHARS);
+    const plain = openContinuation(text, above);
+    // Before Consul 1.7 the parts of an error were not indented.
+    const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? occurred:$/.test(above);
+    below.push(plain);
+    if (isItem || (plain.length < text.length ? CONTINUED_IN_ENVELOPE : CONTINUED).test(plain))
+      count = below.length;
+    else if (plain.trim() !== "") break;
+  }
+  return count === below.length ? below : below.slice(0, count);
+}

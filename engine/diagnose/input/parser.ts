@@ -1,0 +1,158 @@
+/** The last stage: gives each line to the first reader that knows it, and collects evidence and log messages. */
+import type { Evidence, TextLine } from "../evidence/evidence.ts";
+import type { Block, BlockReader } from "./block.ts";
+import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
+import { isEnvelopeOnly, openEnvelope } from "./envelope.ts";
+import { EvidenceBuilder } from "./evidenceBuilder.ts";
+import { isJsonPart } from "./exports.ts";
+import { Cursor, newLine, type Line } from "./line.ts";
+import { readBareLine, type LogLine } from "./logLine.ts";
+import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logMessage.ts";
+import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
+import type { Output } from "./outputs.ts";
+import { readRingPage } from "./ringPages.ts";
+import { readJoinedRows, readMembers, readPeers } from "./tables.ts";
+import { valueReader } from "./values.ts";
+
+export interface Paste {
+  readonly evidence: Evidence;
+  /** Its log messages, and the lines that may be some. */
+  readonly messages: MessageSummary;
+  readonly lines: number;
+  /** The first lines that were not understood; `unreadCount` counts all of them. */
+  readonly unread: readonly TextLine[];
+  readonly unreadCount: number;
+  /** The text has more lines or lists than are read. */
+  readonly isCutOff: boolean;
+}
+
+/** The order matters: root's prompt `#` looks like a heading, and a remark such as `--- snip ---` too. */
+function createReaders(): readonly BlockReader[] {
+  return [
+    readRingPage,
+    readJoinedRows,
+    readMembers,
+    readPeers,
+    readLeftOut,
+    valueReader(),
+    readIgnorable,
+    readCommand,
+    readHeading,
+    readBanner,
+  ];
+}
+
+/** Most unread lines that are shown. */
+const UNREAD_MAX = 20;
+
+export class Parser {
+  private readonly builder: EvidenceBuilder;
+  private readonly counter: MessageCounter;
+  private readonly unread: TextLine[] = [];
+  private unreadCount = 0;
+  private offset = 0;
+  /** The index of the first line that is not part of a counted message. */
+  private uncounted = 0;
+
+  /** `readNested` reads an output that stands inside of a value. */
+  constructor(
+    private readonly from: string,
+    readNested: (text: string, from: string) => { readonly evidence: Evidence },
+  ) {
+    this.builder = new EvidenceBuilder(from, (text, name) => readNested(text, name).evidence);
+    this.counter = new MessageCounter(from);
+  }
+
+  parse(lines: readonly Line[]): void {
+    const part = { from: this.from, lines, offset: this.offset };
+    const texts = lines.map(({ text }) => text);
+    const readers = createReaders();
+    for (let at = 0; at < lines.length;) {
+      const cursor = new Cursor(part, at);
+      if (cursor.line.messages.length > 0) at = this.parseLogLine(cursor);
+      else if (isEnvelopeOnly(cursor.line.text)) {
+        this.builder.addBlock({ kind: "ignorable", next: at + 1 }, cursor);
+        at += 1;
+      } else {
+        const block = this.firstBlock(readers, texts, at);
+        if (block === undefined) this.parseUnknownLine(cursor, texts[at] ?? "");
+        else this.builder.addBlock(block, cursor);
+        this.countBareLine(cursor, block);
+        at = block?.next ?? at + 1;
+        // The rest is shorter than its line was, so the loop ends.
+        if (block?.rest !== undefined) texts[at] = block.rest;
+      }
+    }
+    this.offset += lines.length;
+  }
+
+  addOutput(output: Output, evidence: Evidence): void {
+    this.builder.addOutput(output, evidence);
+  }
+
+  end(lines: number, isCutOff: boolean): Paste {
+    if (isCutOff)
+      this.builder.breakOff(
+        new Cursor({ from: this.from, lines: [newLine("", lines + 1)], offset: this.offset }, 0),
+      );
+    return {
+      evidence: this.builder.evidence(),
+      messages: this.counter.end(),
+      lines,
+      unread: this.unread,
+      unreadCount: this.unreadCount,
+      isCutOff: isCutOff || this.builder.hasMoreLists,
+    };
+  }
+
+  private firstBlock(
+    readers: readonly BlockReader[],
+    texts: readonly string[],
+    at: number,
+  ): Block | undefined {
+    for (const read of readers) {
+      const block = read(texts, at, this.builder.command, this.builder.open);
+      if (block !== undefined) return block;
+    }
+    return undefined;
+  }
+
+  /** Returns where the next message begins. */
+  private parseLogLine(cursor: Cursor): number {
+    const below = readContinuation(cursor.part.lines, cursor.at);
+    for (const first of cursor.line.messages) {
+      const message = withContinuation(first, below);
+      const reading = readLogMessage(message, cursor.line);
+      this.builder.addMessage(message, reading, cursor);
+      this.counter.add(message, reading, cursor, below.length);
+    }
+    return cursor.at + 1 + below.length;
+  }
+
+  private parseUnknownLine(cursor: Cursor, text: string): void {
+    const read = readUnknownLine(text);
+    if (read !== undefined) return this.builder.addMessage(read.message, read.reading, cursor);
+    this.unreadCount += 1;
+    if (this.unread.length < UNREAD_MAX) this.unread.push(cursor.quote(text));
+    this.builder.addUnread(cursor, text);
+  }
+
+  /** People paste errors and messages without their time and level. Tables, prompts and headings are no messages. */
+  private countBareLine(cursor: Cursor, block: Block | undefined): void {
+    const { line, part, at, index } = cursor;
+    if (index < this.uncounted || line.text === "" || (block !== undefined && block.next !== at + 1)) return;
+    const mayBeAnything = block === undefined || block.kind === "banner" || block.kind === "found";
+    const below = readContinuation(part.lines, at);
+    for (const opened of openEnvelope(line.text)) {
+      const message = withContinuation(readBareLine(opened), below);
+      const reading = readMessage(message.text);
+      if (isJsonPart(opened.text) || (!mayBeAnything && reading.match === undefined)) continue;
+      this.counter.add(message, reading, cursor, below.length);
+      this.uncounted = index + 1 + below.length;
+    }
+  }
+}
+
+function withContinuation(message: LogLine, below: readonly string[]): LogLine {
+  return below.length === 0 ? message : { ...message, text: [message.text, ...below].join("\n") };
+}

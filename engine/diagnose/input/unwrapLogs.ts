@@ -1,0 +1,128 @@
+/** Joins log lines that a terminal, an editor or a mail wrapped, and marks those that a screen truncated. */
+import { joinLines, type Line } from "./line.ts";
+import { isDated, SCREEN_WIDTH_MIN, startsMessage } from "./tokens.ts";
+
+export function unwrapLogs(given: readonly Line[]): readonly Line[] {
+  const lines = joinMarked(given);
+  return joinAtWords(lines) ?? joinAtWidth(lines);
+}
+
+/** Joins each line with as many below it as `countAt` says; 1 leaves it alone. */
+function joinEach(
+  lines: readonly Line[],
+  countAt: (line: Line, at: number) => number,
+  textOf: (parts: readonly Line[]) => string,
+): readonly Line[] {
+  const joined: Line[] = [];
+  for (let at = 0, line = lines[0]; line !== undefined; line = lines[at]) {
+    const count = countAt(line, at);
+    const parts = count > 1 ? lines.slice(at, at + count) : undefined;
+    joined.push(parts === undefined ? line : joinLines(parts, textOf(parts)));
+    at += count;
+  }
+  return joined;
+}
+
+/** Most lines of one message that `jq` printed. */
+const JSON_LINES_MAX = 60;
+
+/** Joins messages that show where they go on: JSON as `jq` prints it, and lines that an editor ended with `\`. */
+function joinMarked(lines: readonly Line[]): readonly Line[] {
+  const jsonCount = (at: number): number => {
+    const fields = lines.slice(at, at + JSON_LINES_MAX).map(({ text }) => text);
+    const count = fields.indexOf("}") + 1;
+    return fields.slice(0, count).some((field) => /^ +"(?:@message|msg)":/.test(field)) ? count : 1;
+  };
+  const backslashCount = ({ width }: Line, at: number): number => {
+    const goesOn = (line?: Line): boolean => line?.width === width && line.text.endsWith("\\");
+    let next = at + 1;
+    while (goesOn(lines[next - 1]) && !startsMessage(lines[next]?.text ?? "")) next += 1;
+    return next - at;
+  };
+  return joinEach(
+    lines,
+    (line, at) => {
+      if (line.text === "{") return jsonCount(at);
+      return line.text.endsWith("\\") && startsMessage(line.text) ? backslashCount(line, at) : 1;
+    },
+    (parts) =>
+      parts.map(({ text }) => (parts[0]?.text === "{" ? text.trim() : text.replace(/\\$/, ""))).join(""),
+  );
+}
+
+/** What an editor or a pager shows before the rest of a line. `+ pod › container` is stern's own line. */
+const WRAP_MARK = /^[+↪⤷↳](?! \S+ › )/;
+/** No mail or editor wraps at a larger width. */
+const WORD_WRAP_WIDTH_MAX = 160;
+/**
+ * A terminal wraps every line at its last column, a mail mostly before it. Lines count as wrapped between words if
+ * this many, and this share of them, end early: a single short line above a remark proves nothing.
+ */
+const EARLY_BREAKS_MIN = 3;
+const EARLY_SHARE_MIN = 0.25;
+
+/** Joins what was wrapped between words, where the next word had no room. Undefined if nothing was. */
+function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
+  let width = SCREEN_WIDTH_MIN;
+  // A single word may be longer.
+  for (const line of lines) if (line.width > width && /\S\s+\S/.test(line.text)) width = line.width;
+  if (width > WORD_WRAP_WIDTH_MAX) return undefined;
+  const wordsOf = ({ text }: Line): string => text.replace(WRAP_MARK, "").replace(/^(?: {1,8}|\t)/, "");
+  const isRest = (line: Line | undefined, above: number): boolean => {
+    const word = line === undefined || isDated(line.text) ? undefined : /^\S+/.exec(wordsOf(line))?.[0];
+    return word !== undefined && above + 1 + word.length > width;
+  };
+  let [breaks, early] = [0, 0];
+  const joined = joinEach(
+    lines,
+    (line, at) => {
+      let next = at + 1;
+      for (let above = line.width; isRest(lines[next], above) && isDated(line.text); next += 1) {
+        breaks += 1;
+        if (above < width - 1) early += 1;
+        above = lines[next]?.width ?? 0;
+      }
+      return next - at;
+    },
+    (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),
+  );
+  return early >= EARLY_BREAKS_MIN && early >= EARLY_SHARE_MIN * breaks ? joined : undefined;
+}
+
+/** Whether the line may go on from the one above: it is no other message, no heading, and no part of an error's list. */
+function mayBeRest(line: Line | undefined): boolean {
+  if (line === undefined || startsMessage(line.text)) return false;
+  return !/^(?: ?[#$*]|==>| ?\t| {2}|$)/.test(line.text.replace(WRAP_MARK, ""));
+}
+
+/** Joins what a terminal wrapped: the longest lines have one length, and at least two and half of them go on below. */
+function joinAtWidth(lines: readonly Line[]): readonly Line[] {
+  let width = SCREEN_WIDTH_MIN;
+  for (const line of lines) if (line.width > width) width = line.width - (line.text.startsWith("+") ? 1 : 0);
+  const full = lines.filter((line) => line.width === width);
+  const wrapped = lines.filter((line, at) => line.width === width && mayBeRest(lines[at + 1]));
+  if (wrapped.length < 2 || wrapped.length < full.length / 2) return markTruncated(lines, full);
+  // A line that was wrapped at a space has lost it, and is one shorter.
+  const isFull = (line?: Line): boolean => line !== undefined && line.width >= width - 1;
+  const textOf = (part: Line, at: number): string =>
+    (at === 0 ? part.text : part.text.replace(WRAP_MARK, "")) + (part.width < width ? " " : "");
+  return joinEach(
+    lines,
+    (line, at) => {
+      let next = at + 1;
+      while (isFull(lines[next - 1]) && mayBeRest(lines[next]) && startsMessage(line.text)) next += 1;
+      return next - at;
+    },
+    (parts) => parts.map(textOf).join("").trimEnd(),
+  );
+}
+
+/** Messages of one kind often have one length. This many different kinds don't, unless something truncated them. */
+const TRUNCATED_KINDS_MIN = 3;
+
+function markTruncated(lines: readonly Line[], longest: readonly Line[]): readonly Line[] {
+  const logged = new Set(longest.filter(({ text }) => isDated(text)));
+  const kinds = [...logged].map(({ text }) => text.replace(/\w+/g, (word) => (/\d/.test(word) ? "0" : word)));
+  if (new Set(kinds).size < TRUNCATED_KINDS_MIN) return lines;
+  return lines.map((line) => (logged.has(line) ? { ...line, isTruncated: true } : line));
+}
