@@ -12,7 +12,9 @@
 
   const SHOWN_MAX = 2;
   const troubled = $derived(
-    pools.filter(({ mix, isSilent, isTest }) => !isTest && (isSilent || (mix !== undefined && !mix.isOver))),
+    pools.filter(
+      ({ merge, isSilent, isTest }) => !isTest && (isSilent || (merge !== undefined && !merge.isOver)),
+    ),
   );
   const rest = $derived(troubled.length - SHOWN_MAX);
 

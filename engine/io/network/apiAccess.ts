@@ -67,13 +67,13 @@ async function consulTarget(
   if (given === true && named.length > 1) return fail(WHICH_ADDRESS);
   const asked = given === true ? ok(named[0] ?? { text: "127.0.0.1:8500", login: "" }) : splitLogin(given);
   if (!asked.ok) return asked;
-  const place = httpTarget(asked.value.text, {
+  const target = httpTarget(asked.value.text, {
     ...environment,
     CONSUL_HTTP_ADDR: consul.value.text,
     NOMAD_ADDR: nomad.value.text,
   });
-  if (!place.ok) return place;
-  const { url, seed, owner } = place.value;
+  if (!target.ok) return target;
+  const { url, seed, owner } = target.value;
   const tls = await tlsIdentity(
     flags,
     environment,

@@ -19,36 +19,39 @@ export interface PoolAccess extends ApiFlags {
   readonly environment?: PoolInfo["environment"];
 }
 
-/** `place` is HOST:PORT, or undefined if an API is asked. The error says what to write instead. */
+/** `address` is HOST:PORT, or undefined if an API is asked. The error says what to write instead. */
 export async function attachRequest(
-  place: string | undefined,
+  address: string | undefined,
   options: PoolAccess,
   environment: Environment = process.env,
 ): Promise<Result<AttachRequest, string>> {
   const api = await resolveApiTarget(options, environment);
   if (!api.ok) return api;
-  if (api.value === undefined) return gossipRequest(place, options);
-  if (place !== undefined) return fail("give a gossip address, or --http, or --rpc: one pool at a time");
+  if (api.value === undefined) return gossipRequest(address, options);
+  if (address !== undefined) return fail("give a gossip address, or --http, or --rpc: one pool at a time");
   const { address: poolId, ...access } = api.value;
   return ok({ ...sharedRequest(poolId, options), ...access });
 }
 
 async function gossipRequest(
-  place: string | undefined,
+  address: string | undefined,
   options: PoolAccess,
 ): Promise<Result<AttachRequest, string>> {
-  if (place === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
-  const seed = parseHostPort(place, options.ring === true ? 7946 : options.poolType === "wan" ? 8302 : 8301);
+  if (address === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
+  const seed = parseHostPort(
+    address,
+    options.ring === true ? 7946 : options.poolType === "wan" ? 8302 : 8301,
+  );
   if (!seed.ok) return seed;
   const keys = options.keyFile === undefined ? ok([]) : await readKeys(options.keyFile);
   if (!keys.ok) return keys;
-  return ok({ ...sharedRequest(place, options), seed: seed.value, keys: keys.value });
+  return ok({ ...sharedRequest(address, options), seed: seed.value, keys: keys.value });
 }
 
-function sharedRequest(place: string, options: PoolAccess): Omit<AttachRequest, "seed"> {
+function sharedRequest(address: string, options: PoolAccess): Omit<AttachRequest, "seed"> {
   return {
-    poolId: place,
-    poolName: place,
+    poolId: address,
+    poolName: address,
     kind: options.ring === true ? "ring" : "serf",
     poolType: options.poolType,
     environment: options.environment ?? "unknown",

@@ -2,7 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import { stateCode, type PoolProblem } from "../../view/view.ts";
 import { wholeText } from "../../view/formatting.ts";
-import { ViewTable } from "./viewTable.ts";
+import type { ViewTable } from "./viewTable.ts";
 
 /** The default limit on members. One is needed because names come from the network. */
 const MEMBERS_MAX = 20_000;

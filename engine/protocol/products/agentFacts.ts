@@ -161,10 +161,10 @@ function isServer(tags: TagRecord): boolean {
 export function leaderIn(userState: Uint8Array): string | undefined {
   const state = decodeSerfPushPull(userState);
   if (!state.ok) return undefined;
-  const news = state.value.events.flatMap(({ time, events }) =>
+  const elections = state.value.events.flatMap(({ time, events }) =>
     events.filter(({ name }) => name === "consul:new-leader").map(({ payload }) => ({ time, payload })),
   );
-  const [last] = news.sort((a, b) => b.time - a.time);
+  const [last] = elections.sort((a, b) => b.time - a.time);
   return last === undefined ? undefined : textFromBytes(last.payload);
 }
 

@@ -66,9 +66,9 @@ export class Joins {
 }
 
 function addressOf(text: string): Address | undefined {
-  const place = parseHostPort(text, 0);
-  const ip = place.ok ? parseIp(place.value.host) : place;
-  return place.ok && ip.ok && place.value.port > 0 ? { ip: ip.value, port: place.value.port } : undefined;
+  const parsed = parseHostPort(text, 0);
+  const ip = parsed.ok ? parseIp(parsed.value.host) : parsed;
+  return parsed.ok && ip.ok && parsed.value.port > 0 ? { ip: ip.value, port: parsed.value.port } : undefined;
 }
 
 function shuffled<T>(items: readonly T[], random: Random): T[] {

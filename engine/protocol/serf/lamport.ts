@@ -69,8 +69,8 @@ export class LamportRing<T> {
       this.slots[index] = { time, items: [item] };
       return "new";
     }
-    const isHeard = slot.items.length >= SLOT_ITEMS_MAX || slot.items.some((old) => this.isSame(old, item));
-    if (isHeard) return "heardBefore";
+    const isRepeat = slot.items.length >= SLOT_ITEMS_MAX || slot.items.some((old) => this.isSame(old, item));
+    if (isRepeat) return "heardBefore";
     slot.items.push(item);
     return "new";
   }

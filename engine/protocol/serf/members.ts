@@ -63,8 +63,8 @@ export interface ReapTimeouts {
 /** The number of each status in a row; 0 is a name that this table does not know. */
 const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
 
-const OLD_NEWS: IntentOutcome = { isNew: false, events: [] };
-const NEWS: IntentOutcome = { isNew: true, events: [] };
+const OLD_INTENT: IntentOutcome = { isNew: false, events: [] };
+const NEW_INTENT: IntentOutcome = { isNew: true, events: [] };
 
 /**
  * In columns by name number, like swim's table. A member that swim has removed stays here for a day or more.
@@ -130,11 +130,11 @@ export class SerfMembers {
   /** A member announced that it joined. */
   joinIntent(now: Instant, { node, time }: JoinIntent): IntentOutcome {
     const id = this.idOf(node);
-    if (id < 0) return this.intents.upsert(now, node, "join", time) ? NEWS : OLD_NEWS;
-    if (time <= this.statusTime.get(id)) return OLD_NEWS;
+    if (id < 0) return this.intents.upsert(now, node, "join", time) ? NEW_INTENT : OLD_INTENT;
+    if (time <= this.statusTime.get(id)) return OLD_INTENT;
     this.statusTime.set(id, time);
     if (this.status.get(id) === LEAVING) this.status.set(id, ALIVE);
-    return NEWS;
+    return NEW_INTENT;
   }
 
   /** Whether a leave intent is newer than the last intent about its member. */
@@ -146,8 +146,8 @@ export class SerfMembers {
   /** A member announced that it leaves, or an operator forces it out. */
   leaveIntent(now: Instant, { node, time, prune }: LeaveIntent): IntentOutcome {
     const id = this.idOf(node);
-    if (id < 0) return this.intents.upsert(now, node, "leave", time) ? NEWS : OLD_NEWS;
-    if (time <= this.statusTime.get(id)) return OLD_NEWS;
+    if (id < 0) return this.intents.upsert(now, node, "leave", time) ? NEW_INTENT : OLD_INTENT;
+    if (time <= this.statusTime.get(id)) return OLD_INTENT;
     // Set for every status: otherwise two intents about a member that left would circulate in the pool for
     // ever.
     this.statusTime.set(id, time);

@@ -56,9 +56,9 @@ const EVENT_RING: FieldCodec<readonly EventSlot[]> = {
   write(writer, slots) {
     writer.arrayHeader(RING_SLOTS);
     let next = 0;
-    for (let place = 0; place < RING_SLOTS; place += 1) {
+    for (let index = 0; index < RING_SLOTS; index += 1) {
       const slot = slots[next];
-      if (slot === undefined || slot.time % RING_SLOTS !== place) writer.nil();
+      if (slot === undefined || slot.time % RING_SLOTS !== index) writer.nil();
       else {
         EVENT_SLOT.write(writer, slot);
         next += 1;

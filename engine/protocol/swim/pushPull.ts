@@ -129,8 +129,8 @@ export class PushPulls implements Sleeper {
         );
       },
       failed(at, _stream, problem, to) {
-        const words = typeof problem === "string" ? END_WORDS[problem] : problem.message;
-        answered(at, fail(`${formatAddress(peer)}: ${words}`), to);
+        const why = typeof problem === "string" ? END_REASONS[problem] : problem.message;
+        answered(at, fail(`${formatAddress(peer)}: ${why}`), to);
       },
     };
     this.streams.dial(now, peer, this.config.tcpTimeoutMs, conversation, out);
@@ -152,7 +152,7 @@ export function outcomeOf(
   return { kind: "pushPullFailed", failure: { peer, reason }, isOurs };
 }
 
-const END_WORDS: Readonly<Record<StreamEnd, string>> = {
+const END_REASONS: Readonly<Record<StreamEnd, string>> = {
   ended: "closed the connection without an answer",
   refused: "the connection was refused",
   reset: "the connection was reset",

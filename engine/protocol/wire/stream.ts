@@ -126,8 +126,8 @@ export class StreamOpener {
     if (received.length === 0) return undefined;
     // A reply carries no label. A label header there is reported as an unknown message type.
     if (dialed) return 0;
-    const isCut = received[0] === MESSAGE_TYPE.hasLabel && received.length < 2 + (received[1] ?? 1);
-    if (isCut) return undefined;
+    const isIncomplete = received[0] === MESSAGE_TYPE.hasLabel && received.length < 2 + (received[1] ?? 1);
+    if (isIncomplete) return undefined;
     const stripped = stripLabel(received);
     if (!stripped.ok) return stripped.error;
     if (stripped.value.label !== "") this.framing.push({ layer: "label", label: stripped.value.label });

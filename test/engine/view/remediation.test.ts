@@ -55,8 +55,10 @@ describe("force-leave", () => {
   function poolWith(lists: Readonly<Record<number, readonly number[]>>): PoolView {
     const stateIn = (failed: readonly number[], id: number): MemberState =>
       failed.includes(id) ? "failed" : "alive";
+    const [first] = sample.reporters;
+    if (first === undefined) throw new Error("the sample has no reporter");
     const reporters = Object.entries(lists).map(([member, failed]) => ({
-      ...sample.reporters[0]!,
+      ...first,
       member: Number(member),
       states: Uint8Array.from({ length: sample.count }, (_, id) => stateCode(stateIn(failed, id))),
     }));
