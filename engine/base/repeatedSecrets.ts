@@ -12,8 +12,12 @@ import { detached } from "./json.ts";
  */
 const CANDIDATE = /(?<![\w-])(?=[\w-]{0,200}\d)(?=[\w-]{0,200}[a-z])[\w-]{8,200}/gi;
 
-/** A cheap test for where `hideSecrets` is worth running: from a secret's name to the end of its line. */
-const NAMED_PART = /(?:token|secret|passw|encrypt|credential|bearer|[a-z][_-]key)[^\n]{8,300}/gi;
+/**
+ * A cheap test for where `hideSecrets` is worth running: from a secret's name to the end of its line. If the
+ * line ends there, as in `tokens {` or `password: |`, the value is in the lines below.
+ */
+const NAMED_PART =
+  /(?:token|secret|passw|encrypt|credential|bearer|[a-z][_-]key)(?:(?=(?<below>[^\n]{0,10}(?:\n[^\n]{0,300}){1,8}))|[^\n]{8,300})/gi;
 /** Enough to include the beginning of the name. */
 const CHARS_BEFORE = 60;
 
@@ -32,7 +36,8 @@ export class RepeatedSecrets {
 
   /** Remembers the secrets that these lines name. */
   collect(lines: string): void {
-    for (const { 0: part, index } of lines.matchAll(NAMED_PART)) {
+    for (const { 0: named, index, groups } of lines.matchAll(NAMED_PART)) {
+      const part = named + (groups?.["below"] ?? "");
       if (this.secrets.size >= SECRETS_MAX) return;
       if (this.checked.has(part) || part.search(CANDIDATE) < 0) continue;
       if (this.checked.size >= CHECKED_MAX) this.checked.clear();

@@ -11,6 +11,8 @@ function hideAfter(log: string, line: string): string {
 
 it.each([
   `+ export CONSUL_HTTP_TOKEN=${TOKEN}`,
+  `"tokens": {\n  "master": "${TOKEN}"\n}`,
+  `password: |\n  ${TOKEN}`,
   `SecretID:     ${TOKEN}`,
   `curl -H 'X-Consul-Token: ${TOKEN}' # ${TOKEN}`,
   `first line\r\n{"secret_access_key":"${TOKEN}"}\r\nlast line`,
