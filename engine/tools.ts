@@ -53,7 +53,7 @@ export { runbookStatus, isolated, observe, offer, resume, stated } from "./remed
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { casePlan, runbookView } from "./remediate/runbook/runbookView.ts";
-export { inTime } from "./remediate/runbook/journal.ts";
+export { inTime } from "./remediate/runbook/clockSetback.ts";
 export { defaultStyle, forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";

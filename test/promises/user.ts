@@ -46,7 +46,12 @@ export class User {
     const { PATH = "" } = process.env;
     const child = spawn("sh", ["-c", line], {
       cwd: this.folder,
-      env: { PATH: `${this.home}:${PATH}`, TMPDIR: this.home, XDG_STATE_HOME: this.home, ...variables },
+      env: {
+        PATH: `${this.home}:${PATH}`,
+        TMPDIR: this.home,
+        XDG_STATE_HOME: `${this.home}/state`,
+        ...variables,
+      },
       stdio: ["ignore", "pipe", "pipe"],
       // Ctrl-C reaches all that a line started.
       detached: true,

@@ -1,4 +1,4 @@
-/** The folder of a runbook: its journal, its document, and the files that people take to their hosts. */
+/** The folder of a runbook: its journal, its document, and the files that users copy to their hosts. */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as v from "valibot";
@@ -10,10 +10,10 @@ import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
 import { writeFiles, type OutputFile } from "./writeFiles.ts";
+import { inTime } from "../../remediate/runbook/clockSetback.ts";
 import {
   fromStoredJournal,
   toStoredJournal,
-  inTime,
   JOURNAL_VERSION,
   STEP_IDS,
   type Access,
@@ -49,8 +49,9 @@ export function createRunbook(folder: string, content: RunbookContent): Result<u
 }
 
 /**
- * Reads the journal, and writes what `change` makes of it. The folder is locked meanwhile, so that two commands never
- * lose each other's records. Whatever takes time, such as reading a pool, belongs before this call.
+ * Reads the journal, and writes what `change` makes of it. The folder is locked meanwhile, so that two
+ * commands never lose each other's records. Whatever takes time, such as reading a pool, belongs before this
+ * call.
  */
 export async function updateRunbook<Content extends RunbookContent>(
   folder: string,
@@ -83,7 +84,10 @@ function readStored(folder: string): Result<{ readonly journal: Journal; readonl
     : fail(`${file}: ${journal.error}`);
 }
 
-/** `replaced` is the journal as it was read. It is written first, so that it never lacks commands that were shown. */
+/**
+ * `replaced` is the journal as it was read. The journal is written first, so that it never lacks commands
+ * that were shown.
+ */
 function writeRunbook(
   folder: string,
   { journal, document, files }: RunbookContent,
@@ -126,7 +130,7 @@ const member = v.object({
 });
 
 const runbookCase = v.object({
-  // It becomes part of a file's name.
+  // The id becomes part of file names.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
   edition: v.exactOptional(v.literal(2)),
   kind: v.picklist(Object.values(KIND_LETTERS)),

@@ -1,4 +1,6 @@
-/** Text that the commands for an agent's own machine share. How the agent is run there is not known from here. */
+/**
+ * Pieces of the commands that run on an agent's host. Lanekeeper doesn't know how the agent is started there.
+ */
 import { joinMessages, listed, msg, t, textOf } from "../../base/message.ts";
 import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { NOMAD_WRITE } from "../../diagnose/verdict/steps.ts";
@@ -30,28 +32,28 @@ export function onEach(members: readonly CaseMember[], when = ""): string[] {
   return [`# ${lineText(joinMessages([when, where], ": "), Infinity)}`];
 }
 
-/** The names of all these hosts, however many: a single one that is left out can undo the whole step. */
+/** Lists all names, however many, because one forgotten host can undo the whole step. */
 export function hostNames(members: readonly CaseMember[]): string {
   const names = members.map(({ name }) => lineText(name, 40));
   return textOf(listed(names, Infinity));
 }
 
-// What an operator types on a server to save and compare its state, and where it keeps Raft's files. Plain Serf has none.
-// Source: consul command/snapshot; nomad command/operator_snapshot_*.go, nomad/server.go setupRaft. test/netns runs it all.
+// The commands that save and compare a server's state, and the folder of Raft's files. Source: consul
+// command/snapshot; nomad command/operator_snapshot_*.go, nomad/server.go setupRaft.
 
 export interface ServerTools {
   /** Followed by `save`, `inspect` or `restore`. */
   readonly snapshot: string;
   /**
-   * What to do before a snapshot is tried again. After new servers came, Raft takes none until something was written: in
-   * Consul that happens by itself, an idle Nomad needs a write, such as this one that changes nothing.
+   * What to run before a snapshot is tried again. After servers were added, Raft takes no snapshot until
+   * something is written. Consul writes by itself; an idle Nomad needs a harmless write.
    */
   readonly beforeRetry: string;
   /** Lists the data that this very server has: top-level keys, or jobs. */
   readonly listData: string;
-  /** Prints a sum of the state that this very server has. It is the same on all servers of one Raft. */
+  /** Prints a checksum of this server's own state. It is equal on all servers of one Raft cluster. */
   readonly stateSum: string;
-  /** The folder with `node-id`, `raft` and `serf`, as a word of shell without its closing quote. */
+  /** The folder with `node-id`, `raft` and `serf`, as a shell word without its closing quote. */
   readonly folder: string;
   readonly rpcPort: number;
 }

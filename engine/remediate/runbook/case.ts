@@ -1,4 +1,4 @@
-/** One mix that is being taken apart: its kind, the side of each member, and the format of the rules. Plain JSON. */
+/** The merge that a runbook undoes: its kind, each member's side, and the firewall format. Plain JSON. */
 import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
@@ -22,20 +22,23 @@ import type { PoolType, PoolKind } from "../../view/view.ts";
 /** One agent. `id` is its position in `RunbookCase.members`. */
 export interface CaseMember extends RosterMember {
   readonly side: SideKey | "apart";
-  /** Its addresses on further lines of the list: those of the other family, or where it was before it moved. */
+  /** Further addresses that the list gave for it: of the other IP family, or from before it moved. */
   readonly alsoAt?: readonly Address[];
 }
 
 export interface RunbookCase {
   readonly id: string;
-  /** Decides which steps the runbook has, so that a stored one keeps them. Absent in those of the first edition. */
+  /**
+   * Decides which steps the runbook has, so that a stored one keeps them. Absent in those of the first
+   * edition.
+   */
   readonly edition?: 2;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
   readonly poolKind: PoolKind;
   readonly poolType: PoolType;
-  /** Printable. For kind `lan-wan` all members are on side `a`. */
+  /** The names of the sides, safe to print. For kind `lan-wan`, all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
   readonly firewallFormat: FirewallFormatId;
@@ -60,10 +63,13 @@ export interface CaseOptions {
   readonly nowMs: number;
 }
 
-/** Kinds that forbid a cut come before those that allow it. */
+/** In order of precedence: kinds in which firewall rules do harm come first. */
 const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", "one-sided", "pools"];
 
-/** The error is a sentence with the reason and advice. A mingled roster is always kind `lan-wan`, whatever was chosen. */
+/**
+ * The error gives the reason and advice. Merged LAN and WAN pools are always of kind `lan-wan`, whatever was
+ * chosen.
+ */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
   const isLanWanMerged = mingled(roster) !== undefined;
@@ -87,7 +93,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     if (empty !== undefined) return fail(t`No members are on the side "${lineText(rule[empty].name, 40)}".`);
   }
   return ok({
-    id: `${slug(`${rule.a.name}_${rule.b.name}`, 16)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
+    id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
     edition: 2,
     ...told,
     pool: lineText(roster.name),
@@ -101,7 +107,9 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   });
 }
 
-/** Why no runbook of that kind is opened: it would cut through a Raft that was seen to hold servers of both sides. */
+/**
+ * Why a runbook of this kind is refused: its rules would split a Raft cluster that has servers of both sides.
+ */
 export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
   if (shared === undefined || kind === "raft" || kind === "lan-wan" || mingled(roster) !== undefined)
@@ -114,7 +122,7 @@ export function caseRoster({ pool, poolKind, poolType, members }: RunbookCase): 
   return { name: pool, kind: poolKind, poolType, members, unread: [] };
 }
 
-/** Where an agent may be met: rules name all of these, and a list may show any of them. */
+/** All addresses of an agent. Rules must name each of them, and a list may show any of them. */
 export function addressesOf({ ip, port, alsoAt = [] }: CaseMember): readonly Address[] {
   return [{ ip, port }, ...alsoAt];
 }
@@ -124,7 +132,9 @@ export function caseSplit({ members }: Pick<RunbookCase, "members">): Split {
   return { a: on("a"), b: on("b"), apart: on("apart"), unassigned: [], contested: [] };
 }
 
-/** The two sides, the one with more agents first: after a cut, it is the first to show the other one as failed. */
+/**
+ * The side with more agents comes first. Behind the rules, it is the first to show the other side as failed.
+ */
 export function largerFirst({ members }: Pick<RunbookCase, "members">): readonly [SizedSide, SizedSide] {
   const sized = (key: SideKey): SizedSide => ({
     key,
@@ -139,17 +149,20 @@ export interface SizedSide {
   readonly count: number;
 }
 
-/** Kind `lan-wan`: ids of WAN names whose server is in the case under its LAN name too. They are no agents of their own. */
+/**
+ * Kind `lan-wan`: ids of the WAN names whose server is also in the case under its LAN name. These aren't
+ * separate agents.
+ */
 export function secondNames(runbookCase: RunbookCase): ReadonlySet<number> {
   return new Set(mingled(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
 
-/** Whether Raft must be read before anything is cut. */
+/** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */
 export function hasSharedRaft(runbookCase: RunbookCase): boolean {
   return mayShareRaft(caseRoster(runbookCase), caseSplit(runbookCase));
 }
 
-/** Ids of members that cannot be told apart by name. */
+/** Ids of the members that share their name with another member. */
 export function unaddressable(runbookCase: RunbookCase): ReadonlySet<number> {
   const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
   return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
@@ -157,6 +170,11 @@ export function unaddressable(runbookCase: RunbookCase): ReadonlySet<number> {
 
 export function otherSide(side: SideKey): SideKey {
   return side === "a" ? "b" : "a";
+}
+
+/** The id is part of file names. IP ranges would make those hard to read. */
+function idPrefix({ a, b }: SidesRule): string {
+  return a.ranges.length + b.ranges.length > 0 ? "unmix" : slug(`${a.name}_${b.name}`, 16);
 }
 
 function kindOf(
@@ -179,7 +197,10 @@ function kindOf(
   return { kind: isFederation(roster, split) ? "federation" : "pools", certainty: "possible" };
 }
 
-/** A pool knows each name once, so all lines of a name on one side are one agent. Where it is alive is its address. */
+/**
+ * Names are unique in a pool, so all rows with one name on one side are one agent. The row that is alive
+ * gives its address.
+ */
 function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[] {
   const sides = new Map<number, CaseMember["side"]>();
   for (const side of ["a", "b", "apart"] as const) for (const { id } of split[side]) sides.set(id, side);

@@ -9,7 +9,9 @@ import { downMembers, type Journal } from "./journal.ts";
 import type { ListReading, Observation } from "./observation.ts";
 import type { Check, Context, SideCount } from "./step.ts";
 
-/** Agents whose lists must be read: all that may run, of both sides, each once, except those that are stopped for good. */
+/**
+ * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
+ */
 export function agentsToRead(journal: Journal): CaseMember[] {
   const { members } = journal.case;
   const down = downMembers(journal);
@@ -20,7 +22,7 @@ export function agentsToRead(journal: Journal): CaseMember[] {
   return members.filter((member) => running.has(member) && !down.has(member.id) && !second.has(member.id));
 }
 
-/** Members that had left when the runbook was opened, and that a list shows as heard again: they have to be read too. */
+/** Members that had left when the runbook was opened, and that a list shows as active again. */
 export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
   return members.filter(
     ({ id, state }) => state === "left" && lists.some((list) => isHeard(list.stateOf(id))),
@@ -78,14 +80,18 @@ function sightings(
     if (agent === undefined || agent.side === "apart" || (on !== undefined && agent.side !== on)) return [];
     if (down.has(agent.id)) return [];
     const side = of(agent.side);
-    // An own member that was stopped on purpose is not missing. A foreign one must still disappear from the lists.
+    // A member that was stopped on purpose isn't missing on its own side. It must still disappear from the
+    // other side's lists.
     return members
       .filter((member) => member.side === side && !(side === agent.side && down.has(member.id)))
       .map((member) => ({ agent, member, state: shownState(context.journal, reading, member.id) }));
   });
 }
 
-/** Whom ACLs may hide counts as gone only after every agent had shown everybody of the other side as failed or left. */
+/**
+ * A member that ACLs may hide counts as gone only after every agent has shown the whole other side as failed
+ * or left.
+ */
 function shownState(
   { verified, leftAtMs }: Journal,
   { stateOf, isPartial }: ListReading,
@@ -96,7 +102,7 @@ function shownState(
   return state === "unknown" && isPartial === true && wasFailed ? undefined : state;
 }
 
-/** Agents whose lists may lack members, and the right that shows all. */
+/** Names the agents whose lists may lack members, and the ACL rule that shows all. */
 function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Message[] {
   const readings = readingsSince(context, sinceMs);
   const hiding = found.filter(
@@ -113,7 +119,7 @@ export function isHeard(state: MemberState | undefined): boolean {
   return state === "alive" || state === "suspect" || state === "leaving";
 }
 
-/** Out for good: nothing tries to reach it again. */
+/** Whether no agent tries to reconnect to a member in this state. */
 export function isOut(state: MemberState | undefined): boolean {
   return state === undefined || state === "left" || state === "reaped";
 }
@@ -128,8 +134,8 @@ const PROGRESS = {
 };
 
 /**
- * Checks that the list of every agent was read after `sinceMs`, and shows every foreign member in a `wanted` state. With
- * `on`, only the agents of that side count.
+ * Checks that every agent's list was read after `sinceMs`, and shows every member of the other side in a
+ * `wanted` state. With `on`, only the agents of that side count.
  */
 export function everyAgentShows(
   context: Context,
@@ -175,7 +181,10 @@ function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMemb
     : [];
 }
 
-/** Agents that did not answer, or that their own side does not hear. If they start again, they may rejoin the other. */
+/**
+ * Agents that didn't answer, or that their own side doesn't show as active. When they restart, they may
+ * rejoin the other side.
+ */
 export function missingAgents(context: Context): CaseMember[] {
   const answering = new Set(context.seen.lists.map(({ agent }) => agent));
   const unheard = new Set(own(context, 0, (state) => !isHeard(state)).map(({ member }) => member.id));
@@ -189,7 +198,7 @@ export function unreadText(unread: readonly CaseMember[]): Message[] {
   ];
 }
 
-/** `b1 is alive on a1 and a2`, the first few. */
+/** The first few sightings, such as `b1 is alive on a1 and a2`. */
 export function sightingText(found: readonly Sighting[]): Message[] {
   const byMember = new Map<string, Sighting[]>();
   for (const sighting of found) {

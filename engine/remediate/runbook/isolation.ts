@@ -1,11 +1,12 @@
 /**
- * Verifies a cut from the members' own vantage points: a helper is asked to ping a member of the other side. Not all
- * pairs are asked, but every member is at least once a helper and once a target.
+ * Tests firewall rules from inside the pool: a member, the helper, is asked to ping a member of the other side.
+ * Not all pairs are tested, but every member is at least once a helper and once a target.
  *
- * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper and target
- * are healthy. So in the same round, the helper must reach a member of its own side, and a member of the target's side
- * must reach the target. `blocked` means three nacks and both of these acks; without an ack across, all else is
- * `unknown`, with the reason. Source: memberlist net.go, handleIndirectPing (UDP only: it never tries TCP).
+ * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper
+ * and target are healthy. So in the same round the helper must reach a peer on its own side, and a peer of the
+ * target must reach the target. `blocked` means three nacks and both of these acks. Any ack from the other side
+ * means `open`, and everything else is `unknown`, with the reason.
+ * Source: memberlist net.go, handleIndirectPing (UDP only: it never tries TCP).
  */
 import type { Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
@@ -14,10 +15,10 @@ import type { RosterMember } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 
-/** Pings across that must fail before a pair counts as blocked. */
+/** So many pings to the other side must fail before a pair counts as blocked. */
 const TRIES = 3;
 
-/** One pair, and a friend of each end to show that both ends are healthy. */
+/** One pair, and a peer of each end that shows whether this end is healthy. */
 export interface Round {
   readonly side: SideKey;
   readonly helper: RosterMember;
@@ -30,13 +31,13 @@ export interface Round {
 
 export interface IsolationPlan {
   readonly rounds: readonly Round[];
-  /** Number of questions, so that a person can agree to them before. */
+  /** The number of requests, for the user to agree to beforehand. */
   readonly probeCount: number;
 }
 
 export type PairVerdict =
   | { readonly kind: "blocked" }
-  /** Both ways are open. */
+  /** Both directions are open. */
   | { readonly kind: "open" }
   | { readonly kind: "unknown"; readonly reason: string };
 
@@ -56,14 +57,15 @@ export function planIsolation(split: Split): IsolationPlan {
   const there = (key: SideKey): RosterMember[] =>
     split[key].filter(({ ip, state }) => ip !== "" && state !== "left");
   const [a, b] = [there("a"), there("b")];
-  // The other direction uses other pairs: with two pairs per member, an open pair shows which end is not cut.
+  // The other direction uses other pairs. With two pairs per member, the open ones show which end lacks the
+  // rules.
   const rounds = [...oneWay("a", a, b, 0), ...oneWay("b", b, a, 1)];
   return { rounds, probeCount: rounds.reduce((sum, round) => sum + probesOf(round).length, 0) };
 }
 
 /**
- * The questions of a round, in order; none if a friend is missing, and then the verdict is unknown. Between the tries,
- * both ends must show that they are healthy: on a busy machine, three tries in a row failed although nothing was cut.
+ * The probes of a round, in order; none if an end has no peer. Between the tries, both ends must show that
+ * they are healthy, because a busy machine can lose three pings in a row.
  */
 export function probesOf({ helper, target, helperFriend, targetFriend }: Round): MemberProbe[] {
   if (helperFriend === undefined || targetFriend === undefined) return [];
@@ -154,8 +156,8 @@ export interface IsolationAsker {
 }
 
 /**
- * Runs the rounds of a verification one after the other. The caller must have the user's consent.
- * All results, or those so far when it was cancelled.
+ * Runs the rounds one after the other, and returns the results so far if it is cancelled. The caller must
+ * have the user's consent.
  */
 export async function runIsolation({ rounds }: IsolationPlan, asker: IsolationAsker): Promise<RoundResult[]> {
   const results: RoundResult[] = [];

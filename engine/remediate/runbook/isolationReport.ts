@@ -1,4 +1,4 @@
-/** Sums up a verification: one sentence, the holes by name, and what stays unproven. */
+/** Sums up a verification: the result in one sentence, the gaps in the rules, and what stays unproven. */
 import { formatAddress } from "../../base/address.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -22,15 +22,18 @@ export interface IsolationReport {
   readonly blocked: number;
   readonly open: number;
   readonly unknown: number;
-  /** All pairs are blocked for UDP, in one direction at least, and no list shows that a foreign member is heard. */
+  /**
+   * Whether all pairs are blocked for UDP in at least one direction, and no list shows the other side as
+   * active.
+   */
   readonly holds: boolean;
   /** One sentence. */
   readonly summary: string;
-  /** What is wrong with the cut, as far as the pattern tells; one sentence each. */
+  /** What the open pairs show to be wrong with the rules; one sentence each. */
   readonly holes: readonly string[];
   /** What a ping can't prove, and which check can. */
   readonly unproven: readonly string[];
-  /** The nine cuts that look right but do not hold, each judged by these results. */
+  /** The known ways in which rules look right but don't isolate, each judged by these results. */
   readonly cuts: readonly BrokenCut[];
 }
 
@@ -121,7 +124,7 @@ function holesOf(results: readonly PairResult[], cuts: readonly BrokenCut[]): st
   );
 }
 
-/** A ping is UDP and needs both directions, so a cut on one side only, or of UDP only, looks complete. */
+/** A ping is UDP and needs both directions, so rules on one side only, or for UDP only, look complete. */
 function unprovenOf(results: readonly PairResult[]): string[] {
   const [first] = results.filter(({ verdict }) => verdict.kind === "blocked");
   if (first === undefined) return [];
@@ -143,9 +146,10 @@ function named({ name }: RosterMember): string {
   return lineText(name, 40);
 }
 
-// Converts the results of a verification to rows with the case's ids, as a journal keeps them, and back for reports.
-
-/** Rows of a finished verification. One forgotten member keeps the pools connected, so all must be helper and target. */
+/**
+ * The journal's rows for a finished verification. Every member must have been both helper and target, because
+ * one forgotten member keeps the pools connected.
+ */
 export function rowsOf(journal: Journal, results: readonly PairResult[]): Result<IsolationRow[], string> {
   const rows = rowsSoFar(journal, results);
   if (rows.length < results.length)
@@ -194,9 +198,7 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
   return a !== "apart" && b !== "apart" && a !== b;
 }
 
-// Judges a cut by the agents' member lists, because pings cannot tell some broken cuts from a good one.
-
-/** When agents of a side no longer hear the other one, if the cut was in place at `cutAtMs`; ms since 1970. */
+/** When a side's lists should show the other side as failed, if the rules were in place at `blockedAtMs`. */
 export function tellsFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,
@@ -208,8 +210,9 @@ export function tellsFromMs(
 }
 
 /**
- * A side is `failed` if all its agents were read after the cut and none of them hears a foreign member. It is `heard` if
- * one of them still does after the time that this takes.
+ * Judges the rules by member lists, which show gaps that pings can't. A side is `failed` if all its agents
+ * were read since the rules, and none shows the other side as active. It is `heard` if one still does after
+ * the time that a failure takes.
  */
 export function listsSay(
   lists: readonly SidedList[],
@@ -226,7 +229,7 @@ export function listsSay(
     if (read.some((list) => list.atMs >= tellsFrom && hears(list))) return "heard";
     const told = new Set(read.map(({ agent }) => agent));
     const isWhole = [...own].every((id) => told.has(id));
-    // Who is hidden may be heard.
+    // A member that ACLs hide may still be active.
     const hides = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => stateOf(id) === "unknown");
     return own.size > 0 && isWhole && !read.some((list) => hears(list) || hides(list)) ? "failed" : undefined;
   };

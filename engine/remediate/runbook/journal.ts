@@ -1,9 +1,11 @@
-/** The memory of a runbook, as plain JSON. The caller saves it, so that the runbook can go on after a restart. */
+/**
+ * The state of a runbook, as plain JSON. The caller saves it, so that the runbook can continue after a
+ * restart.
+ */
 import { t, textOf, type Message } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
 import type { IsolationRow, RaftMember } from "./observation.ts";
-import { waitText } from "./windows.ts";
 import {
   fromPublicKind,
   KIND_LETTERS,
@@ -50,10 +52,13 @@ export const STEP_IDS = [
 ] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
-/** A person's statement about something that cannot be observed from here. */
+/** What a person confirmed, because Lanekeeper can't observe it. */
 export interface Said {
   readonly step: StepId;
-  /** `done`, `kept` (the rules stay for good), or `down`: that member is stopped and stays so. */
+  /**
+   * `done`: the step is done. `kept`: the rules stay permanently. `down`: the member is stopped and stays
+   * stopped.
+   */
   readonly what: "done" | "kept" | "down";
   readonly member?: number;
   readonly atMs: number;
@@ -75,7 +80,7 @@ export interface LogEntry {
 export interface KeptIsolation {
   readonly atMs: number;
   readonly rows: readonly IsolationRow[];
-  /** The rules were confirmed on every host before, so no rollback timer was running. */
+  /** Whether the rules had been confirmed on every host, so that no rollback timer was running. */
   readonly isConfirmed: boolean;
 }
 
@@ -123,13 +128,13 @@ export interface Journal {
   readonly case: RunbookCase;
   /** When each step was verified last, ms since 1970; a step that is reopened is not in it. */
   readonly verified: Readonly<Partial<Record<StepId, number>>>;
-  /** When the current step began. */
+  /** When the current step began. It counts only readings that are newer. */
   readonly stepSinceMs: number;
   readonly said: readonly Said[];
   readonly offered: readonly Offered[];
-  /** Since when every agent showed every foreign member failed or gone, without a break. */
+  /** Since when every agent has shown every member of the other side as failed or gone, without a break. */
   readonly failedSinceMs?: number | undefined;
-  /** When every agent was last seen to show every foreign member left or gone. */
+  /** When every agent was last seen to show every member of the other side as left or gone. */
   readonly leftAtMs?: number | undefined;
   /** Since when no agent was missing or shown as failed by its own side. */
   readonly presentSinceMs?: number | undefined;
@@ -142,11 +147,13 @@ export interface Journal {
   /** Rings: the names that members had after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
   readonly isolation?: KeptIsolation | undefined;
-  /** Why only commands that mend or roll back are offered; "" when all is well. */
+  /** The problem that must be fixed or rolled back before the steps continue; "" if there is none. */
   readonly alarm: string;
   /** When the runbook was opened or resumed. Older readings no longer lead to offers. */
   readonly resumedAtMs: number;
-  /** Since the clock was set back: when each file had changed last that may be from before.  */
+  /**
+   * Set once the clock was set back: the modification time of each file when it was first read after that.
+   */
   readonly oldFiles?: Readonly<Record<string, number>> | undefined;
   /** Contact its addresses only if this user has confirmed them: a journal may come from anywhere. */
   readonly access?: Access | undefined;
@@ -197,12 +204,12 @@ export function offeredAt({ offered }: Journal, action: string): number | undefi
   return undefined;
 }
 
-/** Whether a person said it since the current step began. */
+/** Whether a person made this statement since the current step began. */
 export function isSaid({ said, stepSinceMs }: Journal, step: StepId, what: Said["what"] = "done"): boolean {
   return said.some((each) => each.step === step && each.what === what && each.atMs >= stepSinceMs);
 }
 
-/** Ids of members that a person declared to be stopped for good. */
+/** Ids of the members that a person declared permanently stopped. */
 export function downMembers({ said }: Journal): ReadonlySet<number> {
   return new Set(
     said.flatMap(({ what, member }) => (what === "down" && member !== undefined ? [member] : [])),
@@ -212,73 +219,13 @@ export function downMembers({ said }: Journal): ReadonlySet<number> {
 const READ_ONLY_STEPS: ReadonlySet<string> = new Set(["backup", "freeze", "evidence"]);
 const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "readSnapshots"]);
 
-/** When somebody last got or confirmed commands that change member lists or Raft; 0 for never. */
+/** When commands that change member lists or Raft were last shown or confirmed; 0 for never. */
 export function lastChangeMs({ offered, said }: Journal): number {
   const changes = [
     ...offered.filter(({ action }) => !READ_ONLY_ACTIONS.has(action)),
     ...said.filter(({ step, what }) => what !== "down" && !READ_ONLY_STEPS.has(step)),
   ];
   return Math.max(0, ...changes.map(({ atMs }) => atMs));
-}
-
-// Keeps a runbook going after the computer's clock was set back. Otherwise, no reading would be newer than the open step
-// until the time has caught up.
-
-/** A smaller step back, ms, is made up for within one reading. */
-const SET_BACK_MS_MIN = 2_000;
-
-/**
- * Moves all times of the journal back alike, so that the newest is now: their order and the waits between them stay, and
- * only what is read from now on proves anything. The record keeps the times as the clock showed them.
- */
-export function inTime(journal: Journal, nowMs: number): Journal {
-  const { case: runbookCase, verified, said, offered, isolation, readings } = journal;
-  const times = [
-    ...[journal.stepSinceMs, journal.resumedAtMs, runbookCase.openedAtMs],
-    ...[journal.failedSinceMs, journal.leftAtMs, journal.presentSinceMs, journal.liftedAtMs, isolation?.atMs],
-    ...[...Object.values(verified), ...said.map(({ atMs }) => atMs), ...offered.map(({ atMs }) => atMs)],
-    ...[...(readings?.lists ?? []), ...(readings?.raft ?? [])].map(({ atMs }) => atMs),
-  ];
-  const aheadMs = Math.max(...times.map((atMs = 0) => atMs)) - nowMs;
-  if (aheadMs < SET_BACK_MS_MIN) return journal;
-  const back = (atMs: number): number => Math.max(0, atMs - aheadMs);
-  const maybeBack = (atMs: number | undefined): number | undefined =>
-    atMs === undefined ? undefined : back(atMs);
-  const moved: Journal = {
-    ...journal,
-    case: { ...runbookCase, openedAtMs: back(runbookCase.openedAtMs) },
-    verified: Object.fromEntries(Object.entries(verified).map(([step, atMs]) => [step, back(atMs)])),
-    stepSinceMs: back(journal.stepSinceMs),
-    said: said.map((each) => ({ ...each, atMs: back(each.atMs) })),
-    offered: offered.map((each) => ({ ...each, atMs: back(each.atMs) })),
-    failedSinceMs: maybeBack(journal.failedSinceMs),
-    leftAtMs: maybeBack(journal.leftAtMs),
-    presentSinceMs: maybeBack(journal.presentSinceMs),
-    liftedAtMs: maybeBack(journal.liftedAtMs),
-    isolation: isolation === undefined ? undefined : { ...isolation, atMs: back(isolation.atMs) },
-    resumedAtMs: back(journal.resumedAtMs),
-    oldFiles: {},
-    readings: undefined,
-  };
-  const text = t`The computer's clock was set back, by ${waitText(aheadMs)} or more. Only what is read from now on counts.`;
-  return logged(moved, nowMs, text);
-}
-
-/**
- * Whether the time of a file's last change can be compared with the steps. After the clock was set back, a file may be
- * from before, so it counts only once it was saved again.
- */
-export function hasTrueTime({ oldFiles }: Journal, file: string, changedMs: number, nowMs: number): boolean {
-  if (changedMs >= nowMs + SET_BACK_MS_MIN) return false;
-  return oldFiles === undefined || (oldFiles[file] ?? changedMs) !== changedMs;
-}
-
-/** Remembers a file as it was when it was first read after the clock was set back. */
-export function withFile(journal: Journal, file: string, changedMs: number): Journal {
-  const { oldFiles } = journal;
-  return oldFiles === undefined || oldFiles[file] !== undefined
-    ? journal
-    : { ...journal, oldFiles: { ...oldFiles, [file]: changedMs } };
 }
 
 /** A journal as it is stored, in a runbook's folder or by the editor. */

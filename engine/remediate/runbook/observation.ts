@@ -1,4 +1,7 @@
-/** An observation: what was read of both sides at one time, with the ids of a case. Steps are checked against it. */
+/**
+ * An observation is what was read from both sides, in terms of a case's member ids. Steps are checked against
+ * it.
+ */
 import { t, type Message } from "../../base/message.ts";
 import { isPresent, type Evidence, type MemberList } from "../../diagnose/evidence/evidence.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
@@ -13,26 +16,26 @@ import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts"
 
 /** One agent's list. */
 export interface ListReading {
-  /** Member of the case whose list it is. */
+  /** Id of the member whose list this is. */
   readonly agent: number;
   /** ms since 1970. */
   readonly atMs: number;
   /** undefined if the list does not name the member. */
   readonly stateOf: (id: number) => MemberState | undefined;
-  /** ACLs may hide members: whom the list does not name is `unknown`. */
+  /** Whether ACLs may hide members. If so, a member that the list doesn't name is `unknown`. */
   readonly isPartial?: boolean;
 }
 
-/** Raft's configuration as one server gave it. */
+/** The Raft configuration that one server reported. */
 export interface RaftReading {
-  /** Member of the case that answered; undefined if not known. */
+  /** Id of the member that answered; undefined if unknown. */
   readonly server: number | undefined;
   readonly atMs: number;
   readonly peers: readonly RaftMember[];
 }
 
 export interface RaftMember {
-  /** undefined if the peer is no member of the case. */
+  /** Undefined if the peer isn't a member of the case. */
   readonly id: number | undefined;
   readonly raftId: string;
   readonly voter: boolean;
@@ -44,7 +47,7 @@ export interface IsolationRow {
   readonly helper: number;
   readonly target: number;
   readonly verdict: "blocked" | "open" | "unknown";
-  /** "" unless unknown. */
+  /** Why the verdict is `unknown`; otherwise "". */
   readonly reason: string;
 }
 
@@ -54,21 +57,24 @@ export interface Observation {
   readonly raft: readonly RaftReading[];
   /** Instead of `lists`, in the runbook of a ring. */
   readonly rings?: readonly RingList[];
-  /** Names of members that take part but are not in the case, and rows that may be such members. Foreign text: quote it. */
+  /**
+   * Active members that aren't in the case, and unread rows that may be such members. Untrusted text: quote
+   * it.
+   */
   readonly newcomers: readonly string[];
-  /** Sentences about dead names that came back, and who kept them. */
+  /** Sentences about members that returned after they had failed or left, and through which agent. */
   readonly returns: readonly Message[];
 }
 
 /** An observation without readings. It proves nothing. */
 export const NOTHING_SEEN: Observation = { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] };
 
-/** By so much, ms, a reading may be ahead of the system's clock: the two are read one after the other, and rounded. */
+/** Rounding may put a reading this far ahead of the system's clock. */
 const AHEAD_MS_MAX = 1_000;
 
 /**
- * Several readings as one; each list keeps the time at which it was read. One from the future was read before the clock
- * was set back: nobody knows whether before or after a step, so it proves nothing.
+ * Joins observations; each reading keeps its own time. Readings from the future are dropped: they were made
+ * before the clock was set back, so their order against the steps is unknown.
  */
 export function combined(parts: readonly Observation[], nowMs: number): Observation {
   const isPast = ({ atMs }: { readonly atMs: number }): boolean => atMs <= nowMs + AHEAD_MS_MAX;
@@ -83,8 +89,8 @@ export function combined(parts: readonly Observation[], nowMs: number): Observat
 }
 
 /**
- * The observation of a watched pool, with the lists of all members that answered. A pool's clock never goes back: by
- * `aheadMs` it is ahead of the system's. Only what `vantages` say counts.
+ * The observation of a live pool, with the lists of those `reporters` that answered. A pool's clock never
+ * goes back, so it may be `aheadMs` ahead of the system's.
  */
 export function observeView(
   view: PoolView,
@@ -134,7 +140,9 @@ export function observeView(
   };
 }
 
-/** Pasted output. `teller` is the agent that printed it, if the text itself does not say so; "" if not known. */
+/**
+ * Pasted output. `reporter` is the agent that printed it, for a text that doesn't name one; "" if unknown.
+ */
 export interface ToldEvidence {
   readonly evidence: Evidence;
   readonly reporter: string;
@@ -158,7 +166,10 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
     return found.length === 1 ? found[0]?.id : undefined;
   };
   const second = secondNames(runbookCase);
-  /** In a mingle, a table with the servers' names of both planes does not tell which of them it is of. */
+  /**
+   * When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is
+   * unclear.
+   */
   const isLanWanMerged = ({ members }: Pick<MemberList, "members">): boolean => {
     const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
     return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
@@ -171,7 +182,8 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
       agent: agentOf(pool.reporter === "" ? reporter : pool.reporter),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
     }));
-    // Two lists of one agent are a table that was torn apart: each half would show the members of the other as gone.
+    // Two lists of one agent are a table that was split. Each half would show the members of the other half
+    // as gone.
     const isWhole = (agent: number | undefined): boolean =>
       pools.filter((pool) => pool.agent === agent).length === 1;
     return pools.map((pool) => ({ ...pool, agent: isWhole(pool.agent) ? pool.agent : undefined }));
@@ -212,8 +224,8 @@ function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boole
 }
 
 /**
- * The list of one agent. If a row was not understood, or somebody stands there under a name that the case does not know,
- * nothing follows from who is missing: such a list counts only if it shows that somebody is heard across the cut.
+ * The list of one agent. With an unread row, or an unknown name at a member's address, a missing member
+ * proves nothing. Such a list counts only if it shows a member of the other side as still active.
  */
 function readingOf(
   agent: number,
@@ -228,11 +240,11 @@ function readingOf(
   atMs: number,
 ): ListReading[] {
   const states = new Map<number, MemberState>();
-  /** Addresses of those that the case does not know, "" where the list does not say. */
+  /** Addresses of the members that aren't in the case; "" for a row without an address. */
   const strangers = new Set<string>();
   for (const member of members) {
     const id = caseIds(member.name, member.ip);
-    // Of several lines of one agent, the one that hears it counts.
+    // If an agent has several rows, the one that shows it as active counts.
     if (id !== undefined && (!states.has(id) || isPresent(member))) states.set(id, member.state);
     if (id === undefined && isPresent(member)) strangers.add(member.ip);
   }
@@ -241,7 +253,7 @@ function readingOf(
   if (coverage.unread.length === 0 && !runbookCase.members.some(isHidden)) {
     if (isCounted || !mayHide({ members, product }))
       return [{ agent, atMs, stateOf: (id) => states.get(id) }];
-    // Who may read a server's name may read its second one too.
+    // A token that can read a server's LAN name can read its WAN name too.
     const second = secondNames(runbookCase);
     const read = (id: number): MemberState | undefined =>
       states.get(id) ?? (second.has(id) ? undefined : "unknown");
@@ -259,7 +271,10 @@ function readingOf(
 
 type CaseIds = (name: string, ip: string) => number | undefined;
 
-/** Finds a member by name and address. The name alone is enough if the list has no address and the name is unique. */
+/**
+ * Finds a member by name and address. The name alone is enough if the list has no address and the name is
+ * unique.
+ */
 export function idsOf({ members }: RunbookCase): CaseIds {
   const exact = new Map(
     members.flatMap((member) => addressesOf(member).map(({ ip }) => [`${member.name}\n${ip}`, member.id])),
@@ -270,7 +285,7 @@ export function idsOf({ members }: RunbookCase): CaseIds {
 }
 
 function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
-  // By its address, since Raft calls a server that has not come back yet "(unknown)".
+  // Peers are matched by address, because Raft names a server "(unknown)" until it has rejoined gossip.
   const second = secondNames(runbookCase);
   const members = runbookCase.members.filter(({ id }) => !second.has(id));
   return peers.map((peer) => {
@@ -283,8 +298,6 @@ function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): Raft
   });
 }
 
-// Member lists from a live view or from pasted output, each with the side of the agent that gave it.
-
 /** One agent's list, with the ids of the split. */
 export interface SidedList {
   readonly agent: number;
@@ -293,7 +306,7 @@ export interface SidedList {
   readonly stateOf: (id: number) => MemberState | undefined;
 }
 
-/** The lists in a view, of those members that answered. Ids are rows of the view. */
+/** The lists of those members that answered. Ids are rows of the view. */
 export function readLists(view: PoolView): SidedList[] {
   return view.reporters.flatMap((reporter) => {
     const { member, answeredAtMs, problem } = reporter;
@@ -304,7 +317,7 @@ export function readLists(view: PoolView): SidedList[] {
   });
 }
 
-/** The same, but only of members whose side is known. */
+/** The lists in a view, of those members whose side is known. */
 export function agentLists(view: PoolView, split: Split): AgentList[] {
   const sides = sidesBy(split, ({ id }) => id);
   return readLists(view).flatMap(({ agent, stateOf: state }) => {
@@ -313,7 +326,7 @@ export function agentLists(view: PoolView, split: Split): AgentList[] {
   });
 }
 
-/** The same for pasted lists. If a list does not say whose it is, its side is undefined. */
+/** Pasted lists, each with its agent's side; undefined if the list doesn't name its agent. */
 export function reportedLists(lists: readonly ReportedList[], split: Split): AgentList[] {
   const sides = sidesBy(split, ({ name }) => name);
   return lists.map((list) => ({ side: sides.get(list.reporter), stateOf: (id) => list.stateOf(id) }));

@@ -1,6 +1,6 @@
 /**
- * Member lists of rings and Alertmanagers, for their runbooks. Each restart gives a member another name, and a pod another
- * address too, so members are counted by side and not looked up one by one.
+ * Member lists of rings and Alertmanagers, for their runbooks. Each restart gives a member another name, and
+ * a pod another address too, so members are counted by side and not looked up one by one.
  */
 import { formatAddress } from "../../base/address.ts";
 import { isPresent, type Evidence, type SeenMember } from "../../diagnose/evidence/evidence.ts";
@@ -18,18 +18,20 @@ import type { CaseMember, RunbookCase } from "./case.ts";
 type Named = Pick<SeenMember, "name" | "ip" | "port">;
 
 export interface RingList {
-  /** Where it was read, for people. */
+  /** The address or file that it came from, for display. */
   readonly from: string;
   /** ms since 1970. */
   readonly atMs: number;
-  /** Those that run. Without a side if nothing shows it. */
+  /** The running members. The side is undefined if nothing shows it. */
   readonly members: readonly (Named & { readonly side: CaseMember["side"] | undefined })[];
-  /** Undefined unless the rings were read with it. */
+  /** Undefined unless the rings were read together with the list. */
   readonly strays: readonly StrayInstance[] | undefined;
   readonly partitions?: readonly OwnedPartition[];
 }
 
-/** What may stay the same over a restart, the most reliable first; "" if a member doesn't have it. */
+/**
+ * Traits that may survive a restart, the most reliable first. Each is "" for a member that doesn't have it.
+ */
 const TRAITS: readonly ((member: Named) => string)[] = [
   ({ name }) => name,
   ({ name }) => hostOf(name),
@@ -55,12 +57,12 @@ export function sideFinder({ members }: RunbookCase): (member: Named) => CaseMem
     tables.map(({ traitOf, sides }) => sides.get(traitOf(member))).find((side) => side !== undefined);
 }
 
-/** After a crash, a member is listed under its old name too for a while. */
+/** Counts addresses, because after a crash a member is also listed under its old name for a while. */
 export function addressCount(members: readonly Named[]): number {
   return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
 }
 
-/** The lists of the vantages that answer. */
+/** The lists of the reporters that answered. */
 export function ringListsOfView(
   view: PoolView,
   runbookCase: RunbookCase,

@@ -1,10 +1,10 @@
 /**
- * The runbook as a pure machine: it takes observations and people's statements, and returns a journal and the commands
- * that may be run now. It has no clock and runs nothing. A step is done when an observation shows it, and is open again
- * when an observation disproves it.
+ * The runbook as a pure state machine. It takes observations and people's statements, and returns a journal and
+ * the actions that may be run now. It has no clock and runs nothing. A step is done when an observation shows
+ * it, and is reopened when an observation disproves it.
  *
- * Invariant: an offer that depends on readings needs newer ones than the last offer of the same commands.
- * Invariant: after a restart, readings from before do not lead to offers.
+ * Invariant: commands that depend on readings are offered again only after newer readings.
+ * Invariant: after `resume`, readings from before it lead to no commands.
  */
 import { assert } from "../../base/assert.ts";
 import { msg, t, textOf } from "../../base/message.ts";
@@ -25,11 +25,11 @@ export interface StepProgress {
 /** Where a runbook stands. */
 export interface RunbookStatus {
   readonly steps: readonly StepProgress[];
-  /** undefined once all are done. */
+  /** Undefined once all steps are done. */
   readonly current: Step | undefined;
-  /** The check of the current step. */
+  /** The result of the current step's check. */
   readonly check: Check;
-  /** All that may be run now. */
+  /** The actions that may be run now. */
   readonly actions: readonly Action[];
   /** "" when all is well. */
   readonly alarm: string;
@@ -37,7 +37,7 @@ export interface RunbookStatus {
 
 const FINISHED: Check = { isDone: true, progress: msg`all steps are done`, missing: [] };
 
-/** Takes an observation: closes the steps that it shows to be done, or reopens those that it disproves. */
+/** Closes the steps that the observation shows to be done, or reopens those that it disproves. */
 export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
   const { steps, relapse } = runbookOf(journal.case);
   let next = timed(withReturned(journal, seen, nowMs), seen, nowMs);
@@ -48,7 +48,7 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     return next.alarm === alarm ? next : logged({ ...next, alarm }, nowMs, alarm);
   }
   if (next.alarm !== "") next = logged({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
-  // One observation may close several steps: each one that is done makes the next one current.
+  // One observation may close several steps in a row.
   for (let turn = 0; turn < steps.length; turn += 1) {
     const step = currentStep(next);
     const context = { journal: next, seen, nowMs };
@@ -65,8 +65,9 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
 const OPENING_READING_MS_MAX = 300_000;
 
 /**
- * A step counts the readings that are newer than its start. It starts just before those that closed the step before it,
- * so that they needn't be repeated, but never before the last time that somebody may have changed the pool.
+ * A step counts the readings that are newer than its start. It starts just before those that closed the step
+ * before it, so that they needn't be repeated, but never before the last time that somebody may have changed
+ * the pool.
  */
 function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
   const earliestMs = Math.max(journal.stepSinceMs, lastChangeMs(journal), nowMs - OPENING_READING_MS_MAX);
@@ -76,8 +77,8 @@ function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
 }
 
 /**
- * For use after a statement or a verification, when nothing new was read: closes or reopens steps if that alone decides
- * them. Unlike `observe`, it never ends an alarm.
+ * For use after a statement or a verification, when nothing new was read: closes or reopens steps if that
+ * alone decides them. Unlike `observe`, it never ends an alarm.
  */
 export function reconsider(journal: Journal, remembered: Observation, nowMs: number): Journal {
   const { alarm, check } = runbookStatus(journal, remembered, nowMs);
@@ -96,7 +97,10 @@ export function stated(journal: Journal, said: Omit<Said, "atMs">, nowMs: number
   );
 }
 
-/** Records a verification. Unless `isConfirmed`, a rollback timer may run, and then blocked pairs prove nothing. */
+/**
+ * Records a verification. Unless `isConfirmed`, a rollback timer may run, and then blocked pairs prove
+ * nothing.
+ */
 export function isolated(
   journal: Journal,
   rows: readonly IsolationRow[],
@@ -113,7 +117,10 @@ export function isolated(
   );
 }
 
-/** Notes that the commands of an action were shown, so they may be run from now on. The board must allow the action. */
+/**
+ * Records that the commands of an action were shown, so they may be run from now on. The action must be
+ * allowed.
+ */
 export function offer(journal: Journal, seen: Observation, action: Action, nowMs: number): Journal {
   const key = actionKey(action);
   assert(
@@ -125,7 +132,10 @@ export function offer(journal: Journal, seen: Observation, action: Action, nowMs
   return action.kind === "lift" ? { ...noted, liftedAtMs: nowMs } : noted;
 }
 
-/** For use after a restart: earlier readings are lost, so what has to last for a while is timed anew. */
+/**
+ * For use after a restart of the editor. Its readings are lost, so conditions that must hold for a while are
+ * timed again.
+ */
 export function resume(journal: Journal, nowMs: number): Journal {
   return logged(
     { ...journal, failedSinceMs: undefined, presentSinceMs: undefined, resumedAtMs: nowMs },
@@ -158,10 +168,11 @@ export function currentStep({ case: runbookCase, verified }: Journal): Step | un
   return runbookOf(runbookCase).steps.find(({ id }) => verified[id] === undefined);
 }
 
-/** During an alarm: the action that takes the rules back, if they may be in place. */
+/** The action that removes the rules during an alarm, if they may be in place. */
 function mending({ verified, liftedAtMs, offered }: Journal): Action[] {
   const mayBeCut = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
-  // Kind `raft`: an undo would open the RPC port of a site that was recovered. Only a person may decide that.
+  // After Raft was recovered, an undo would open the RPC port of the recovered side. Only a person may decide
+  // that.
   return mayBeCut && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
 }
 
@@ -175,9 +186,9 @@ function withReturned(journal: Journal, seen: Observation, nowMs: number): Journ
   return logged({ ...journal, case: { ...journal.case, members } }, nowMs, text);
 }
 
-/** Updates since when all agents are present, and since when all of them show every foreign member failed. */
+/** Updates `presentSinceMs` and `failedSinceMs`. */
 function timed(journal: Journal, seen: Observation, nowMs: number): Journal {
-  // An observation without lists does not show that anybody is missing.
+  // An observation without lists doesn't show that an agent is missing.
   if (seen.lists.length === 0) return journal;
   const isWhole = missingAgents({ journal, seen, nowMs }).length === 0;
   const presentSinceMs = isWhole ? (journal.presentSinceMs ?? nowMs) : undefined;
@@ -218,9 +229,7 @@ function namesOf({ case: { members } }: Journal, ids: readonly number[]): string
   return ids.map((id) => members[id]?.name ?? "?").join(", ");
 }
 
-// What a person can do about the open step now, found out by trying it on the runbook machine.
-
-/** Statements that would help now: after them, the step is done or lacks less. */
+/** The statements that would finish the open step or bring it closer, found by trying each. */
 export function wordsThatCount(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
   const { current, check } = runbookStatus(journal, seen, nowMs);
   if (current === undefined) return [];
@@ -230,9 +239,14 @@ export function wordsThatCount(journal: Journal, seen: Observation, nowMs: numbe
   });
 }
 
-/** Whether the open step is a cut, which a verification can check. */
+/** Whether the open step applies firewall rules, which `unmix verify` can test. */
 export function isCutStep({ current }: RunbookStatus): boolean {
   return current?.id === "isolate" || current?.id === "cutRpc";
+}
+
+/** Whether the pools end up separate without this action too. */
+export function isOptional(action: Action): boolean {
+  return action.kind === "forceLeave" && action.prune;
 }
 
 /** Whether the runbook waits for a person, not for the pool. */
@@ -245,7 +259,10 @@ export function needsPerson(
   return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
 }
 
-/** The agents whose member list, and the servers whose Raft, the open step looks at and doesn't find in `seen`. */
+/**
+ * The agents whose member list, and the servers whose Raft, the open step looks at and doesn't find in
+ * `seen`.
+ */
 export function neededReadings(
   journal: Journal,
   seen: Observation,

@@ -1,6 +1,7 @@
 /**
- * Which of the watched pools a runbook may learn from. After a cut, each half is read through an address of its own. But
- * other pools, test clusters above all, may have members of the same names and addresses, and would prove what is not so.
+ * Chooses the observed pools that a runbook may learn from. Behind the rules, each side is read through its
+ * own address. Other pools, above all test clusters, may have the same names and addresses, and must not
+ * close a step.
  */
 import { formatAddress } from "../../base/address.ts";
 import { listed, t } from "../../base/message.ts";
@@ -27,13 +28,13 @@ export interface OwnPool {
 }
 
 export interface PoolsRead {
-  /** Undefined if the runbook's pool is not watched. */
+  /** Undefined if the runbook's pool isn't observed. */
   readonly seen: Observation | undefined;
-  /** Which pools were read, and which not although they look alike; "" if nobody answers. */
+  /** Names the pools that were read, and similar ones that weren't; "" if no agent answers. */
   readonly through: string;
 }
 
-/** Joins what the runbook's pool shows through all addresses at which it is watched. */
+/** Joins what the runbook's pool shows at all addresses where it is observed. */
 export function observePools(
   pools: readonly WatchedPool[],
   own: OwnPool,
@@ -65,8 +66,8 @@ export function observePools(
 }
 
 /**
- * The test cluster of a pool and when it was first seen, since a later cluster may have the same name; undefined for a
- * pool of real agents.
+ * The test cluster of a pool and when it was first seen, since a later cluster may have the same name;
+ * undefined for a pool of real agents.
  */
 export function testClusterOf({ info, columns }: PoolView): string | undefined {
   const isTest = info.attach === "cluster" || info.attach === "simulation";
@@ -78,7 +79,7 @@ function clusterName(poolId: string): string {
   return poolId.replace(/\/(lan\/[^/]*|wan)$/, "");
 }
 
-/** Test clusters have addresses of their own, which say nothing in another cluster or on a real network. */
+/** A test cluster's addresses mean nothing in another test cluster or on a real network. */
 function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined): boolean {
   if (view === ownView) return own.testCluster === undefined || own.testCluster === testClusterOf(view);
   if (testClusterOf(view) === undefined) return own.testCluster === undefined;
@@ -91,9 +92,9 @@ function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined
 }
 
 /**
- * Vantages that are known to be agents of the case: by the node id, or because they were asked at the very address that
- * the case has for them. Through a tunnel, an address says nothing. The runbook's own pool needs no such proof, unless all
- * its agents have other node ids.
+ * The reporters that are known to be agents of the case: by node id, or because they were asked at the
+ * address that the case has for them. A tunnel's address proves nothing. The runbook's own pool needs no
+ * proof, unless all its agents have other node ids.
  */
 function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
@@ -133,7 +134,7 @@ function hostOf(address: string): string {
     .replace(/^\[|\]$/g, "");
 }
 
-/** `dc1 LAN (10.1.0.4:8301)`: the first vantage is the one that was named. */
+/** Such as `dc1 LAN (10.1.0.4:8301)`. The first reporter is the one that the user named. */
 function nameOf({ info, reporters }: PoolView): string {
   const [first] = reporters;
   return `${lineText(info.name, 60)}${first === undefined ? "" : ` (${lineText(first.address, 100)})`}`;

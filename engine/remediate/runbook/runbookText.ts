@@ -1,17 +1,21 @@
-/** Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and said. */
+/**
+ * Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and
+ * said.
+ */
 import { utcText } from "../../base/time.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { joinMessages, msg, t, textOf, type Sentence } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
+import type { RunbookCase } from "./case.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import type { ActionCommands, Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
-/** What each kind of mix is called. */
-export const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
+/** The title of each kind of merge. */
+const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
   pools: msg`merged pools, Raft separate`,
   raft: msg`merged pools and Raft`,
   federation: msg`unwanted federation`,
@@ -20,13 +24,19 @@ export const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
   bridge: msg`bridging agent`,
 };
 
+/** Only Consul and Nomad have Raft. */
+export function kindTitle({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Sentence {
+  const hasRaft = poolKind === "consul" || poolKind === "nomad";
+  return kind === "pools" && !hasRaft ? msg`merged pools` : KIND_TITLES[kind];
+}
+
 const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
   certain: msg`certain`,
   likely: msg`likely: make sure of the kind before you apply firewall rules`,
   possible: msg`not certain: make sure of the kind before you apply firewall rules`,
 };
 
-/** `commands` are those of the board's actions; `nowMs` is for the waits that remain; `through` says what was read. */
+/** `commands` are those that were shown for the open step. `through` says which pools were read. */
 export function runbookMarkdown(
   journal: Journal,
   board: RunbookStatus,
@@ -58,7 +68,7 @@ function header({ case: runbookCase }: Journal): string[] {
   return [
     `# ${t`Unmix runbook ${runbookCase.id}`}`,
     "",
-    t`**${capital(textOf(KIND_TITLES[kind]))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joinMessages([sides, leftOut], "; ")}.`,
+    t`**${capital(textOf(kindTitle(runbookCase)))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joinMessages([sides, leftOut], "; ")}.`,
     "",
     t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
     "",
@@ -90,7 +100,7 @@ function nowSection(
   ];
 }
 
-/** Commands are shown only when they are asked for, so that the record has it. */
+/** Commands appear only on request, so that the record has the time when they were shown. */
 function nothingShown({ actions }: RunbookStatus): string {
   return actions.length === 0
     ? t`Nothing to run now.`

@@ -20,7 +20,7 @@ import { downMembers, type Journal, type Said } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
 import { readingsView } from "./readingsView.ts";
 import { runbookStatus, type RunbookStatus, type StepProgress } from "./runbook.ts";
-import { KIND_TITLES, windowText } from "./runbookText.ts";
+import { kindTitle, windowText } from "./runbookText.ts";
 import { actionKey, currentInstruction, type Action } from "./step.ts";
 
 /** Maximum number of lines of the record that the page gets. */
@@ -56,7 +56,7 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
     id,
     title: kind === "lan-wan" ? pool : `${names.a} | ${names.b}`,
     kind,
-    kindTitle: textOf(KIND_TITLES[kind]),
+    kindTitle: textOf(kindTitle(journal.case)),
     certainty,
     isAttached,
     through,

@@ -53,7 +53,8 @@ export function stepText(
   const orders: Row[] = [
     [t`WENT BACK`, reopenedReason(journal)],
     [t`OUTAGE`, current.outage?.(journal)],
-    [t`do`, currentInstruction(current, actions)],
+    // Commands that were just offered are no longer among the actions.
+    [t`do`, commands.length > 0 ? current.instruction : currentInstruction(current, actions)],
   ];
   return `${[
     headline(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`, terminal),

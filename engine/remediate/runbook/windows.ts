@@ -2,42 +2,45 @@
 import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../../protocol/swim/config.ts";
 import type { PoolType } from "../../view/view.ts";
 
-/** Shortest and longest, ms. */
+/** The shortest and the longest time. */
 export interface Window {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Rules stay this long after all agents showed `left`, ms: a reconnect in flight retries its SYN for 10 s and wins. */
+/**
+ * The rules stay this long after all agents showed `left`: a reconnect in progress retries its SYN for 10 s,
+ * and would undo the force-leave.
+ */
 export const HOLD_MS = 20_000;
-/** The last step watches this long, ms. */
+/** The last step watches this long. */
 export const WATCH_MS = 120_000;
 /**
- * Maximum age of a reading that leads to an offer, ms: two rounds of a guest that reads one agent every five seconds, as
- * it does by default.
+ * The maximum age of a reading that leads to commands: two rounds of a guest that reads one agent every five
+ * seconds.
  */
 export function freshMs(agents: number): number {
   return Math.max(30_000, 10_000 * agents);
 }
 
 /**
- * Wait after the last failure, ms. Until then, agents still gossip to dead members too, and a force-leave may not reach
- * everybody: without the wait, 5 of 8 runs left stragglers. Source: memberlist config.go, GossipToTheDeadTime.
+ * The wait after the last failure. Until it ends, agents still gossip to failed members, so a force-leave may
+ * not reach every agent. Source: memberlist config.go, GossipToTheDeadTime.
  */
 export function settleMs(poolType: PoolType): number {
   return poolType === "lan" ? 30_000 : 60_000;
 }
 
 /**
- * Time from a cut until all `own` agents of a side show all `others` as failed.
+ * The time from applying the rules until all `own` agents of a side show all `others` as failed.
  *
- *     from  one probe period and the shortest suspicion
- *     to    the part of a round that finds all others, at 8 probe periods a probe, and the longest suspicion
+ *     from  one probe period, plus the shortest suspicion
+ *     to    the part of a round that probes all others, at 8 periods per probe, plus the longest suspicion
  *
- * An agent probes one member after the other, each round in another order, and once nobody answers it does so only every
- * eighth period, 8 s in a LAN. Of a large side, somebody soon finds each of the others and tells the rest. A small one
- * needs nearly a whole round: 4 agents take up to 7½ min for 60 others, and these 60 a minute for the 4.
- * `FOUND_BY` is so that nine of ten cuts are faster than their round.
+ * An agent probes one member after another, in a new order each round. When its probes go unanswered, it slows
+ * down to one every eight periods (8 s in a LAN). A large side soon finds each failed member and gossips the
+ * result, while a small side needs nearly a whole round: 4 agents take up to 7½ min to find 60 others, and
+ * those 60 take a minute to find the 4. `FOUND_BY` makes the estimate hold in nine runs out of ten.
  *
  * Source: memberlist state.go, probe and suspectNode; awareness.go, ScaleTimeout; suspicion.go.
  */
@@ -55,12 +58,15 @@ export function failureWindow(own: number, others: number, poolType: PoolType): 
 
 const FOUND_BY = 10;
 
-/** Whoever is still heard after this time, ms, is not cut off. Twice the window, since busy machines are slow. */
+/**
+ * A member that is still active after this time isn't blocked. It is twice the window, because busy machines
+ * are slow.
+ */
 export function failureLimitMs(own: number, others: number, poolType: PoolType): number {
   return 2 * failureWindow(own, others, poolType).toMs;
 }
 
-/** If no further member has failed for this long, ms, those that are still heard are not cut off. */
+/** If no further member has failed for this long, those that are still active aren't blocked. */
 export function stillMs(n: number, poolType: PoolType): number {
   return 2 * longestSuspicionMs(n, poolType);
 }
@@ -78,7 +84,10 @@ function configOf(poolType: PoolType): SwimConfig {
   return poolType === "lan" ? lan() : wan();
 }
 
-/** `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of `view/formatting.ts`. */
+/**
+ * `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of
+ * `view/formatting.ts`.
+ */
 export function waitText(ms: number): string {
   const seconds = Math.max(0, Math.ceil(ms / 1_000));
   const parts = [

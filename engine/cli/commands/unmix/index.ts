@@ -168,7 +168,7 @@ function readOptions(command: Command): Command {
     .addOption(labelOption())
     .addOption(cidrOption("with a live pool: IP ranges of members that may be contacted too"))
     .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60")
-    .option("--why", "also show the reasons for the step, and how to undo it");
+    .option("--why", "also show the reasons for the step, how to undo it, and optional commands");
 }
 
 function addVerify(unmix: Command): void {

@@ -7,7 +7,7 @@ import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
 import { logged, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../remediate/runbook/observation.ts";
 import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
-import { KIND_TITLES } from "../../../remediate/runbook/runbookText.ts";
+import { kindTitle } from "../../../remediate/runbook/runbookText.ts";
 import { actionKey } from "../../../remediate/runbook/step.ts";
 import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
 import { openingText } from "../../../remediate/runbook/stepText.ts";
@@ -47,9 +47,11 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   });
   if (!created.ok) return exitWith(2, created.error);
 
-  if (runbookCase.certainty !== "certain" && options.kind === undefined)
+  // These two runbooks find out by themselves whether Raft has merged, before anything is blocked.
+  const isSelfChecking = runbookCase.kind === "pools" || runbookCase.kind === "raft";
+  if (runbookCase.certainty !== "certain" && options.kind === undefined && !isSelfChecking)
     warn(
-      t`note: this kind of merge (${KIND_TITLES[runbookCase.kind]}) is ${runbookCase.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
+      t`note: this kind of merge (${kindTitle(runbookCase)}) is ${runbookCase.certainty}, not certain; check with \`lanekeeper diagnose\`, or choose one with --kind`,
     );
   for (const warning of rules?.value.policy.warnings ?? []) warn(`note: ${warning}`);
   warn(`wrote ${output}; runbook.md in it records every step`);

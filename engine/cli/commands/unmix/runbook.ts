@@ -71,14 +71,14 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
       const remembered = isFirst ? rememberAccess(journal, sources.value.typed) : journal;
       const context = applyReadings(remembered, sources.value, answers);
       const outcome = wait.outcome(context, live);
-      return ok({ ...(outcome === "waiting" ? screenOf(context) : offerCommands(context)), outcome });
+      return ok({ ...(outcome === "waiting" ? screenOf(context) : offerCommands(context, why)), outcome });
     });
     if (!updated.ok) return exitWith(2, updated.error);
     const { outcome, ...screen } = updated.value;
     reportDoneSteps(known, screen);
     if (outcome !== "waiting") {
       warnOfProblems(answers);
-      printScreen(folder, screen, { why, live });
+      printScreen(folder, screen, { why: why === true || outcome === "gaveUp", live });
       return screen.status.alarm === "" && outcome === "ready" ? 0 : 1;
     }
     wait.report(screen);

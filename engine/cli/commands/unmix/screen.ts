@@ -5,7 +5,7 @@ import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { RunbookContent } from "../../../io/files/runbookFolder.ts";
 import { commandsOf } from "../../../remediate/runbook/commands.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
-import { offer, runbookStatus, type RunbookStatus } from "../../../remediate/runbook/runbook.ts";
+import { isOptional, offer, runbookStatus, type RunbookStatus } from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import { actionKey, type ActionCommands, type Context } from "../../../remediate/runbook/step.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
@@ -26,10 +26,11 @@ export function screenOf(context: Context, commands: readonly ActionCommands[] =
 }
 
 /** The open step with the commands that are allowed now. Its journal records that they may be run from now on. */
-export function offerCommands({ journal: before, seen, nowMs }: Context): Screen {
+export function offerCommands({ journal: before, seen, nowMs }: Context, withOptional = false): Screen {
   let journal = before;
   const commands: ActionCommands[] = [];
   for (const action of runbookStatus(before, seen, nowMs).actions) {
+    if (isOptional(action) && !withOptional) continue;
     // Each offer may change what else is allowed.
     const allowed = runbookStatus(journal, seen, nowMs).actions.map(actionKey);
     if (!allowed.includes(actionKey(action))) continue;

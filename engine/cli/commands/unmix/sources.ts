@@ -2,7 +2,8 @@
 import { listed, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readAgents, type AgentReadings } from "../../../io/network/readAgents.ts";
-import { isSaid, withFile, type Access, type Journal } from "../../../remediate/runbook/journal.ts";
+import { withFile } from "../../../remediate/runbook/clockSetback.ts";
+import { isSaid, type Access, type Journal } from "../../../remediate/runbook/journal.ts";
 import { combined, type Observation } from "../../../remediate/runbook/observation.ts";
 import { forgetSources, recallReadings, rememberReadings } from "../../../remediate/runbook/readings.ts";
 import { currentStep, observe, reconsider } from "../../../remediate/runbook/runbook.ts";

@@ -1,7 +1,6 @@
 /**
- * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side. Exit codes:
- * 0 no pair reaches each other over UDP and no list that was read hears the other side (or nothing was to be sent), 1
- * not shown to hold, 2 wrong use.
+ * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side.
+ * Exit codes: 0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t, type Message } from "../../../base/message.ts";
@@ -42,12 +41,17 @@ import { readSides, type SideOptions } from "../../input/rosterSource.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import { confirmedAccess } from "./access.ts";
 
-/** Explains why a side is empty: half a minute after a cut, a pool has forgotten the other side. */
+/**
+ * Explains an empty side: half a minute after the rules were applied, a pool has forgotten the other side's
+ * addresses.
+ */
 const FORGOTTEN =
   "; when firewall rules separate the pools, each forgets the other side's addresses. Make a runbook before you apply rules, and verify with --record";
 
 export interface VerifyOptions {
-  /** HOST:PORT of one member; with a runbook better one of each side, so that both sides' lists are read. */
+  /**
+   * Gossip addresses: one, or with a runbook one for each side. By default, those that the runbook remembers.
+   */
   readonly from: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
@@ -147,7 +151,7 @@ function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
   });
 }
 
-/** No ping passes. Only the lists tell, after a while, whether the cut is whole or members still hear each other. */
+/** When no ping passes, only the member lists show, after a while, whether TCP is blocked too. */
 async function readLater(
   pools: readonly PoolSource[],
   say: () => ListsSay,
@@ -183,20 +187,20 @@ async function record(
   return true;
 }
 
-// Whom to ask whether a cut holds: the members of a runbook, or those that a live pool lists.
+// The members to ask: those of a runbook, or those that a live pool lists.
 
 export interface IsolationQuestion {
   readonly plan: IsolationPlan;
   readonly split: Split;
-  /** What the members' lists say now; the ids are those of `split`. */
+  /** The members' current lists, with the ids of `split`. */
   readonly lists: () => SidedList[];
-  /** Members that are not asked because nobody knows their side; "" if there are none. */
+  /** Names the members that aren't asked because their side is unknown; "" if there are none. */
   readonly undecided: Message;
 }
 
 /**
- * The question for a runbook. It still knows where everybody is, while a pool behind a cut forgets. Only allowed while
- * the cut is the open step: later the pools are apart, and a ping between them would carry gossip across.
+ * A runbook still knows the addresses that the pools have forgotten. This is allowed only while the open step
+ * applies rules: later, a ping between the sides could merge the pools again.
  */
 function questionOfRunbook(
   journal: Journal,
@@ -215,7 +219,7 @@ function questionOfRunbook(
   });
 }
 
-/** The question for a live pool whose sides the user named. */
+/** For a live pool whose sides the user named. */
 function questionOfPool(pool: PoolSource, sides: SideOptions): Result<IsolationQuestion, string> {
   const roster = rosterOfView(pool.snapshot());
   const rule = readSides(roster, sides);

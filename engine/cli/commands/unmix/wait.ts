@@ -1,14 +1,18 @@
 /** Decides how long `unmix next --wait` keeps reading: until the user has something to do, or waiting is pointless. */
-import { t, textOf } from "../../../base/message.ts";
-import { offeredAt } from "../../../remediate/runbook/journal.ts";
+import { t } from "../../../base/message.ts";
+import { offeredAt, type Journal } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import {
+  currentStep,
+  isOptional,
   neededReadings,
   runbookStatus,
   stepNumber,
   wordsThatCount,
 } from "../../../remediate/runbook/runbook.ts";
-import { actionKey, type Action, type Context } from "../../../remediate/runbook/step.ts";
+import { actionKey, type Action, type Context, type Step } from "../../../remediate/runbook/step.ts";
+import { progressText } from "../../../remediate/runbook/runbookText.ts";
+import { freshMs } from "../../../remediate/runbook/windows.ts";
 import { warn } from "../../terminal.ts";
 import type { Screen } from "./screen.ts";
 
@@ -16,11 +20,14 @@ import type { Screen } from "./screen.ts";
 const EFFECT_MS = 30_000;
 /** An agent that a step needs may be silent this long, for example while it starts. */
 const SILENCE_MS = 20_000;
+/** A step may take this long, and twice its own estimate, before the user is asked to look at it. */
+const STUCK_MS = 60_000;
+const BETWEEN_REPORTS_MS = 15_000;
 
 export class Wait {
   private readonly startedMs = Date.now();
+  private step = { id: "", sinceMs: 0, reportedMs: 0 };
   private silentSinceMs: number | undefined;
-  private reported = "";
 
   /** With `longestMs` 0, nothing is waited for. */
   constructor(private readonly longestMs: number) {}
@@ -28,9 +35,16 @@ export class Wait {
   /** Call this after each reading. `live` is what live agents answered; undefined if none can be asked. */
   outcome(context: Context, live: Observation | undefined): "ready" | "waiting" | "gaveUp" {
     const { journal, nowMs } = context;
-    if (this.longestMs === 0 || this.isUsersTurn(context)) return "ready";
+    const step = currentStep(journal);
+    if (step === undefined || this.longestMs === 0 || this.isUsersTurn(context, step)) return "ready";
     if (live === undefined) return giveUp(t`not waiting, because there is no address to read`);
     if (nowMs - this.startedMs >= this.longestMs) return giveUp(t`the time to wait is over`);
+
+    if (step.id !== this.step.id) this.step = { id: step.id, sinceMs: nowMs, reportedMs: 0 };
+    const stuckMs = STUCK_MS + freshMs(journal.case.members.length) + 2 * estimateMs(step, journal);
+    if (nowMs - this.step.sinceMs >= stuckMs)
+      return giveUp(t`stopped waiting, because this step takes too long`);
+
     const { lists, raft } = neededReadings(journal, live, nowMs);
     const isSilent = live.lists.length + (live.rings?.length ?? 0) === 0 || lists.length + raft.length > 0;
     this.silentSinceMs = isSilent ? (this.silentSinceMs ?? nowMs) : undefined;
@@ -39,26 +53,26 @@ export class Wait {
       : "waiting";
   }
 
-  /** Prints the progress, if it has changed. */
-  report({ journal, status: { current, check } }: Screen): void {
-    const [missing = ""] = check.untilMs === undefined ? [] : check.missing;
-    const text = t`waiting at step ${stepNumber(journal)} (${current?.title ?? ""}): ${check.progress}. ${missing}`;
-    if (text !== this.reported) warn(textOf(text).trimEnd());
-    this.reported = text;
+  /** Prints the progress now and then. */
+  report({ journal, status, nowMs }: Screen): void {
+    if (nowMs - this.step.reportedMs < BETWEEN_REPORTS_MS) return;
+    this.step.reportedMs = nowMs;
+    const title = status.current?.title ?? "";
+    warn(t`waiting at step ${stepNumber(journal)} (${title}): ${progressText(status, nowMs)}`);
   }
 
-  private isUsersTurn({ journal, seen, nowMs }: Context): boolean {
-    const { current, alarm, actions } = runbookStatus(journal, seen, nowMs);
-    if (current === undefined || alarm !== "") return true;
-    if (wordsThatCount(journal, seen, nowMs).includes("done")) return true;
-    const isOverdue = nowMs - this.startedMs >= EFFECT_MS + (current.window?.(journal).toMs ?? 0);
+  private isUsersTurn({ journal, seen, nowMs }: Context, step: Step): boolean {
+    const { alarm, actions } = runbookStatus(journal, seen, nowMs);
+    if (alarm !== "" || wordsThatCount(journal, seen, nowMs).includes("done")) return true;
+    const isOverdue = nowMs - this.startedMs >= EFFECT_MS + estimateMs(step, journal);
     const isNew = (action: Action): boolean =>
       (offeredAt(journal, actionKey(action)) ?? 0) <= journal.stepSinceMs;
-    // Pruning is optional.
-    return actions.some(
-      (action) => !(action.kind === "forceLeave" && action.prune) && (isOverdue || isNew(action)),
-    );
+    return actions.some((action) => !isOptional(action) && (isOverdue || isNew(action)));
   }
+}
+
+function estimateMs(step: Step, journal: Journal): number {
+  return step.window?.(journal).toMs ?? 0;
 }
 
 function giveUp(reason: string): "gaveUp" {

@@ -61,7 +61,7 @@ it("is where rules and a runbook come from, and what is printed names files, but
   const plan = await user.run(`lanekeeper unmix plan ${SIDES} ${http} -o apart`);
   expect(plan.code, plan.err).toBe(0);
   const next = await user.run("cd apart && lanekeeper unmix next .", { CONSUL_HTTP_AUTH: `ops:${PASSWORD}` });
-  expect([next.code, next.err]).toEqual([0, ""]);
+  expect([next.code, next.err, next.out]).toEqual([0, "", expect.stringContaining("one member list")]);
   expect(readFileSync(file("apart/journal.json"), "utf8")).toContain(file("ops.token"));
   const written = ["runbook.md", "journal.json"].map((name) => readFileSync(file(`apart/${name}`), "utf8"));
   for (const text of [rules, plan, next].flatMap(({ out, err }) => [out, err]).concat(written))

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
+import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
 
 it("any text is a journal or refused with a reason", () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.json({ maxDepth: 4 }));
@@ -19,4 +20,31 @@ it("any text is a journal or refused with a reason", () => {
     ),
     { numRuns: 1_000, seed: 9 },
   );
+});
+
+const PLAN = "lanekeeper unmix plan --a dc1 --b dc2 --from members.txt -o rb >/dev/null 2>&1";
+
+function statements(shell: ShellFolder): readonly string[] {
+  const journal = parseJournal(shell.files()["rb/journal.json"] ?? "");
+  return journal.ok ? journal.value.said.map(({ what, member = "" }) => `${what}${member}`).sort() : [];
+}
+
+it("keeps what one command records while another waits for its input", () => {
+  const shell = new ShellFolder({ "members.txt": mergedMembers(4) });
+  // The filler exceeds the pipe's buffer, so `next` has read the journal and is reading its input when `say` starts.
+  const input =
+    "{ head -c 200000 /dev/zero | tr '\\0' '\\n'; lanekeeper unmix say rb done >/dev/null; cat members.txt; }";
+  const { out } = shell.run(`${PLAN}; ${input} | lanekeeper unmix next rb --from n0=-`);
+  expect(statements(shell)).toEqual(["done"]);
+  expect(out).toContain("1 of 4 agents were read");
+});
+
+it("keeps the records of all commands that run at once, also behind the lock of a killed command", () => {
+  const shell = new ShellFolder({ "members.txt": mergedMembers(6) });
+  const all = "for n in 0 1 2 3; do lanekeeper unmix say rb down --member n$n >/dev/null & done; wait";
+  const { err } = shell.run(
+    `${PLAN}; ${all}; mkdir rb/.lock; lanekeeper unmix say rb down --member n4; ls -A rb >&2`,
+  );
+  expect(statements(shell), err).toEqual(["down0", "down1", "down2", "down3", "down4"]);
+  expect(err).not.toContain(".lock");
 });

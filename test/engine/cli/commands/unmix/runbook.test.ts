@@ -1,5 +1,14 @@
 /** A person follows a runbook from a shell: pasted lists go in, the step and the allowed commands come out. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -108,8 +117,6 @@ async function untilForceLeave(from = pasted("srv-1", "alive")): Promise<string>
   await sayDone();
   await next(lists("failed"));
   pass(31_000);
-  await next(lists("failed"));
-  pass(2_000);
   return next(lists("failed"));
 }
 
@@ -284,6 +291,165 @@ describe("unmix next", () => {
     await unmixStatus(folder, { ...READ, from: lists("failed") });
     expect(stdout).not.toContain("sh force-leave");
     expect(stdout).toContain("Force-leave");
+  });
+});
+
+describe("a runbook's memory", () => {
+  it("adds up lists that are given one at a time, and shows their age", async () => {
+    await plan();
+    await sayDone();
+    const [first = "", second = "", ...others] = lists("alive");
+    await next([first]);
+    pass(60_000);
+    expect(await next([second])).toContain("2 of 4 agents were read");
+    expect(await next([])).toMatch(/last read +2 member lists, 1 min 3 s ago/);
+    expect(await next(others)).toContain("Isolate");
+  });
+
+  it("doesn't forget a member without a side that an earlier list named", async () => {
+    await plan();
+    await sayDone();
+    const [first = "", ...others] = lists("alive");
+    const file = first.slice(first.indexOf("=") + 1);
+    const row = ["new-1", "10.1.0.99:8301", "alive", "client", "1.8.7", "2", "dc1", "<all>"];
+    save(file, `${readFileSync(file, "utf8")}${row.map((cell) => cell.padEnd(16)).join("")}\n`);
+    await next([first]);
+    expect(await next(others)).toContain('"new-1" is on no side');
+  });
+
+  it("reads a folder with one file for each agent", async () => {
+    await plan();
+    await sayDone();
+    lists("alive");
+    expect(await next([root])).toContain("Isolate");
+  });
+
+  it("shows the commands of a step from the reading that opened it, but not from time alone", async () => {
+    await plan();
+    await sayDone();
+    await next(lists("alive"));
+    await sayDone();
+    await next(lists("failed"));
+    pass(31_000);
+    expect(await next([])).toContain("Wait until failed");
+    expect(await next(lists("failed"))).toContain("sh force-leave-a.sh");
+  });
+
+  it("starts no step from a reading that is older than the last confirmed change", async () => {
+    await plan();
+    await sayDone();
+    await next(lists("alive"));
+    const beforeTheRules = lists("failed");
+    await next(beforeTheRules);
+    await sayDone();
+    expect(await next(beforeTheRules)).toContain(
+      "0 of 4 agents show every member of the other side as failed",
+    );
+  });
+});
+
+describe("two clusters named dc1", () => {
+  const SERVERS = { "srv-1": "10.1.0.10", "srv-9": "10.2.0.12" };
+
+  /** Writes each agent's list into `root`, and for each server the Raft peers that `peersOf` names. */
+  function saveOutput(peersOf: (server: string) => readonly string[]): void {
+    pass(1_000);
+    for (const agent of NAMES) {
+      const file = pasted(agent, "alive");
+      const peers = Object.entries(SERVERS)
+        .filter(([name]) => agent in SERVERS && peersOf(agent).includes(name))
+        .map(
+          ([name, ip], at) =>
+            `${name}  id-${name}  ${ip}:8300  ${at === 0 ? "leader  " : "follower"}  true   3\n`,
+        );
+      const raft =
+        peers.length === 0
+          ? ""
+          : `Node   ID        Address         State     Voter  RaftProtocol\n${peers.join("")}`;
+      save(file, readFileSync(file, "utf8").replaceAll("dc2", "dc1") + raft);
+    }
+  }
+
+  async function planAndRead(
+    kind: "pools" | "raft",
+    peersOf: (server: string) => readonly string[],
+  ): Promise<string> {
+    const from = path.join(root, "members.out");
+    save(from, readFileSync(pasted("srv-1", "alive"), "utf8").replaceAll("dc2", "dc1"));
+    expect(await plan({ from, a: "10.1.0.0/24", b: "10.2.0.0/24", kind }), stderr).toBe(0);
+    saveOutput(peersOf);
+    await next([root]);
+    while (stdout.includes(" --done ") && !stdout.includes(": Isolate\n")) {
+      stdout = "";
+      await sayDone();
+    }
+    return stdout;
+  }
+
+  it("find the side that keeps Raft from the readings of the step before", async () => {
+    expect(await planAndRead("raft", () => Object.keys(SERVERS))).toContain(": Isolate\n");
+  });
+
+  it.each([
+    ["pools", "raft", () => Object.keys(SERVERS)],
+    ["raft", "pools", (server: string) => [server]],
+  ] as const)(
+    "lead from a runbook for %s to one for %s, if Raft shows that",
+    async (kind, other, peersOf) => {
+      expect(await planAndRead(kind, peersOf)).toContain(
+        `--a 10.1.0.10/31 --b 10.2.0.12/31 --firewall nftables --kind ${other} -o ${folder}-${other}\n`,
+      );
+    },
+  );
+});
+
+describe("unmix next --done", () => {
+  async function confirm(done: number): Promise<number> {
+    [stdout, stderr] = ["", ""];
+    pass(1_000);
+    return unmixNext(folder, { ...READ, from: [], done });
+  }
+
+  it("confirms only the step with that number, however often it is repeated", async () => {
+    await plan();
+    await next(lists("alive"));
+    for (const _ of [1, 2]) {
+      expect(await confirm(1)).toBe(0);
+      expect(stdout).toMatch(/^Step 4 of \d+: Isolate/);
+    }
+    expect(await confirm(5)).toBe(2);
+    expect(stderr).toContain("step 5 is not open");
+  });
+
+  it("is refused for a step that only a reading can close", async () => {
+    await plan();
+    await confirm(1);
+    expect(await confirm(2)).toBe(2);
+    expect(stderr).toContain("can't be confirmed now");
+  });
+});
+
+describe("unmix status", () => {
+  it("gives the reasons only on request, and never a way to confirm commands that it hasn't shown", async () => {
+    await plan();
+    await sayDone();
+    await next(lists("alive"));
+    for (const why of [false, true]) {
+      stdout = "";
+      await unmixStatus(folder, { ...READ, from: [], why });
+      expect([/^ +why /m.test(stdout), /^ +to undo /m.test(stdout)]).toEqual([why, why]);
+      expect(stdout).not.toContain("--done");
+    }
+  });
+
+  it("shows a reading that it can't save", async () => {
+    await plan();
+    await sayDone();
+    chmodSync(path.join(folder, "journal.json"), 0o400);
+    stdout = "";
+    expect(await unmixStatus(folder, { ...READ, from: lists("alive").slice(0, 1) })).toBe(0);
+    expect(stdout).toContain("1 of 4 agents were read");
+    expect(stderr).toContain("this reading was not saved");
   });
 });
 

@@ -2,13 +2,8 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import {
-  hasTrueTime,
-  inTime,
-  openJournal,
-  withFile,
-  type Journal,
-} from "../../../../engine/remediate/runbook/journal.ts";
+import { hasTrueTime, inTime, withFile } from "../../../../engine/remediate/runbook/clockSetback.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../engine/remediate/runbook/observation.ts";
 import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
 import { mergedRoster } from "../firewall/rosters.ts";

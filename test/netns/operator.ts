@@ -1,0 +1,121 @@
+/**
+ * An operator at a terminal on the lab's router, who knows one address and nothing else. Every further command, of
+ * Lanekeeper or on a host, is copied from what the command before it printed.
+ */
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { blocksOf, type Driven } from "./drive.ts";
+import { complaints } from "./generated.ts";
+import type { Outcome } from "./lab.ts";
+
+export interface Typed extends Outcome {
+  readonly command: string;
+}
+
+export class Operator {
+  /** Lanekeeper's commands, in order. */
+  readonly typed: Typed[] = [];
+  private readonly folder: string;
+
+  constructor(private readonly driven: Driven) {
+    this.folder = path.join(driven.lab.folder, "rt");
+    // A copy, because `dist` may be rebuilt in the minutes that a runbook takes.
+    cpSync("dist", `${this.folder}/dist`, { recursive: true });
+    const program = `#!/bin/sh\nexec "${process.execPath}" "${this.folder}/dist/lanekeeper.mjs" "$@"\n`;
+    driven.lab.write("rt", "lanekeeper", program);
+  }
+
+  /** Runs the command, and all that it leads to, until the runbook is done. */
+  async follow(first: string, commandsMax: number): Promise<void> {
+    for (let command = first; ;) {
+      const { stdout } = await this.type(command);
+      if (stdout.startsWith("Done: ")) return;
+      if (this.typed.length >= commandsMax) throw new Error(`too many commands:\n${this.transcript()}`);
+      for (const section of stdout.split("\n\n")) {
+        if (section.startsWith("To run: ")) await this.runOnHosts(section);
+        if (section.startsWith("Save what this prints")) await this.collectOutput(section);
+      }
+      const next = /(?:^ {4}|: +|Then +)(lanekeeper unmix (?:plan|next) .*)$/m.exec(stdout)?.[1];
+      if (next === undefined) throw new Error(`no next command:\n${this.transcript()}`);
+      command = next;
+    }
+  }
+
+  /** The title of the step that each command showed. */
+  shownSteps(): string[] {
+    return this.typed.flatMap(({ stdout }) => /^Step \d+ of \d+: (.*)$/m.exec(stdout)?.[1] ?? []);
+  }
+
+  /** The titles of the steps that were confirmed with `--done`. */
+  confirmedSteps(): string[] {
+    return this.typed.flatMap(({ command }, index) => {
+      const number = /--done (\d+)/.exec(command)?.[1];
+      const shown = this.typed[index - 1]?.stdout ?? "";
+      return number === undefined
+        ? []
+        : (new RegExp(`^Step ${number} of \\d+: (.*)$`, "m").exec(shown)?.[1] ?? "?");
+    });
+  }
+
+  transcript(): string {
+    return this.typed.map(({ command, stderr, stdout }) => `$ ${command}\n${stderr}${stdout}`).join("\n");
+  }
+
+  private async type(command: string): Promise<Outcome> {
+    const env = {
+      PATH: `${this.folder}:${process.env["PATH"] ?? ""}`,
+      XDG_STATE_HOME: `${this.folder}/state`,
+    };
+    const outcome = await this.driven.lab.exec("rt", "sh", ["-c", command], env);
+    this.typed.push({ ...outcome, command });
+    if (process.env["LK_TRANSCRIPT"] !== undefined)
+      writeFileSync(process.env["LK_TRANSCRIPT"], this.transcript());
+    return outcome;
+  }
+
+  /** Copies the section's files to the hosts that it names, and runs its lines there, block by block. */
+  private async runOnHosts(section: string): Promise<void> {
+    const { lab, env } = this.driven;
+    const [, where = "", ...rest] = section.split("\n");
+    const files = /^ {2}Files: (.*)$/m.exec(section)?.[1]?.split(" ") ?? [];
+    // A sentence between two groups of lines ends the first group.
+    const groups = rest.join("\n").match(/(?:^ {4}.*\n?)+/gm) ?? [];
+    for (const { hosts, lines } of groups.flatMap((group) =>
+      blocksOf(linesOf(group), where.trim(), this.driven),
+    )) {
+      const outcomes = await Promise.all(
+        hosts.map((host) => {
+          for (const file of files)
+            cpSync(path.join(this.folder, file), path.join(lab.folder, host, path.basename(file)));
+          return lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host));
+        }),
+      );
+      const failures = complaints(outcomes);
+      if (failures.length > 0) throw new Error(`${failures.join("\n")}\n${this.transcript()}`);
+    }
+  }
+
+  private async collectOutput(section: string): Promise<void> {
+    const { lab, env, member } = this.driven;
+    const folder = path.join(this.folder, /in the folder (\S+),/.exec(section)?.[1] ?? "");
+    const outputs = new Map<string, string>();
+    for (const { hosts, lines } of blocksOf(
+      linesOf(/(?:^ {4}.*\n?)+/m.exec(section)?.[0] ?? ""),
+      "",
+      this.driven,
+    ))
+      for (const host of hosts) {
+        const { stdout } = await lab.exec(host, "sh", ["-c", lines.join("\n")], env(host));
+        outputs.set(host, `${outputs.get(host) ?? ""}${stdout}`);
+      }
+    mkdirSync(folder, { recursive: true });
+    for (const [host, text] of outputs) writeFileSync(path.join(folder, `${member(host)}.txt`), text);
+  }
+}
+
+function linesOf(group: string): string[] {
+  return group
+    .trimEnd()
+    .split("\n")
+    .map((line) => line.trim());
+}
