@@ -106,7 +106,7 @@ class Walk {
         this.unreadable.push({
           path: isNamed ? file : this.relative(file),
           reason:
-            "it is a pipe or device, whose name doesn't tell the format. Use `lanekeeper lint - --stdin-filename NAME`",
+            "it is a pipe or device, whose name doesn't show the format. Use `lanekeeper lint - --stdin-filename NAME`",
         });
     } catch (cause) {
       const isDangling = ["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));
