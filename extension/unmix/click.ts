@@ -128,7 +128,7 @@ function datacenterAgainstOthers(view: PoolView, datacenter: string): SidesRule 
   return { a: side(others), b: side([datacenter]), apart: [] };
 }
 
-/** Not translated, like the documents that contain it. */
+/** Stays English, like the documents that contain it. */
 function membersName(view: PoolView, members: readonly MemberId[]): string {
   const [first] = members;
   return members.length === 1 && first !== undefined ? memberName(view, first) : `${members.length} members`;

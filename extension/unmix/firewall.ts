@@ -139,7 +139,7 @@ async function buildPolicyAsking(
     ports: ports ?? { wan: false, serverRpc, everything: false },
     observerIps: ownAddresses(),
     confirmWithinSeconds,
-    // Not translated, like the documents that contain it.
+    // Stays English, like the documents that contain it.
     written: `${utcText(Date.now())} in VS Code`,
     ...answers,
   });
