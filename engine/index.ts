@@ -5,7 +5,7 @@ export { keyFingerprint } from "./base/secret.ts";
 export { fail, ok, type Result } from "./base/result.ts";
 export { escapeControlChars } from "./base/controlChars.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
-export { parseApiUrl } from "./protocol/products/apiUrl.ts";
+export { CONSUL_API_PORTS, parseApiUrl } from "./protocol/products/apiUrl.ts";
 export { NOMAD_PORTS } from "./protocol/products/agentFacts.ts";
 export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";
 export { rosterOfView, type Roster, type RosterMember } from "./remediate/firewall/roster.ts";

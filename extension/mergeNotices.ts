@@ -25,7 +25,9 @@ export interface BarAlarm {
   readonly isMerge: boolean;
 }
 
-/** `merged: dc1+dc2`, or else `no answer: dc1 LAN`; undefined if neither is so. `statuses`: the worst first. */
+/**
+ * `merged: dc1+dc2`, or else `no answer: dc1 LAN`; undefined if neither is so. `statuses`: the worst first.
+ */
 export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolean): BarAlarm | undefined {
   const merged = statuses.filter(({ merge }) => areMergesShown && merge !== undefined && !merge.isOver);
   const certainty = merged[0]?.merge?.certainty;

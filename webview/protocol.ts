@@ -135,14 +135,7 @@ export function requestSchemas() {
     whoChanged: v.strictObject({ path: v.string(), line: index, address: shortText }),
     /** The two sides of a doubtful merge are meant to be one pool, or not after all. */
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean() }),
-    startRunbook: v.strictObject({ members: v.exactOptional(memberIds) }),
-    /** Adds what an agent of a runbook printed to its readings. */
-    addOutput: v.strictObject({
-      runbook: shortText,
-      agent: index,
-      text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)),
-    }),
-    ...runbookSchemas(shortText),
+    ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),
     memberCommand: v.strictObject({
@@ -167,8 +160,15 @@ export function requestSchemas() {
   };
 }
 
-function runbookSchemas(shortText: v.GenericSchema<string>) {
+function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSchema<readonly number[]>) {
   return {
+    startRunbook: v.strictObject({ members: v.exactOptional(memberIds) }),
+    /** Adds what an agent of a runbook printed to its readings. */
+    addOutput: v.strictObject({
+      runbook: shortText,
+      agent: v.number(),
+      text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)),
+    }),
     /** Gives the runbook the access that its `missingAccess` names. */
     grantAccess: v.strictObject({ runbook: shortText, kind: shortText }),
     /** Without `runbook`, the user chooses the two sides. The user must agree before anything is sent. */

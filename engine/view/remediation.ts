@@ -97,7 +97,7 @@ export interface NowView {
   /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
   /** What a person may confirm now. */
-  readonly words: readonly ("done" | "kept")[];
+  readonly statements: readonly ("done" | "kept")[];
   readonly canVerify: boolean;
   readonly missingAccess: MissingAccess | undefined;
 }

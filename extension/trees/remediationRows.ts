@@ -1,6 +1,6 @@
 /**
- * The rows of the *Remediation* view: runbooks with their steps, rule sets with their documents and members. No VS Code
- * here.
+ * The rows of the *Remediation* view: runbooks with their steps, rule sets with their documents and members.
+ * No VS Code here.
  */
 import type { RunbookStatus, Journal } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";

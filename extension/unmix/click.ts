@@ -1,4 +1,7 @@
-/** What a command is about, and the two sides that follow from it, without guessing the side of any member. No VS Code here. */
+/**
+ * What a command is about, and the two sides that follow from it, without guessing the side of any member. No
+ * VS Code here.
+ */
 import {
   datacenterSides,
   memberDatacenter,
@@ -16,7 +19,9 @@ import {
 } from "../../engine/index.ts";
 import type { SidesRequest } from "../../webview/protocol.ts";
 
-/** The argument of a command: a row of any tree, a code lens, or a request of the dashboard or a notification. */
+/**
+ * The argument of a command: a row of any tree, a code lens, or a request of the dashboard or a notification.
+ */
 export interface Clicked {
   readonly poolId?: string;
   /** A tree row's id. In the Pools view it is `POOL/KIND/NAME`. */
@@ -110,7 +115,10 @@ function datacentersOf(view: PoolView): string[] {
   return [...names].filter((name) => name !== "").sort();
 }
 
-/** If both ends have the same datacenter name, only the pool's clock or the members of the edge tell the sides apart. */
+/**
+ * If both ends have the same datacenter name, only the pool's clock or the members of the edge tell the sides
+ * apart.
+ */
 export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
   if (from !== to) return datacenterSides(from, to);
   return originSides(rosterOfView(view).members) ?? membersAgainstRest(membersName(view, members), members);

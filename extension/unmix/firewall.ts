@@ -109,7 +109,9 @@ async function writeRules(
   await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
 }
 
-/** The members of an observed pool, or the agents of two lanes in the workspace. For lanes, `poolId` is "". */
+/**
+ * The members of an observed pool, or the agents of two lanes in the workspace. For lanes, `poolId` is "".
+ */
 async function subjectOf({ sessions, linting }: Services, click: Click) {
   if (click.kind === "lanes") {
     const lanes = (await linting.ask({ kind: "cut", lanes: click.lanes }))?.cut;
@@ -122,8 +124,8 @@ async function subjectOf({ sessions, linting }: Services, click: Click) {
 }
 
 /**
- * Builds the policy. If it is refused, asks the user where an answer can help, and throws otherwise. Without `ports`, the
- * settings decide. Undefined if the user cancelled.
+ * Builds the policy. If it is refused, asks the user where an answer can help, and throws otherwise. Without
+ * `ports`, the settings decide. Undefined if the user cancelled.
  */
 async function buildPolicyAsking(
   { roster, sides: rule }: { readonly roster: Roster; readonly sides: SidesRule },

@@ -1,4 +1,7 @@
-/** *Force-Leave Commands…*: one line for one failed member, a script for more, or the reason why it can't work yet. */
+/**
+ * Force-Leave Commands…*: one line for one failed member, a script for more, or the reason why it can't work
+ * yet.
+ */
 import * as vscode from "vscode";
 import { forceLeaveObstacle, rosterOfView, splitMembers } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";

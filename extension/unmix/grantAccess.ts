@@ -1,6 +1,9 @@
-/** Gives a runbook the access that it lacks: more IP ranges, a gossip port, or the HTTP API of its servers. */
+/**
+ * Gives a runbook the access that it lacks: more IP ranges, a gossip port, or the HTTP API of its servers.
+ */
 import * as vscode from "vscode";
 import {
+  CONSUL_API_PORTS,
   missingRanges,
   NOMAD_PORTS,
   rosterOfView,
@@ -11,6 +14,7 @@ import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { setSource, startDraft } from "../observe/observeDraft.ts";
 import { askTls } from "../observe/steps.ts";
+import type { KnownPool } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { inputStep, pickOne, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
 import type { Services } from "../services.ts";
@@ -29,10 +33,16 @@ export async function grantAccess(services: Services, id: string, kind: string):
   await sessions.allow(pool.id, runbook.missingAccess.ranges ?? []);
 }
 
-/** Asks for the port, the certificates if it is HTTPS, and each side's token once a server has refused to answer. */
+/**
+ * Asks for the port, the certificates if it is HTTPS, and each side's token once a server has refused to
+ * answer.
+ */
 async function askForApi({ runbooks, sessions, secrets }: Services, runbook: OpenRunbook): Promise<void> {
   const runbookCase = runbook.journal.case;
-  const known = sessions.get(runbook.poolId)?.pool;
+  const known = sessions
+    .list()
+    .map(({ pool }) => pool)
+    .find(({ api, host }) => api?.kind === "consulHttp" && runbookCase.members.some(({ ip }) => ip === host));
   const draft = startDraft(known);
   draft.tls = runbook.api?.tls ?? draft.tls;
   let endpoint: Endpoint | undefined;
@@ -43,7 +53,7 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
       placeholder: t`Choose the servers' HTTP API, or enter its port`,
       value: "",
       whyNone: t`Enter a port, such as 8500. For a tunnel, observe its address as a pool.`,
-      items: (text) => endpointItems(runbookCase, text.trim()),
+      items: (text) => endpointItems(runbookCase, text.trim(), runbook.api ?? endpointOf(known)),
     });
     if (result.kind === "next") endpoint = result.value;
     return result;
@@ -69,6 +79,12 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     ...(runbook.isRefused ? [askToken("a"), askToken("b")] : []),
   ];
   if (!(await runSteps(t`Read Raft over HTTP`, steps)) || endpoint === undefined) return;
+  // The token of an API that is observed already stays on that API's side.
+  const knownSide = runbookCase.members.find(({ ip }) => ip === known?.host)?.side ?? "apart";
+  const knownToken = known && (await secrets.token(known.id));
+  const isSameScheme = endpoint.scheme === endpointOf(known)?.scheme;
+  if (knownSide !== "apart" && knownToken !== undefined && isSameScheme && runbook.api === undefined)
+    tokens.set(knownSide, new TextDecoder().decode(knownToken));
   for (const [side, token] of tokens) await secrets.storeToken(tokenId(runbookCase, side), token);
   const { scheme, port } = endpoint;
   await runbooks.setApi(runbookCase.id, { scheme, port, tls: scheme === "https" ? draft.tls : {} });
@@ -76,23 +92,32 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
 
 type Endpoint = Pick<ServerApi, "scheme" | "port">;
 
-const CONSUL_PORTS = { http: 8500, https: 8501 } as const;
+function endpointOf(pool: KnownPool | undefined): Endpoint | undefined {
+  if (pool?.api?.kind !== "consulHttp") return undefined;
+  return { scheme: pool.api.url.startsWith("https:") ? "https" : "http", port: pool.port };
+}
 
-/** HTTP and HTTPS on the typed port, or else on the product's usual one. */
+/** HTTP and HTTPS on the typed port, or else on the known or the usual one. The known scheme comes first. */
 function endpointItems(
   { poolKind, members }: RunbookCase,
   typed: string,
+  known: Endpoint | undefined,
 ): (Endpoint & vscode.QuickPickItem)[] {
   if (typed !== "" && !(/^[1-9]\d*$/.test(typed) && Number(typed) < 65_536)) return [];
   const servers = namesText(members.filter(({ isServer, side }) => isServer && side !== "apart"));
-  return (["http", "https"] as const).map((scheme) => {
-    const port = Number(typed) || (poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_PORTS[scheme]);
+  const schemes = known?.scheme === "https" ? (["https", "http"] as const) : (["http", "https"] as const);
+  return schemes.map((scheme) => {
+    const usual = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
+    const port = Number(typed) || (scheme === known?.scheme ? known.port : usual);
     const detail = t`Reads the member list and Raft peers of ${servers} until the runbook ends.`;
     return { label: `${scheme}://SERVER:${port}`, detail, scheme, port };
   });
 }
 
-/** Verification asks members of both sides. Offers to observe the pool again with the IP ranges that this needs. */
+/**
+ * Verification asks members of both sides. Offers to observe the pool again with the IP ranges that this
+ * needs.
+ */
 export async function confirmRanges(sessions: Sessions, poolId: string): Promise<void> {
   const session = sessions.get(poolId);
   if (session?.view?.info.attach !== "shadow") return;

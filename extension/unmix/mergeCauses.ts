@@ -1,4 +1,7 @@
-/** Finds the lines in the workspace's configs that join the two sides of a merged pool, and opens or removes them. */
+/**
+ * Finds the lines in the workspace's configs that join the two sides of a merged pool, and opens or removes
+ * them.
+ */
 import * as vscode from "vscode";
 import {
   isTest,

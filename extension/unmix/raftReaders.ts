@@ -1,6 +1,6 @@
 /**
- * Reads Raft for runbooks. A server reports only its own Raft configuration, so each server's HTTP API is observed in a
- * session of its own, which the Pools view doesn't list.
+ * Reads Raft for runbooks. A server reports only its own Raft configuration, so each server's HTTP API is
+ * observed in a session of its own, which the Pools view doesn't list.
  */
 import {
   formatAddress,
@@ -15,7 +15,9 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import type { Tools } from "../tools.ts";
 
-/** How the user said that the servers of a runbook can be asked. Tokens are in SecretStorage, under `tokenId`. */
+/**
+ * How the user said that the servers of a runbook can be asked. Tokens are in SecretStorage, under `tokenId`.
+ */
 export interface ServerApi {
   readonly scheme: "http" | "https";
   readonly port: number;
@@ -82,7 +84,9 @@ export class RaftReaders {
     );
   }
 
-  /** Whether the server's API has ever answered. If so, a problem is likely a restart, not a wrong address. */
+  /**
+   * Whether the server's API has ever answered. If so, a problem is likely a restart, not a wrong address.
+   */
   hasAnswered(server: number): boolean {
     return this.readers.get(server)?.session?.view !== undefined;
   }

@@ -1,4 +1,6 @@
-/** The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list. */
+/**
+ * The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list.
+ */
 import * as vscode from "vscode";
 import { rosterOfView, splitMembers } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";

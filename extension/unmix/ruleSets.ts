@@ -1,6 +1,7 @@
 /**
  * The rule sets that were written in this workspace, for the *Remediation* view. Lanekeeper can't see whether
- * a set was applied or removed. It only knows whether the set was saved, and the result of its last verification.
+ * a set was applied or removed. It only knows whether the set was saved, and the result of its last
+ * verification.
  */
 import * as vscode from "vscode";
 import type { FirewallFormat, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";

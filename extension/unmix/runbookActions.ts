@@ -1,4 +1,7 @@
-/** What a user can do in the current step, from the quick pick or the dashboard: show commands, confirm, or verify. */
+/**
+ * What a user can do in the current step, from the quick pick or the dashboard: show commands, confirm, or
+ * verify.
+ */
 import * as vscode from "vscode";
 import type { ShownCommands, RoundResult, RuleFile } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -18,8 +21,8 @@ export class RunbookActions {
   ) {}
 
   /**
-   * Records that the commands of the action `key` were shown. Unless the runbook's page asked, also opens their first
-   * file. Throws if the action is no longer allowed.
+   * Records that the commands of the action `key` were shown. Unless the runbook's page asked, also opens
+   * their first file. Throws if the action is no longer allowed.
    */
   async showCommands(id: string, key: string, isOnPage = false): Promise<ShownCommands> {
     const { actionKey, runbookStatus, commandsOf, offer } = await loadTools();
@@ -93,9 +96,9 @@ export class RunbookActions {
   /** Records what the user confirmed about `step`, if that is still the current step. */
   async confirm(id: string, step: string, what: "done" | "kept"): Promise<void> {
     const { stated } = await loadTools();
-    const { status, words } = await this.find(id);
+    const { status, statements } = await this.find(id);
     const current = status.current?.id;
-    if (current === undefined || current !== step || !words.includes(what)) throw new Error(outdatedText());
+    if (current === undefined || current !== step || !statements.includes(what)) throw new Error(outdatedText());
     await this.runbooks.change(id, (now) => stated(now, { step: current, what }, Date.now()));
   }
 
@@ -115,8 +118,8 @@ export class RunbookActions {
   }
 
   /**
-   * Verifies the isolation, if the user agrees to what is sent. Only a complete result is recorded in the journal.
-   * `isOnPage`: the runbook's page asked, and shows that result itself.
+   * Verifies the isolation, if the user agrees to what is sent. Only a complete result is recorded in the
+   * journal. `isOnPage`: the runbook's page asked, and shows that result itself.
    */
   async verify(id: string, isOnPage = false): Promise<void> {
     const { casePlan, hasRollbackTimer, isolated, rowsOf, rowsSoFar } = await loadTools();

@@ -141,10 +141,10 @@ function verifyChoice(actions: RunbookActions, { journal }: OpenRunbook): Choice
   };
 }
 
-function confirmChoices(actions: RunbookActions, { journal, status, words }: OpenRunbook): Choice[] {
+function confirmChoices(actions: RunbookActions, { journal, status, statements }: OpenRunbook): Choice[] {
   const { current } = status;
   if (current === undefined) return [];
-  return words.map((what) => ({
+  return statements.map((what) => ({
     label: what === "kept" ? `$(lock) ${t`Keep the Rules`}` : `$(check) ${t`Mark as Done`}`,
     detail:
       what === "kept"

@@ -29,7 +29,7 @@ export function registerRunbookNotices(
       const isReopened = before !== undefined && step > 0 && step < before.step && needed?.kind !== "alarm";
       if (before?.key === key && !isReopened) continue;
       const notice = isReopened ? reopenedNotice(runbook) : needed;
-      // A user who has just started the runbook, or is looking at its page, is interrupted only by bad news.
+      // A user who has just started the runbook, or is looking at its page, is interrupted only by problems.
       const isInSight =
         before === undefined ||
         (vscode.window.state.focused && dashboards.inFront?.poolId === runbook.poolId);
@@ -63,7 +63,10 @@ function showBar(item: vscode.StatusBarItem, all: readonly OpenRunbook[]): void 
   item.show();
 }
 
-/** The notification copies no commands: only the page has their hosts, their warnings, and the checks between them. */
+/**
+ * The notification copies no commands: only the page has their hosts, their warnings, and the checks between
+ * them.
+ */
 async function notify(runbookId: string, { kind, message }: Notice): Promise<void> {
   const { showErrorMessage, showInformationMessage, showWarningMessage } = vscode.window;
   const show =

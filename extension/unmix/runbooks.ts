@@ -1,6 +1,6 @@
 /**
- * The runbooks of this workspace. Each journal is stored in the workspace's state and resumed after a restart. A runbook
- * advances by what is read from its pool, from its servers' APIs, and from pasted output.
+ * The runbooks of this workspace. Each journal is stored in the workspace's state and resumed after a
+ * restart. A runbook advances by what is read from its pool, from its servers' APIs, and from pasted output.
  */
 import * as vscode from "vscode";
 import type {
@@ -58,7 +58,7 @@ export interface OpenRunbook extends Entry {
   readonly through: string;
   readonly status: RunbookStatus;
   /** What the user can confirm about the current step now. */
-  readonly words: readonly ("done" | "kept")[];
+  readonly statements: readonly ("done" | "kept")[];
   /** True if it waits for the user, not for the pool. */
   readonly needsPerson: boolean;
   readonly canVerify: boolean;
@@ -76,7 +76,10 @@ export interface OpenRunbook extends Entry {
 export class Runbooks implements vscode.Disposable {
   private entries: readonly Entry[] = [];
   private checked: readonly OpenRunbook[] = [];
-  /** Stored journals that this version can't read. They stay stored, because each is the record of an incident. */
+  /**
+   * Stored journals that this version can't read. They stay stored, because each is the record of an
+   * incident.
+   */
   private unreadable: readonly StoredEntry[] = [];
   private readonly transients = new Map<string, Transient>();
   private readonly changes = new vscode.EventEmitter<void>();
@@ -111,7 +114,10 @@ export class Runbooks implements vscode.Disposable {
     return entry && this.evaluate(tools, entry);
   }
 
-  /** The observed pool through which a runbook's agents are asked by gossip: its own, or one whose seed is among them. */
+  /**
+   * The observed pool through which a runbook's agents are asked by gossip: its own, or one whose seed is
+   * among them.
+   */
   gossipPool({ poolId, journal }: Entry): KnownPool | undefined {
     const pools = this.sessions.list().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
     const hasSeed = ({ host, port }: KnownPool): boolean =>
@@ -290,7 +296,7 @@ export class Runbooks implements vscode.Disposable {
       seen,
       through,
       status,
-      words: tools.wordsThatCount(journal, seen, nowMs),
+      statements: tools.wordsThatCount(journal, seen, nowMs),
       needsPerson: tools.needsPerson(journal, status, seen, nowMs),
       canVerify: read !== undefined && tools.isCutStep(status),
       commands: shown !== undefined && shown.step === status.current?.id ? shown.commands : [],

@@ -1,4 +1,7 @@
-/** The pairs of sides that the user can pick from, each with its members. No side is ever empty. No VS Code here. */
+/**
+ * The pairs of sides that the user can pick from, each with its members. No side is ever empty. No VS Code
+ * here.
+ */
 import {
   membersAgainstRest,
   rosterOfView,
@@ -68,8 +71,8 @@ export function sideOptions(
 }
 
 /**
- * What typed text can mean, each with its members. While side A is typed, `a` is undefined and all others are side B.
- * `typed` is undefined while the text is empty or invalid.
+ * What typed text can mean, each with its members. While side A is typed, `a` is undefined and all others are
+ * side B. `typed` is undefined while the text is empty or invalid.
  */
 export function typedOptions(
   { members }: Roster,

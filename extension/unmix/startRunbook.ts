@@ -1,6 +1,6 @@
 /**
- * *Start Unmix Runbook…*. Asks for the sides unless they are evident, then for the firewall format, or for the kind of
- * merge if a wrong guess could do harm. The back button leads to the sides.
+ * *Start Unmix Runbook…*. Asks for the sides unless they are evident, then for the firewall format, or for
+ * the kind of merge if a wrong guess could do harm. The back button leads to the sides.
  */
 import type * as vscode from "vscode";
 import {

@@ -1,4 +1,7 @@
-/** *Verify Isolation…*: says what it would send, sends it only if the user agrees, and shows the result as Markdown. */
+/**
+ * Verify Isolation…*: says what it would send, sends it only if the user agrees, and shows the result as
+ * Markdown.
+ */
 import * as vscode from "vscode";
 import type { IsolationPlan, RoundResult, Split } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -51,7 +54,10 @@ export async function verifyIsolation(
   return isWhole ? { results, isConfirmed } : undefined;
 }
 
-/** Returns whether the user says that the rules are confirmed; undefined if the user declined to send anything. */
+/**
+ * Returns whether the user says that the rules are confirmed; undefined if the user declined to send
+ * anything.
+ */
 async function askConsent({ plan, names, hasTimer }: VerifyQuestion): Promise<boolean | undefined> {
   const minutes = Math.ceil((plan.probeCount * PROBE_SECONDS) / 60);
   const question = t`In ${plan.rounds.length} rounds, members of ${names.a} and ${names.b} are asked to ping each other. This sends ${plan.probeCount} small UDP packets from this machine and takes about ${minutes} min. Nothing changes in the pool.`;

@@ -163,7 +163,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       return made.ok ? [made.value] : [];
     });
     const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
-    const runbook = runbookView({ ...facts, commands, words: ["done"], canVerify: true }, OPENED_AT_MS);
+    const runbook = runbookView({ ...facts, commands, statements: ["done"], canVerify: true }, OPENED_AT_MS);
     const remediation: Push = { kind: "remediation", remediation: { runbooks: [runbook] } };
     const page = await open(
       "a",

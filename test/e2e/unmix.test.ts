@@ -1,4 +1,7 @@
-/** Two pools were merged before anybody looked: how few clicks lead to the right rules, and the first steps of the runbook. */
+/**
+ * Two pools were merged before anybody looked: how few clicks lead to the right rules, and the first steps of
+ * the runbook.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

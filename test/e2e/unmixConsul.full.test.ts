@@ -1,4 +1,6 @@
-/** Two real Consul clusters named dc1, merged before anybody looked, are separated with a real VS Code alone. */
+/**
+ * Two real Consul clusters named dc1, merged before anybody looked, are separated with a real VS Code alone.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RaftLab, SERVERS } from "../netns/consulRaft.ts";
 import { labObstacle } from "../netns/lab.ts";
@@ -50,6 +52,16 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     await operator.click(workbench.choice("Merged pools and Raft"));
     await workbench.webview(".now");
     expect(operator.clicks).toBeLessThanOrEqual(5);
+
+    const readings = page.locator(".readings summary");
+    await readings.click();
+    const { stdout } = await consul.consul("b2", "operator", "raft", "list-peers", "-stale");
+    await page.getByLabel("Paste the output of").fill(stdout);
+    await page.getByLabel("Printed just now by").selectOption({ label: "b2" });
+    await page.getByRole("button", { name: "Add Output" }).click();
+    await readings.getByText("Raft of 1 of 6 servers").waitFor();
+    await workbench.screenshot("consul-pasted");
+    await readings.click();
 
     await operator.finishRunbook();
 

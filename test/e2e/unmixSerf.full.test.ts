@@ -1,4 +1,6 @@
-/** Two real Serf pools without tags, merged before anybody looked, are separated with a real VS Code alone. */
+/**
+ * Two real Serf pools without tags, merged before anybody looked, are separated with a real VS Code alone.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { labObstacle, SerfLab } from "../netns/lab.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";

@@ -12,7 +12,7 @@ const later = OPENED_AT_MS + 5_000;
 function viewOf(journal = sampleJournal(), running?: readonly IsolationRow[]) {
   const status = runbookStatus(journal, NOTHING_SEEN, later);
   const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", commands: [], running };
-  return runbookView({ ...facts, words: ["done"], canVerify: false }, later);
+  return runbookView({ ...facts, statements: ["done"], canVerify: false }, later);
 }
 
 function isolationOf(journal = sampleJournal(), running?: readonly IsolationRow[]): IsolationView {
@@ -97,7 +97,7 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     longestMs: 60_000,
     actions: [],
     commands: [],
-    words: [],
+    statements: [],
     canVerify: false,
     missingAccess: undefined,
   };

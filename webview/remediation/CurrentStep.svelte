@@ -21,7 +21,7 @@
 
   const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
   /** The record takes commands that were shown as possibly run, so those that the user may decline wait for a click. */
-  const isOptional = $derived(now.words.includes("kept"));
+  const isOptional = $derived(now.statements.includes("kept"));
   const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
 
   $effect(() => {
@@ -57,11 +57,11 @@
     <p class="message" role="status">{title}: <Sentence text={error} /></p>
   {/each}
   <MissingAccess {runbook} {now} />
-  {#if now.words.length > 0}
+  {#if now.statements.length > 0}
     <div class="confirm">
       {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
       <p class="offers-row">
-        {#each now.words as what, index (what)}
+        {#each now.statements as what, index (what)}
           <Button
             label={what === "kept" ? t`Keep the Rules` : t`Mark as Done`}
             look={index === 0 ? "primary" : "secondary"}

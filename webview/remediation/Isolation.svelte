@@ -6,7 +6,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
-  import { CUT_WORDS, matricesOf, pairSentence, troubles, VERDICTS } from "./progress.ts";
+  import { STANDING_LABELS, matricesOf, pairSentence, troubles, VERDICTS } from "./progress.ts";
 
   interface Props {
     isolation: IsolationView;
@@ -118,7 +118,7 @@
         {#each isolation.cuts as { name, standing, why } (name)}
           <tr>
             <th scope="row">{name}</th>
-            <td class="standing-{standing}">{CUT_WORDS[standing]}</td>
+            <td class="standing-{standing}">{STANDING_LABELS[standing]}</td>
             <td><Sentence text={why} /></td>
           </tr>
         {/each}

@@ -9,7 +9,7 @@
   let { runbook, now }: { runbook: RunbookView; now: NowView } = $props();
 
   const LABELS = { gossip: t`Observe Pool…`, ranges: t`Include These Members`, api: t`Read Raft over HTTP…` };
-  const look = $derived(now.words.length === 0 ? "primary" : "secondary");
+  const look = $derived(now.statements.length === 0 ? "primary" : "secondary");
   const needsOnlyConfirmation = $derived(now.confirm !== "" && now.missing.length === 0);
 </script>
 

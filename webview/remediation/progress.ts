@@ -1,4 +1,7 @@
-/** How far a runbook has come: the time of a step that waits, and the isolation matrix, one table per direction. Pure. */
+/**
+ * How far a runbook has come: the time of a step that waits, and the isolation matrix, one table per
+ * direction. Pure.
+ */
 import type {
   IsolationView,
   NowView,
@@ -64,7 +67,7 @@ export const VERDICTS: Readonly<
 };
 
 /** Whether this pool has one of the rules that look right but don't isolate. */
-export const CUT_WORDS: Readonly<Record<IsolationView["cuts"][number]["standing"], string>> = {
+export const STANDING_LABELS: Readonly<Record<IsolationView["cuts"][number]["standing"], string>> = {
   shown: t`seen here`,
   possible: t`possible`,
   excluded: t`ruled out`,

@@ -1,4 +1,7 @@
-/** What a runbook has read of each agent and when, for the dashboard, and which agents it has no recent reading of. */
+/**
+ * What a runbook has read of each agent and when, for the dashboard, and which agents it has no recent
+ * reading of.
+ */
 import { listPeers } from "../../diagnose/verdict/steps.ts";
 import { t } from "../../base/message.ts";
 import type { ReadingCount, ReadingsView } from "../../view/remediation.ts";

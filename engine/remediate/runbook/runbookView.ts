@@ -1,4 +1,6 @@
-/** A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine. */
+/**
+ * A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine.
+ */
 import { t, textOf } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import {
@@ -37,7 +39,7 @@ export interface RunbookFacts {
   /** Commands that were shown for the open step. */
   readonly commands: readonly ShownCommands[];
   /** What the user can confirm now. */
-  readonly words: readonly Exclude<Said["what"], "down">[];
+  readonly statements: readonly Exclude<Said["what"], "down">[];
   /** Whether a verification may be asked for now. */
   readonly canVerify: boolean;
   /** Rows of the verification that is running; undefined if there is none. */
@@ -77,8 +79,8 @@ interface Shown {
 }
 
 /**
- * The shown commands that the latest readings still allow. Showing some commands holds them back until the next reading,
- * so they are judged as if this step had shown none.
+ * The shown commands that the latest readings still allow. Showing some commands holds them back until the
+ * next reading, so they are judged as if this step had shown none.
  */
 function stillAllowed({ journal, seen, commands: all }: RunbookFacts, nowMs: number): Shown[] {
   const offered = journal.offered.filter(({ atMs }) => atMs < journal.stepSinceMs);
@@ -110,7 +112,7 @@ function stepView(
 }
 
 function nowView(facts: RunbookFacts, shown: readonly Shown[], nowMs: number): NowView | undefined {
-  const { journal, status, words, canVerify, missingAccess } = facts;
+  const { journal, status, statements, canVerify, missingAccess } = facts;
   const { current, check } = status;
   if (current === undefined) return undefined;
   const window = current.window?.(journal);
@@ -126,7 +128,7 @@ function nowView(facts: RunbookFacts, shown: readonly Shown[], nowMs: number): N
     longestMs: window?.toMs ?? 0,
     actions: actionViews(facts, nowMs),
     commands: shown.map(commandsView),
-    words,
+    statements,
     canVerify,
     missingAccess,
   };

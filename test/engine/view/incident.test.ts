@@ -27,7 +27,7 @@ function finished(verifiedAtMs: number): RunbookView {
   const journal = sampleJournal();
   const status = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
   const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
-  const open = runbookView({ ...facts, commands: [], words: [], canVerify: false }, OPENED_AT_MS);
+  const open = runbookView({ ...facts, commands: [], statements: [], canVerify: false }, OPENED_AT_MS);
   const steps = open.steps.map((step) => ({ ...step, state: "done", verifiedAtMs }) as const);
   return { ...open, steps, now: undefined, record: [{ atMs: verifiedAtMs, text: "blocked east" }] };
 }

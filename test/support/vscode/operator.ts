@@ -1,6 +1,6 @@
 /**
- * Plays the engineer on call, in a real VS Code on a lab's router. It knows only what the runbook's page shows: it saves
- * the files, copies each line with its button, and runs it on the hosts that the page names.
+ * Plays the engineer on call, in a real VS Code on a lab's router. It knows only what the runbook's page
+ * shows: it saves the files, copies each line with its button, and runs it on the hosts that the page names.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
