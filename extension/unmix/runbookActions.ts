@@ -98,7 +98,8 @@ export class RunbookActions {
     const { stated } = await loadTools();
     const { status, statements } = await this.find(id);
     const current = status.current?.id;
-    if (current === undefined || current !== step || !statements.includes(what)) throw new Error(outdatedText());
+    if (current === undefined || current !== step || !statements.includes(what))
+      throw new Error(outdatedText());
     await this.runbooks.change(id, (now) => stated(now, { step: current, what }, Date.now()));
   }
 
