@@ -50,9 +50,9 @@ export class RaftLab extends ConsulLab {
 
   /** Waits until autopilot has given every server a vote. */
   async voters(): Promise<void> {
-    const count = async (): Promise<number> =>
-      (await this.peers("a1")).filter(({ isVoter }) => isVoter).length;
-    await eventually("six voters", async () => (await count()) === 6);
+    const count = async (host: string): Promise<number> =>
+      (await this.peers(host)).filter(({ isVoter }) => isVoter).length;
+    await eventually("six voters", async () => (await count("a1")) === 6 || (await count("b1")) === 6);
   }
 
   /** The leader that this server names. */

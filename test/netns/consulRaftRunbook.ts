@@ -17,9 +17,11 @@ export interface RaftRunbook {
   readonly id: "R1" | "R2";
   /** The runbook is driven until this step is open; `end` also watches for two minutes. */
   readonly until: StepId | "end";
+  /** More keys of side A. Its log is then the longer one, which no leader of side B shortens: the two are spliced. */
+  readonly extraKeys: number;
 }
 
-export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
+export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunbook): void {
   const when = id === "R1" ? "seconds after the join" : "when everybody votes";
 
   describe.skipIf(isSkipped)(`one Raft of two sites, ${when}`, () => {
@@ -31,11 +33,8 @@ export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
 
     beforeAll(async () => {
       await raft.apart();
-      // With logs of different lengths, the longer one is spliced onto the other, or the other is cut short.
-      await raft.lab.exec("a1", "sh", [
-        "-c",
-        "for n in $(seq 60); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done",
-      ]);
+      const write = `for n in $(seq ${extraKeys}); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done`;
+      await raft.lab.exec("a1", "sh", ["-c", write]);
       for (const host of ["a1", "b1"]) await raft.consul(host, "snapshot", "save", "nightly.snap");
       await raft.join();
       if (id === "R2") await raft.voters();
@@ -62,8 +61,9 @@ export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
         await drive.run(step);
         expect([step, await raft.put(leader, "step", step)]).toEqual([step, true]);
       }
-      const other = leader === "a1" ? "b1" : "a1";
-      expect((await raft.consul(other, "kv", "put", "x", "y")).code).not.toBe(0);
+      // The other side has no leader by now, or one of its own if its servers never took the merged peers.
+      await raft.put(`${loser()}1`, "of-the-isolated", "x");
+      expect(await raft.get(leader, "of-the-isolated")).toBe("");
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {
@@ -79,6 +79,7 @@ export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
 
     it(`is restored from ${id === "R1" ? "the snapshot" : "a backup"}, and what that replaces is saved (${id})`, async () => {
       await drive.run("restore");
+      expect(extraKeys > 0 || drive.ran.includes(`recover: recoverPeers ${loser()}`)).toBe(true);
       const [side, host] = [loser(), `${loser()}1`];
       await eventually("a write", () => raft.put(host, "since-recovery", "x"));
       if (id === "R2")
@@ -88,7 +89,7 @@ export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
       expect(snapshotContents(fileOn(driven, host, "-replaced.snap"))).toContain("since-recovery");
       const keys = (await raft.consul(host, "kv", "get", "-keys")).stdout.trim().split("\n");
       const own = keys.filter((key) => key.startsWith(`of-${side}`));
-      expect(own).toHaveLength(side === "a" ? 61 : 1);
+      expect(own).toHaveLength(side === "a" ? 1 + extraKeys : 1);
       // Only a backup from before the merge is promised to hold nothing of the other side.
       expect(id === "R2" ? keys : own).toEqual(own);
     }, 300_000);
@@ -96,11 +97,11 @@ export function describeRaftRunbook({ prefix, id, until }: RaftRunbook): void {
     it(`is two Rafts, each with its own leader, peers and keys, and two WAN pools (${id})`, async () => {
       await drive.run(until);
       const other = loser();
-      expect(drive.ran.filter((each) => !each.includes("forceLeave"))).toEqual([
+      // Servers that kept their own peers need no peers.json.
+      expect(drive.ran.filter((each) => !/forceLeave|recoverPeers/.test(each))).toEqual([
         "backup: saveSnapshots",
         "isolate: cut gossip",
         "cutRpc: cut gossipAndRpc",
-        `recover: recoverPeers ${other}`,
         `restore: restoreSnapshot ${other}`,
         "rollingRestart: forgetWan",
         "lift: lift",

@@ -97,9 +97,10 @@ export class Drive {
   async run(until: StepId | "end", timeoutMs = 240_000): Promise<void> {
     const end = Date.now() + timeoutMs;
     for (;;) {
-      const { current, alarm } = await this.look();
+      const { steps, current, alarm } = await this.look();
       if (alarm !== "") throw new Error(`alarm: ${alarm}\n${this.record()}`);
-      if (current === undefined || current.id === until) return;
+      // One reading may close several steps, and `until` with them.
+      if (current === undefined || steps.some(({ step, state }) => step.id === until && state !== "ahead")) return;
       await this.performAll();
       // Says only what cannot be observed, and only after it was done.
       if (this.board.current === current && this.board.check.confirm !== undefined) this.say("done");

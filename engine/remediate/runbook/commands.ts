@@ -76,10 +76,10 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
   if (!set.ok) return set;
   const { format, policy, files } = set.value;
   const hasRpc = cutsRpc(journal.case, ports);
-  const script = `sh ${ruleFileName("rules.sh", ports)}`;
+  const run = (...tasks: string[]): string[] => tasks.map((task) => `sh ${ruleFileName("rules.sh", ports)} ${task}`);
   const afterwards = {
     check: t`Within ${policy.confirmWithinSeconds} s, check on each that you can still log in, and that its agent shows its own side as alive. If not, wait: the timer takes the new rules back. If so, keep them:`,
-    lines: [`${script} confirm`, `${script} verify`],
+    lines: run("confirm", "verify"),
   };
   return ok({
     title: hasRpc
@@ -87,7 +87,7 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
     where: appliedWhere(format),
     files: [...files, ...(ports === "gossip" ? [] : firstRuleFiles(journal))],
-    ...(format.isScript ? { lines: [`${script} check`, `${script} apply`], afterwards } : { lines: [] }),
+    ...(format.isScript ? { lines: run("check", "apply"), afterwards } : { lines: [] }),
     notes: [
       hasRpc
         ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
@@ -176,7 +176,8 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   });
   const plan = planForceLeave(caseRoster(runbookCase), caseSplit(runbookCase), runbookCase.names, {
     ...LEAVE_DEFAULTS,
-    lists,
+    // The other side lists its own members as alive, which is no reason not to forget them here.
+    lists: prune ? lists.filter(({ side }) => side === on) : lists,
     prune,
     // Pruning is offered only once the list of every agent was read and shows the name as left.
     listsAreComplete: prune,
@@ -229,7 +230,7 @@ function ownOf({ journal }: Context, on: ForceLeave["on"]): CaseMember[] {
 }
 
 /** Names one agent that can broadcast a force-leave, and those agents where it may have to be repeated. */
-function whereText(context: Context, { on, members }: ForceLeave, readings: readonly ListReading[]): string {
+function whereText(context: Context, { on, members, prune }: ForceLeave, readings: readonly ListReading[]): string {
   const { members: all, names } = context.journal.case;
   const own = ownOf(context, on);
   const here = readings.filter(({ agent }) => all[agent]?.side === on);
@@ -238,8 +239,10 @@ function whereText(context: Context, { on, members }: ForceLeave, readings: read
       (own.length === 1 || own.some(({ id }) => id !== agent && stateOf(id) === "alive")) &&
       !own.some(({ id }) => stateOf(id) === "leaving"),
   );
-  const agents = able.flatMap(({ agent }) => all[agent] ?? []);
-  const [first] = agents;
+  // An agent that has restarted lists no member of the other side, so a force-leave there would do nothing.
+  const wanted = prune ? "left" : "failed";
+  const listedBy = ({ stateOf }: ListReading): number => members.filter((id) => stateOf(id) === wanted).length;
+  const [first] = able.sort((one, other) => listedBy(other) - listedBy(one)).flatMap(({ agent }) => all[agent] ?? []);
   if (first === undefined)
     return t`On ONE agent of ${names[on]} that shows another member of its own side as alive. None of the agents that were read does.`;
   const stragglers = here

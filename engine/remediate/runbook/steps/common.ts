@@ -142,7 +142,7 @@ function isolationOutage({ case: runbookCase, survivor }: Journal): Message | un
   if (kind === "raft") {
     const loser =
       survivor === undefined ? msg`the side that doesn't have the leader` : names[otherSide(survivor)];
-    return msg`An outage of ${loser} begins with this step. As soon as 20 s after the rules, it has no leader: its writes and its ordinary reads fail until its Raft is recovered, five steps and several minutes later. Warn its users first.`;
+    return msg`An outage of ${loser} begins with this step. As soon as 20 s after the rules, it can be without a leader. Its writes and its ordinary reads then fail until its Raft is recovered, five steps and several minutes later. Warn its users first.`;
   }
   if (kind === "federation")
     return msg`Requests from ${names.a} to ${names.b}, and back, fail from this step on.`;

@@ -184,7 +184,7 @@ function recoveredName({ survivor: side, case: { names } }: Journal): Message {
 }
 
 function continuingOutage(journal: Journal): Message {
-  return msg`${recoveredName(journal)} is down until its servers have restarted with peers.json.`;
+  return msg`${recoveredName(journal)} is down while it has no leader, until its servers have restarted with peers.json.`;
 }
 
 const cutRpc = (runbookCase: RunbookCase): Step => ({

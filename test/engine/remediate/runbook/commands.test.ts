@@ -118,6 +118,12 @@ describe("a force-leave", () => {
     expect(where).toContain("there too: web-2");
   });
 
+  it("is run on an agent that lists them, not on one that has restarted and knows none of them", () => {
+    const restarted: ListReading = { ...reading(0, "failed"), stateOf: (id) => (id < 4 ? "alive" : undefined) };
+    const seen = { ...NOTHING, lists: [restarted, reading(2, "failed")] };
+    expect(made(journalOf("pools"), action, seen).where).toContain("On ONE agent of dc1, web-2.");
+  });
+
   it("asks for another own agent that hears it only where one runs", () => {
     const down = (id: number) => ({ step: "evidence", what: "down", member: id, atMs: NOW }) as const;
     const seen = { ...NOTHING, lists: [reading(1, "failed")] };
@@ -152,15 +158,9 @@ describe("a force-leave", () => {
 
   it("prunes only what was read as left", () => {
     const prune: Action = { ...action, prune: true };
-    const left = made(journalOf("pools"), prune, {
-      ...NOTHING,
-      lists: [reading(1, "left"), reading(5, "left")],
-    });
-    expect(left.files[0]?.text).not.toContain("leave 'edge-1' prune");
-    const lists = [1, 5].map((agent): ListReading => ({ agent, atMs: NOW + 5_000, stateOf: () => "left" }));
-    expect(made(journalOf("pools"), prune, { ...NOTHING, lists }).files[0]?.text).toContain(
-      "leave 'edge-1' prune",
-    );
+    const script = (...lists: ListReading[]) => made(journalOf("pools"), prune, { ...NOTHING, lists }).files[0]?.text;
+    expect(script(reading(1, "left"), reading(2, "failed"), reading(5, "left"))).not.toContain("leave 'edge-1' prune");
+    expect(script(reading(1, "left"), reading(2, "left"), reading(5, "left"))).toContain("leave 'edge-1' prune");
   });
 });
 
