@@ -209,7 +209,7 @@ function practiceOf(
   if (poolType !== "lan") return undefined;
   const namesOn = (key: SideKey): string[] =>
     members.filter(({ side }) => side === key).map(({ name }) => name);
-  if (action.kind === "cut") return () => cluster.setRules(id, partition(namesOn("a"), namesOn("b")));
+  if (action.kind === "block") return () => cluster.setRules(id, partition(namesOn("a"), namesOn("b")));
   if (action.kind === "lift" || action.kind === "rollBack") return () => cluster.setRules(id, undefined);
   if (action.kind !== "forceLeave") return undefined;
   const own = new Set(namesOn(action.on));

@@ -70,13 +70,13 @@ export async function chooseFirewallFormat(
     format,
   });
   const others = FIREWALL_FORMATS.filter((format) => format !== usual);
-  const untested = others.filter(({ isMeasured }) => !isMeasured);
+  const untested = others.filter(({ isTested }) => !isTested);
   const more = {
     label: t`More…`,
     detail: t`${untested.length} more formats, not tested yet`,
     format: undefined,
   };
-  const first = await pick([...[usual, ...others.filter(({ isMeasured }) => isMeasured)].map(item), more]);
+  const first = await pick([...[usual, ...others.filter(({ isTested }) => isTested)].map(item), more]);
   const format = first && (first.format ?? (await pick(untested.map(item)))?.format);
   if (format !== undefined) await memento.update(LAST_FIREWALL_FORMAT, format.id);
   return format;

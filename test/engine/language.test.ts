@@ -72,7 +72,7 @@ it("leads through a runbook in the same way", () => {
 });
 
 const ACTIONS: readonly Action[] = [
-  ...(["gossip", "gossipAndRpc"] as const).map((ports) => ({ kind: "cut", ports }) as const),
+  ...(["gossip", "gossipAndRpc"] as const).map((ports) => ({ kind: "block", ports }) as const),
   ...(["saveSnapshots", "forgetWan", "readSnapshots", "lift", "rollBack"] as const).map((kind) => ({ kind })),
   ...(["stopAll", "clean", "startServers", "startClients"] as const).map((kind) => ({ kind })),
   ...(["recoverPeers", "restoreSnapshot"] as const).map((kind) => ({ kind, on: "b" }) as const),

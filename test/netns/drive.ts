@@ -100,7 +100,8 @@ export class Drive {
       const { steps, current, alarm } = await this.look();
       if (alarm !== "") throw new Error(`alarm: ${alarm}\n${this.record()}`);
       // One reading may close several steps, and `until` with them.
-      if (current === undefined || steps.some(({ step, state }) => step.id === until && state !== "ahead")) return;
+      if (current === undefined || steps.some(({ step, state }) => step.id === until && state !== "ahead"))
+        return;
       await this.performAll();
       // Says only what cannot be observed, and only after it was done.
       if (this.board.current === current && this.board.check.confirm !== undefined) this.say("done");

@@ -13,7 +13,7 @@ import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
 import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import type { FirewallFormatId } from "../../remediate/firewall/format.ts";
-import { mingled, namesText } from "../../remediate/firewall/refusal.ts";
+import { lanWanMerge, namesText } from "../../remediate/firewall/refusal.ts";
 import {
   rosterOfEvidence,
   rosterOfView,
@@ -193,7 +193,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
   const split = splitMembers(roster.members, rule);
   const empty = [rule.a, rule.b].filter((_, index) => split[index === 0 ? "a" : "b"].length === 0);
   // In a mingled pool, all members are of one side.
-  if (empty.length === 0 || mingled(roster) !== undefined) {
+  if (empty.length === 0 || lanWanMerge(roster) !== undefined) {
     const unmet = [...rule.a.ranges, ...rule.b.ranges].filter(
       (range) => !roster.members.some(({ ip }) => ip !== "" && cidrContains(range, ip)),
     );

@@ -1,7 +1,7 @@
 /**
- * Decides who must no longer hear whom, on which ports and why, independent of any format. The hosts of each side drop,
- * on receipt, what the other side's addresses send to their gossip ports. All other traffic stays: SSH, other ports, the
- * WAN edges of a LAN pool. Only if whole addresses were chosen, it is cut between the two sides too.
+ * Decides which packets each side must drop, and why, independent of any firewall format. The hosts of each
+ * side drop incoming packets from the other side's addresses to their gossip ports. SSH and all other ports
+ * stay open, unless the user chose to block whole addresses.
  */
 import type { Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";

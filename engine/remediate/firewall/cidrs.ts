@@ -1,7 +1,7 @@
-/** Combines addresses into ranges that never cover a foreign address. */
+/** Combines addresses into ranges that never cover an address of another side. */
 import { ipToBytes, networkBase, type Cidr } from "../../base/address.ts";
 
-/** How wide a range may become: prefix lengths that it never falls below. */
+/** How wide a range may become, as the shortest prefix length of each family. */
 export interface Widening {
   readonly prefixBitsV4: number;
   readonly prefixBitsV6: number;
@@ -11,8 +11,8 @@ export interface Widening {
 export const EXACT: Widening = { prefixBitsV4: 32, prefixBitsV6: 128 };
 
 /**
- * The fewest ranges that cover all of `ips` and none of `foreign`. With `EXACT` they cover only `ips`; else they may
- * also cover addresses that nobody is known to have, up to the given width. Sorted, IPv4 first.
+ * The fewest ranges that cover all of `ips` and none of `foreign`, sorted, IPv4 first. With `EXACT` they
+ * cover only `ips`. Otherwise they may also cover addresses that no known host has, up to the given width.
  */
 export function coverAddresses(
   ips: readonly string[],
@@ -32,7 +32,10 @@ export function familyOf({ base }: Cidr): 4 | 6 {
   return base.includes(":") ? 6 : 4;
 }
 
-/** Halves the address space again and again, until a half is all `wanted`, or narrow enough and without `others`. */
+/**
+ * Halves the address space recursively, until a half has only `wanted` addresses, or is narrow enough and has
+ * none of `others`.
+ */
 function* cover(
   wanted: readonly bigint[],
   others: readonly bigint[],

@@ -1,4 +1,4 @@
-/** A format turns a policy into files that somebody else applies. Nothing is ever run from here. */
+/** A firewall format turns a policy into files that the user applies. Lanekeeper never runs them. */
 import type { Message } from "../../base/message.ts";
 import type { Policy } from "./policy.ts";
 
@@ -27,11 +27,17 @@ export interface FirewallFormat {
   readonly id: FirewallFormatId;
   readonly title: Message;
   readonly group: "Host" | "Router" | "Cloud" | "Kubernetes" | "Agent configuration";
-  /** It renders a script with a rollback timer, and an undo script. If not, the header says how to undo it. */
+  /**
+   * Whether the format renders a script with a rollback timer, and an undo script. If not, its header says
+   * how to undo it.
+   */
   readonly isScript: boolean;
-  /** Our tests apply it to real clusters, exactly as generated. The header of any other format says that nobody did. */
-  readonly isMeasured: boolean;
-  /** Whether it can drop some addresses and let all others pass. If not, it renders the nearest thing that it can do. */
+  /** Whether the tests apply this format to real clusters, as generated. If not, its header says so. */
+  readonly isTested: boolean;
+  /**
+   * Whether the format can drop some addresses and let all others pass. If not, it renders the closest
+   * equivalent.
+   */
   readonly canDeny: boolean;
   /** What it can and can't do, in one line, for people who choose a format. */
   readonly card: Message;

@@ -1,14 +1,14 @@
-/** Makes foreign text harmless: names and tags come from the network and may hold quotes, newlines or `$()`. */
+/** Makes text from the network safe to print: names and tags may hold quotes, newlines or `$()`. */
 import { textOf, type Message } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 
 /** Columns of a comment line. */
 const WIDTH = 110;
 
-/** One printable line, fit for a comment line of a shell script or for a person; longer text is cut with "…". */
+/** One printable line, for a person or a comment in a shell script. Longer text is truncated with "…". */
 export function lineText(text: Message, lengthMax = 80): string {
   const line = escapeControlChars(textOf(text));
-  // The cut may fall between the two surrogates of a character.
+  // Don't leave half of a surrogate pair at the end.
   return line.length <= lengthMax ? line : `${line.slice(0, lengthMax - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
@@ -32,7 +32,7 @@ function wrapped(line: string): string[] {
   return [...rows, row];
 }
 
-/** ASCII letters, digits and `._:|-`, at most `lengthMax`: fit to stand between double quotes of a ruleset. */
+/** Keeps only ASCII letters, digits and `._:|-`, so the result is safe between double quotes in a ruleset. */
 export function tagText(text: string, lengthMax: number): string {
   return text.replace(/[^A-Za-z0-9._:|-]/g, "_").slice(0, lengthMax);
 }
@@ -46,7 +46,7 @@ export function slug(text: string, lengthMax: number): string {
   return (/^[a-z]/.test(words) ? words : `x${words}`).slice(0, lengthMax).replace(/_+$/, "");
 }
 
-/** FNV-1a, 32 bit, as eight hex digits. It tells rule sets apart, and is no protection against tampering. */
+/** FNV-1a, 32 bit, as eight hex digits. It distinguishes rule sets, but doesn't protect against tampering. */
 export function fingerprint(text: string): string {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;

@@ -10,9 +10,12 @@ export interface PolicyOptions {
   readonly ports: PortChoice;
   /** How far ranges may reach beyond known members; `EXACT` unless the user accepted more. */
   readonly widening: Widening;
-  /** Addresses of the machine that asks. There is a warning if they are cut, and wider ranges leave them out. */
+  /**
+   * Addresses of the machine that Lanekeeper runs on. Wider ranges leave them out, and a rule that blocks one
+   * causes a warning.
+   */
   readonly observerIps: readonly string[];
-  /** Somebody read `raft list-peers -stale` on every server, and each side has a Raft of its own. */
+  /** `raft list-peers -stale` was read on every server, and each side has a Raft of its own. */
   readonly raftIsApart: boolean;
   /** Seconds until an applied set undoes itself unless confirmed; 0 is never. */
   readonly confirmWithinSeconds: number;
@@ -47,9 +50,11 @@ export interface Side {
 }
 
 export interface Policy {
-  /** Identifier of at most 17 characters, the same for the same plane and sides: a new set replaces the old one. */
+  /**
+   * At most 17 characters. The same pool type and sides give the same id, so a new set replaces the old one.
+   */
   readonly id: string;
-  /** Tells two versions of one set apart: eight hex digits over all statements. */
+  /** Distinguishes two versions of one set: a fingerprint of all statements. */
   readonly revision: string;
   readonly pool: string;
   readonly kind: PoolKind;
@@ -73,8 +78,8 @@ export interface Packet {
 }
 
 /**
- * Whether a policy drops a packet. Tests compare every format with it, and rehearsals use it as the firewall.
- * The statement that drops the packet; undefined when it passes.
+ * The statement that drops a packet, or undefined if it passes. Tests compare every format with this, and
+ * rehearsals use it as their firewall.
  */
 export function droppedBy(
   { statements }: Policy,
@@ -89,7 +94,8 @@ export function droppedBy(
   );
 }
 
-// All that a side closes, in one: for formats that list ports only once. Its statements all name the same addresses.
+// All ports that a side closes, for formats that list ports only once. All statements of a side have the same
+// sources.
 
 export interface ClosedPorts {
   /** Sorted. */
@@ -107,11 +113,9 @@ export function closedPorts(statements: readonly Statement[]): ClosedPorts | "al
   return { tcp: sorted(closed.tcp), udp: sorted(closed.udp) };
 }
 
-// The machines where a script can run, and the statements that apply on each.
-
 /**
- *     A, B  a host of that side: it is the target itself, so rules name sources only
- *     R     a router between the sides: it sees both directions, so rules name sources and targets
+ * A kind of machine that a script runs on, with its statements. On a host of side A or B, rules match sources
+ * only. On a router (R), which sees both directions, they match sources and destinations.
  */
 export interface RuleTarget {
   /** What the script calls `$side`. */
@@ -119,13 +123,13 @@ export interface RuleTarget {
   readonly statements: readonly Statement[];
 }
 
-export function hostStations({ statements }: Policy): readonly RuleTarget[] {
+export function hostTargets({ statements }: Policy): readonly RuleTarget[] {
   return (["a", "b"] as const).map((side) => ({
     key: side === "a" ? "A" : "B",
     statements: statements.filter(({ on }) => on === side),
   }));
 }
 
-export function routerStations({ statements }: Policy): readonly RuleTarget[] {
+export function routerTargets({ statements }: Policy): readonly RuleTarget[] {
   return [{ key: "R", statements }];
 }

@@ -1,4 +1,4 @@
-/** The ports that a side listens on, as its members name them. If nobody names one, the product's default is used. */
+/** The ports that a side listens on, from its members' tags, or else the product's defaults. */
 import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { RosterMember } from "./roster.ts";
@@ -28,7 +28,7 @@ export interface PortGroup {
   /** Such as "LAN gossip". */
   readonly purpose: string;
   readonly traffic: Traffic;
-  /** Nobody named the port: the product's default was taken. */
+  /** No member reported the port, so it is the product's default. */
   readonly isDefault: boolean;
 }
 

@@ -1,4 +1,6 @@
-/** When a cut must not be generated, and what to do instead. The first reason that applies is returned. */
+/**
+ * The reasons to refuse firewall rules, each with what to do instead. The first one that applies is returned.
+ */
 import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
@@ -12,7 +14,7 @@ import type { PolicyOptions } from "./policy.ts";
 
 export interface PolicyRefusal {
   readonly kind:
-    | "mingled"
+    | "lanWanMerge"
     | "contested"
     | "unassigned"
     | "sharedAddress"
@@ -24,7 +26,9 @@ export interface PolicyRefusal {
     | "raftHoldsBoth";
   readonly message: Message;
   readonly advice: Message;
-  /** The members concerned; for `unassigned`, `contested` and `sharedAddress`, those that need a side by hand. */
+  /**
+   * The members concerned; for `unassigned`, `contested` and `sharedAddress`, those that need a side by hand.
+   */
   readonly members: readonly RosterMember[];
 }
 
@@ -35,7 +39,7 @@ export function refusalOf(
   options: Pick<PolicyOptions, "ports" | "raftIsApart">,
 ): PolicyRefusal | undefined {
   return (
-    mingled(roster) ??
+    lanWanMerge(roster) ??
     unreadRows(roster) ??
     undecided("contested", split.contested) ??
     undecided("unassigned", split.unassigned) ??
@@ -56,8 +60,11 @@ export function namesText(members: readonly RosterMember[], shown = 5): Message 
   return series(names, shown);
 }
 
-/** Kind `lan-wan`: a server is in one pool twice, as `name` and as `name.dc`. A cut would remove healthy Raft peers. */
-export function mingled({ members, kind }: Roster): PolicyRefusal | undefined {
+/**
+ * Refuses a pool that lists a server twice, as `name` and as `name.dc`. Rules would remove healthy Raft
+ * peers.
+ */
+export function lanWanMerge({ members, kind }: Roster): PolicyRefusal | undefined {
   if (kind !== "consul") return undefined;
   const places = new Set(members.map(({ ip, name }) => `${ip} ${name}`));
   const twice = members.filter(({ name, ip, datacenter }) => {
@@ -66,7 +73,7 @@ export function mingled({ members, kind }: Roster): PolicyRefusal | undefined {
   });
   if (twice.length === 0) return undefined;
   return {
-    kind: "mingled",
+    kind: "lanWanMerge",
     message: msg`The LAN and WAN pools of one datacenter are merged: ${namesText(twice)} are servers that this pool also lists under their plain names.`,
     advice: msg`Don't use firewall rules or force-leave here: both remove healthy servers from Raft. Stop all agents of the datacenter. Delete serf/local.snapshot and serf/remote.snapshot on each. Start the servers, then the clients. Join them by their LAN port only.`,
     members: twice,
@@ -89,7 +96,10 @@ function undecided(
   };
 }
 
-/** Each row that was not understood may be a member that a cut or a force-leave would forget. */
+/**
+ * Refuses a list with rows that were not understood: each may be a member that the rules or a force-leave
+ * would miss.
+ */
 export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | undefined {
   const [first] = unread;
   if (first === undefined) return undefined;
@@ -105,7 +115,7 @@ export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | 
   };
 }
 
-/** Members of pasted lists whose address was made unreadable. Who left does not run. */
+/** Refuses members whose address was masked in a pasted list, unless they have left. */
 function maskedAddress({ a, b }: Split): PolicyRefusal | undefined {
   const masked = [...a, ...b].filter(
     ({ place, ip, state }) => ip === "" && place !== undefined && state !== "left",
@@ -155,10 +165,13 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
   };
 }
 
-/** How to get such members into the rules; it works for every form of member list. */
+/** Advice for members with addresses that the list doesn't show. It works for every form of member list. */
 export const NAME_OTHER_ADDRESSES = msg`Save the member list to a file, copy each member's line with its address of the other family, and make the rules from that file.`;
 
-/** One side has IPv4 only, the other IPv6 only: packets between them come from addresses that the pool does not show. */
+/**
+ * One side has IPv4 only, the other IPv6 only: packets between them come from addresses that the pool does
+ * not show.
+ */
 function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
   const families = (members: readonly RosterMember[]): Set<boolean> =>
     new Set(members.filter(({ ip }) => ip !== "").map(({ ip }) => ip.includes(":")));
@@ -173,8 +186,8 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
 }
 
 /**
- * Whether both sides have servers with the same datacenter name, or of the same region of Nomad. Only then can they share
- * a Raft.
+ * Whether both sides have servers with the same datacenter name, or of the same region of Nomad. Only then
+ * can they share a Raft.
  */
 export function mayShareRaft({ kind, poolType }: Roster, { a, b }: Pick<Split, "a" | "b">): boolean {
   if (kind !== "nomad" && (kind !== "consul" || poolType !== "lan")) return false;
@@ -182,20 +195,24 @@ export function mayShareRaft({ kind, poolType }: Roster, { a, b }: Pick<Split, "
   return b.some(({ isServer, datacenter }) => isServer && datacenters.has(datacenter));
 }
 
-/** Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose. */
+/**
+ * Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose.
+ */
 export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boolean {
   const isOfServers = roster.kind === "nomad" || (roster.kind === "consul" && roster.poolType === "wan");
   return isOfServers && !mayShareRaft(roster, split);
 }
 
-/** What it means that `mayShareRaft`. */
+/** Explains a true `mayShareRaft` to the user. */
 export function mergedRaftText({ kind }: Roster): Message {
   return kind === "nomad"
     ? msg`Both sides have servers of one region, so Raft may be merged.`
     : msg`Both sides have servers of one datacenter name, so Raft may be merged.`;
 }
 
-/** A Raft configuration with servers of both sides: proof that Raft is one, whatever anybody says. */
+/**
+ * A Raft configuration with servers of both sides. It proves that Raft is merged, and outranks `raftIsApart`.
+ */
 export interface SharedRaft {
   readonly from: string;
   /** Names, or addresses of servers that are in no member list. */
@@ -216,7 +233,10 @@ export function sharedRaft({ raft = [] }: Roster, split: Split, sides: NamedSide
   return undefined;
 }
 
-/** By name, if only one side knows it: Raft may keep an old address. Else by address, known or in a side's ranges. */
+/**
+ * The side of a Raft peer: by name if only one side has that name, because Raft may keep an old address.
+ * Otherwise by address.
+ */
 function sideOf({ node, address }: RaftPeer, split: Split, sides: NamedSides): SideKey | undefined {
   const ip = parseIp(ipOf(address));
   const sidesWith = (has: (side: SideKey) => boolean): SideKey[] => (["a", "b"] as const).filter(has);
@@ -259,14 +279,17 @@ function raftHoldsBoth(
   };
 }
 
-/** Kind `raft`: with foreign voters in Raft, a cut of the RPC port takes the quorum from both sides. */
+/**
+ * Refuses to block the RPC port while Raft may have voters of both sides, because both would lose their
+ * quorum.
+ */
 function raftMerged(
   roster: Roster,
   split: Split,
   { ports, raftIsApart }: Pick<PolicyOptions, "ports" | "raftIsApart">,
 ): PolicyRefusal | undefined {
-  const cutsRpc = ports.serverRpc || ports.everything;
-  if (!cutsRpc || raftIsApart || !mayShareRaft(roster, split)) return undefined;
+  const blocksRpc = ports.serverRpc || ports.everything;
+  if (!blocksRpc || raftIsApart || !mayShareRaft(roster, split)) return undefined;
   return {
     kind: "raftMerged",
     message: msg`${mergedRaftText(roster)} Closing the RPC port could take the quorum from both sides.`,

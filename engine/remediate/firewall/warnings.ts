@@ -1,4 +1,4 @@
-/** What somebody should know before a set is applied: one sentence each. */
+/** Warnings to read before a rule set is applied, one sentence each. */
 import { cidrContains } from "../../base/address.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { listPeers } from "../../diagnose/verdict/steps.ts";
@@ -43,7 +43,7 @@ export function warningsOf(roster: Roster, split: Split, a: Side, b: Side, optio
   ];
 }
 
-/** One member that was forgotten keeps two pools together. */
+/** Warns of a list that ACLs filtered: one missing member keeps two pools connected. */
 function hiddenMembers({ isPartial }: Roster): string[] {
   if (isPartial !== true) return [];
   return [
@@ -51,7 +51,10 @@ function hiddenMembers({ isPartial }: Roster): string[] {
   ];
 }
 
-/** Only memberlist forgets who is gone. Source: dskit ring/lifecycler.go; seen on Loki. */
+/**
+ * Warns that rings keep the other side's instances after memberlist has dropped them. Source: dskit
+ * ring/lifecycler.go.
+ */
 function rings({ kind, members }: Roster): string[] {
   if (kind !== "ring") return [];
   if (isAlertmanager(members))
@@ -90,7 +93,7 @@ function raft(
   ];
 }
 
-/** What a cut of whole addresses does besides, so that nobody is surprised by it. */
+/** Warns of the side effects of blocking whole addresses. */
 function everything({ kind, poolType }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
   if (!ports.everything) return [];
   const federation =
@@ -127,7 +130,10 @@ function sharedAddresses({ members, name }: Side): string[] {
     );
 }
 
-/** A pool knows each name once; its lists can't tell an agent that moved from a second one with the same name. */
+/**
+ * Warns of a name with several addresses: lists can't distinguish an agent that moved from a second one with
+ * the same name.
+ */
 function movedMembers({ members, name }: Side): string[] {
   const places = new Map<string, Set<string>>();
   for (const { name: agent, ip } of members) {
@@ -151,7 +157,10 @@ function addressless({ members, name }: Side): string[] {
   ];
 }
 
-/** If members use the same port, some for LAN gossip and some for WAN gossip, it can't be closed for LAN gossip only. */
+/**
+ * If members use the same port, some for LAN gossip and some for WAN gossip, it can't be closed for LAN
+ * gossip only.
+ */
 function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOptions): string[] {
   if (poolType !== "lan" || ports.wan) return [];
   const closed = new Set(side.ports.flatMap(({ traffic }) => portsOf(traffic)));
@@ -196,7 +205,7 @@ function otherFamilies(a: Side, b: Side): string[] {
   ];
 }
 
-/** Members of a side that have no family in common with somebody of the other side. */
+/** Members of a side that have no address family in common with some member of the other side. */
 function withoutFamilyOf(side: Side, there: Side): RosterMember[] {
   const own = familiesOf(side);
   const others = new Set(familiesOf(there).values());
@@ -206,7 +215,10 @@ function withoutFamilyOf(side: Side, there: Side): RosterMember[] {
   });
 }
 
-/** Address families of each member, by name: `4`, `6` or `46`. A list may have one line for each address of a member. */
+/**
+ * Address families of each member, by name: `4`, `6` or `46`. A list may have one line for each address of a
+ * member.
+ */
 function familiesOf({ members }: Side): ReadonlyMap<string, string> {
   const families = new Map<string, string>();
   for (const { name, ip } of members) {

@@ -1,6 +1,6 @@
 /**
- * Commands for an agent's own machine: stop and start, delete files, join an own peer.
- * Source: test/netns runs them on real agents: consulRaftRunbook, consulMingle, consulFederation, nomadRaft and serfReturns.
+ * Commands for an agent's own machine: stop and start it, delete its Serf snapshots, join a member of its own
+ * side. test/netns runs them on real agents.
  */
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -147,7 +147,10 @@ function startCommands({ case: runbookCase }: Journal, servers: boolean): Action
   };
 }
 
-/** Prints whom the agent would join when it starts, as `address name`; later lines of a snapshot undo earlier ones. */
+/**
+ * Prints the members that the agent would join when it starts, as `address name`. Later lines of a snapshot
+ * undo earlier ones.
+ */
 const REJOINS = `awk '/^alive: /{ at = $NF; sub(/^alive: /, ""); sub(/ [^ ]*$/, ""); alive[$0] = at } /^not-alive: /{ sub(/^not-alive: /, ""); delete alive[$0] } /^leave$/{ split("", alive) } END { for (name in alive) print alive[name], name }'`;
 
 function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
@@ -204,18 +207,18 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
   };
 }
 
-/** Kind M has one side only. */
+/** A runbook for merged LAN and WAN pools has one side only. */
 export function sidesOf({ kind }: RunbookCase): SideKey[] {
   return kind === "lan-wan" ? ["a"] : ["a", "b"];
 }
 
-/** Each machine once: in a mingle a server is in the list twice. */
+/** The members of a side, one per machine: if LAN and WAN pools have merged, each server is listed twice. */
 export function hostsOf({ members }: RunbookCase, side: SideKey): CaseMember[] {
   const seen = new Set<string>();
   return members.filter(({ side: at, ip, name }) => {
-    const place = ip === "" ? name : ip;
-    if (at !== side || seen.has(place)) return false;
-    seen.add(place);
+    const address = ip === "" ? name : ip;
+    if (at !== side || seen.has(address)) return false;
+    seen.add(address);
     return true;
   });
 }

@@ -49,7 +49,7 @@ export interface ServerTools {
    * something is written. Consul writes by itself; an idle Nomad needs a harmless write.
    */
   readonly beforeRetry: string;
-  /** Lists the data that this very server has: top-level keys, or jobs. */
+  /** Lists the data of the server that it runs on: top-level keys, or jobs. */
   readonly listData: string;
   /** Prints a checksum of this server's own state. It is equal on all servers of one Raft cluster. */
   readonly stateSum: string;

@@ -8,7 +8,7 @@ import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
   isFederation,
   mayShareRaft,
-  mingled,
+  lanWanMerge,
   namesText,
   sharedRaft,
   sharedRaftText,
@@ -72,7 +72,7 @@ const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", 
  */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
-  const isLanWanMerged = mingled(roster) !== undefined;
+  const isLanWanMerged = lanWanMerge(roster) !== undefined;
   const refused = refusedKind(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
   const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "lan-wan";
@@ -112,7 +112,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
  */
 export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
-  if (shared === undefined || kind === "raft" || kind === "lan-wan" || mingled(roster) !== undefined)
+  if (shared === undefined || kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined)
     return undefined;
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
 }
@@ -154,7 +154,7 @@ export interface SizedSide {
  * separate agents.
  */
 export function secondNames(runbookCase: RunbookCase): ReadonlySet<number> {
-  return new Set(mingled(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
+  return new Set(lanWanMerge(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
 
 /** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */

@@ -1,6 +1,6 @@
 /**
- * The exact commands of an action: files to save, lines to type, where to run them, and what is not known from here.
- * Nothing is run. Tokens come from the operator's environment.
+ * The exact commands of an action: files to save, lines to type, where to run them, and what is not known
+ * from here. Nothing is run. Tokens come from the operator's environment.
  */
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -19,7 +19,7 @@ import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
 import type { ListReading } from "./observation.ts";
 import { recoverCommands, restoreCommands, saveCommands } from "./raftCommands.ts";
-import { cutsRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
+import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
 import { freshMs } from "./windows.ts";
@@ -40,8 +40,8 @@ export type ShownCommands = ActionCommands & { readonly id: string };
 function make(context: Context, action: Action): Result<ActionCommands, string> {
   const { journal } = context;
   switch (action.kind) {
-    case "cut":
-      return cutCommands(journal, action.ports);
+    case "block":
+      return blockCommands(journal, action.ports);
     case "lift":
       return undoCommands(journal, action.kind);
     case "rollBack":
@@ -71,12 +71,13 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
   }
 }
 
-function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
+function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
   const { format, policy, files } = set.value;
-  const hasRpc = cutsRpc(journal.case, ports);
-  const run = (...tasks: string[]): string[] => tasks.map((task) => `sh ${ruleFileName("rules.sh", ports)} ${task}`);
+  const hasRpc = blocksRpc(journal.case, ports);
+  const run = (...tasks: string[]): string[] =>
+    tasks.map((task) => `sh ${ruleFileName("rules.sh", ports)} ${task}`);
   const afterwards = {
     check: t`Within ${policy.confirmWithinSeconds} s, check on each that you can still log in, and that its agent shows its own side as alive. If not, wait: the timer takes the new rules back. If so, keep them:`,
     lines: run("confirm", "verify"),
@@ -92,9 +93,7 @@ function cutCommands(journal: Journal, ports: BlockedPorts): Result<ActionComman
       hasRpc
         ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
         : t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, gossip ports only.`,
-      ...(format.isMeasured
-        ? []
-        : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
+      ...(format.isTested ? [] : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
       ...policy.warnings,
     ],
   });
@@ -109,7 +108,7 @@ function firstRuleFiles(journal: Journal): RuleFile[] {
 /** Whether the rules that were shown last block the RPC port too. */
 function isRpcBlocked(journal: Journal): boolean {
   const shownAtMs = (ports: BlockedPorts): number =>
-    offeredAt(journal, actionKey({ kind: "cut", ports })) ?? 0;
+    offeredAt(journal, actionKey({ kind: "block", ports })) ?? 0;
   return shownAtMs("gossipAndRpc") > shownAtMs("gossip");
 }
 
@@ -138,9 +137,12 @@ function appliedWhere({ group }: FirewallFormat): string {
   }
 }
 
-/** Lifting the rules at the end and rolling them back take the same commands: one name covers both sets of ports. */
+/**
+ * Removes all rules, at the end or because they do harm. Both rule sets have one id, so one script removes
+ * either.
+ */
 function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<ActionCommands, string> {
-  const isAll = offeredAt(journal, actionKey({ kind: "cut", ports: "gossipAndRpc" })) !== undefined;
+  const isAll = offeredAt(journal, actionKey({ kind: "block", ports: "gossipAndRpc" })) !== undefined;
   const set = ruleSetOf(journal.case, isAll ? "gossipAndRpc" : "gossip");
   if (!set.ok)
     return fail(
@@ -164,7 +166,9 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
 
 type ForceLeave = Extract<Action, { readonly kind: "forceLeave" }>;
 
-/** Writes a force-leave of an action's members as a script for one agent, and says on which agent to run it. */
+/**
+ * Writes a force-leave of an action's members as a script for one agent, and says on which agent to run it.
+ */
 function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   const { case: runbookCase, stepSinceMs } = context.journal;
   const { on, prune } = action;
@@ -230,7 +234,11 @@ function ownOf({ journal }: Context, on: ForceLeave["on"]): CaseMember[] {
 }
 
 /** Names one agent that can broadcast a force-leave, and those agents where it may have to be repeated. */
-function whereText(context: Context, { on, members, prune }: ForceLeave, readings: readonly ListReading[]): string {
+function whereText(
+  context: Context,
+  { on, members, prune }: ForceLeave,
+  readings: readonly ListReading[],
+): string {
   const { members: all, names } = context.journal.case;
   const own = ownOf(context, on);
   const here = readings.filter(({ agent }) => all[agent]?.side === on);
@@ -241,8 +249,11 @@ function whereText(context: Context, { on, members, prune }: ForceLeave, reading
   );
   // An agent that has restarted lists no member of the other side, so a force-leave there would do nothing.
   const wanted = prune ? "left" : "failed";
-  const listedBy = ({ stateOf }: ListReading): number => members.filter((id) => stateOf(id) === wanted).length;
-  const [first] = able.sort((one, other) => listedBy(other) - listedBy(one)).flatMap(({ agent }) => all[agent] ?? []);
+  const listedBy = ({ stateOf }: ListReading): number =>
+    members.filter((id) => stateOf(id) === wanted).length;
+  const [first] = able
+    .sort((one, other) => listedBy(other) - listedBy(one))
+    .flatMap(({ agent }) => all[agent] ?? []);
   if (first === undefined)
     return t`On ONE agent of ${names[on]} that shows another member of its own side as alive. None of the agents that were read does.`;
   const stragglers = here

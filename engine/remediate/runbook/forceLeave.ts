@@ -1,14 +1,14 @@
 /**
- * Decides which members to force out of which pool after a cut, and which not. The plan uses lists that were read
- * before; the script that is written from it checks each name again on the agent.
- * Source: test/netns on real agents: serfCut (the order and waits), serfTraps and serfReturns (what goes wrong).
+ * Decides which members to force-leave from which pool once the sides are isolated, and why others are left
+ * out. The plan uses lists that were read before, so its script checks each name again on the agent. Tested
+ * in test/netns: serfIsolation, serfTraps and serfReturns.
  */
 import { msg, series, t, type Message } from "../../base/message.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
-import { mingled } from "../firewall/refusal.ts";
+import { lanWanMerge } from "../firewall/refusal.ts";
 import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
 import { settleMs } from "./windows.ts";
@@ -52,7 +52,10 @@ export interface LeavePlan {
   readonly notes: readonly string[];
 }
 
-/** The list of one agent, and the agent's side. If that is undefined, the living members in the list decide. */
+/**
+ * The list of one agent, and the agent's side. If that is undefined, it follows from the members that are
+ * alive in the list.
+ */
 export interface AgentList {
   readonly side: SideKey | undefined;
   /** undefined if the list does not name the member. */
@@ -99,12 +102,13 @@ export function planForceLeave(
     (others.length === 0 ? undefined : SEVERAL_PARTITIONS);
   const ambiguous = ambiguousNames(roster, split);
   const set = (on: SideKey, leaving: readonly RosterMember[]): LeaveSet => {
-    const uncut = uncutRefusal(on, split, lists);
+    const notIsolated = notIsolatedRefusal(on, split, lists);
     // By name, because a member may have two lines, one of each address family.
     const [targets, refused] = [new Map<string, LeaveTarget>(), new Map<string, RefusedTarget>()];
     for (const member of leaving) {
       const { name } = member;
-      const refusal = whole ?? nameRefusal(member, ambiguous) ?? answerRefusal(member, on, lists) ?? uncut;
+      const refusal =
+        whole ?? nameRefusal(member, ambiguous) ?? answerRefusal(member, on, lists) ?? notIsolated;
       const prune = mayPrune(member, options) && targets.get(name)?.prune !== false;
       if (refusal === undefined) targets.set(name, { name, prune });
       else refused.set(name, { name, ...refusal });
@@ -136,7 +140,10 @@ export function planForceLeave(
   };
 }
 
-/** The admin partitions of a roster's clients. Servers are in the pool of each, and have no partition of their own. */
+/**
+ * The admin partitions of a roster's clients. Servers are in the pool of each, and have no partition of their
+ * own.
+ */
 export function partitionsOf({ members, poolType }: Pick<Roster, "members" | "poolType">): string[] {
   return poolType === "wan" ? [] : [...new Set(members.flatMap(({ partition }) => partition ?? []))];
 }
@@ -159,7 +166,7 @@ function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Re
       advice: t`Rename one of the agents and let it rejoin its own pool. A force-leave can't distinguish them.`,
     };
   }
-  // The script reads names from the tools' tables, where blanks and bars separate the columns.
+  // The script reads names from the tools' tables, where spaces and bars separate the columns.
   if (name !== "" && !/[\s|\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(name)) return undefined;
   return {
     reason: t`its name can't be read reliably from a member table`,
@@ -167,10 +174,10 @@ function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Re
   };
 }
 
-/** Refuses a member that an agent of side `on` still hears. */
+/** Refuses a member that an agent of side `on` doesn't show as failed or left. */
 function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedList[]): Refusal | undefined {
   const seen = lists.filter(({ side }) => side === on).map((list) => list.stateOf(id));
-  const answering = seen.find(mayBeHeard);
+  const answering = seen.find(mayBeAlive);
   if (answering === undefined) return undefined;
   return {
     reason: answering === "unknown" ? t`its state is not known` : t`it is still ${answering}`,
@@ -178,19 +185,21 @@ function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedL
   };
 }
 
-/** If no agent of side `on` was read but the other side still hears it, the cut does not hold: refuses all targets. */
-function uncutRefusal(on: SideKey, split: Split, lists: readonly SidedList[]): Refusal | undefined {
+/**
+ * Refuses all targets if no agent of side `on` was read, and the other side still shows one of them as alive.
+ */
+function notIsolatedRefusal(on: SideKey, split: Split, lists: readonly SidedList[]): Refusal | undefined {
   if (lists.some(({ side }) => side === on)) return undefined;
-  const heard = split[on].find(({ id }) => lists.some((list) => mayBeHeard(list.stateOf(id))));
-  if (heard === undefined) return undefined;
+  const alive = split[on].find(({ id }) => lists.some((list) => mayBeAlive(list.stateOf(id))));
+  if (alive === undefined) return undefined;
   return {
-    reason: t`the other side does not show ${lineText(heard.name, 40)} as failed, so the two are not isolated`,
+    reason: t`the other side does not show ${lineText(alive.name, 40)} as failed, so the two are not isolated`,
     advice: t`First apply firewall rules on both sides and wait until every agent shows every member of the other side as failed.`,
   };
 }
 
-/** Whether the member may still be heard. The state `unknown` does not prove that it is gone. */
-function mayBeHeard(state: MemberState | undefined): boolean {
+/** Whether the member may still be reachable. The state `unknown` does not prove that it is gone. */
+function mayBeAlive(state: MemberState | undefined): boolean {
   return state !== undefined && state !== "failed" && state !== "left" && state !== "reaped";
 }
 
@@ -199,7 +208,10 @@ function ownStates({ a, b }: Split): AgentList {
   return { side: undefined, stateOf: (id) => states.get(id) };
 }
 
-/** A list of unknown origin belongs to the only side with members alive in it. If there is no such side, to both. */
+/**
+ * A list of unknown origin belongs to the only side with members alive in it. If there is no such side, to
+ * both.
+ */
 function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
   return lists.flatMap(({ side, stateOf }): SidedList[] => {
     if (side !== undefined) return [{ side, stateOf }];
@@ -214,8 +226,9 @@ function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
 }
 
 /**
- * Names that occur on more than one side, and a WAN name with its LAN name if both are in the list. Several lines of a
- * name on one side are one member, since a pool knows each name once: rules need all its addresses.
+ * Names that occur on more than one side, and a WAN name with its LAN name if both are in the list. Several
+ * lines of a name on one side are one member, since a pool knows each name once: rules need all its
+ * addresses.
  */
 export function ambiguousNames(
   { members }: Pick<Roster, "members">,
@@ -237,7 +250,7 @@ export function ambiguousNames(
 }
 
 function lanWanRefusal(roster: Roster): Refusal | undefined {
-  const refusal = mingled(roster);
+  const refusal = lanWanMerge(roster);
   return refusal === undefined
     ? undefined
     : { reason: t`the LAN and WAN pools of one datacenter have merged`, advice: refusal.advice };
@@ -253,9 +266,9 @@ function forgettingRefusal({ kind }: Roster): Refusal | undefined {
   };
 }
 
-/** In a WAN pool, nobody is forced out if one server is too old for `force-leave -wan`. */
+/** In a WAN pool, no member is force-left if one server is too old for `force-leave -wan`. */
 function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
-  // Who has no address is dead and forgotten, and runs no command.
+  // A member without an address was reaped, so its version doesn't matter.
   const old =
     poolType === "wan" && kind === "consul"
       ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
@@ -267,7 +280,7 @@ function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
   };
 }
 
-/** Whether the server can force members out of the WAN pool alone; a LAN force-leave of its own datacenter touches both. */
+/** Whether the server has `force-leave -wan`, which removes a member from the WAN pool only. */
 export function knowsWanFlag({ build }: Pick<RosterMember, "build">): boolean {
   const parts = build.split(/[.+-]/).slice(0, 3).map(Number);
   if (parts.length < 3 || parts.some(Number.isNaN)) return false;

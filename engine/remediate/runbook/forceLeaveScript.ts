@@ -1,7 +1,8 @@
 /**
- * Writes a force-leave set as a shell script for one agent. The script waits until that agent shows all names as failed,
- * and `settleSeconds` longer. How long that takes follows from the sizes of both sides (`windows.ts`). It works in batches, checks again before each name, and checks the result.
- * Tokens come from the environment, never from here.
+ * Writes a force-leave set as a shell script for one agent. The script waits until that agent shows all names
+ * as failed, and `settleSeconds` longer. How long that takes follows from the sizes of both sides
+ * (`windows.ts`). It works in batches, checks again before each name, and checks the result. Tokens come from
+ * the environment, never from here.
  */
 import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
@@ -40,7 +41,7 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   ];
 }
 
-/** `7 min 26 s`, and why so long and where to begin. */
+/** How long this side needs to see the other one fail. For the smaller side, also why, and where to begin. */
 function failureText(poolType: PoolType, { ownCount, otherCount }: LeaveSet): string {
   const text = waitText(failureWindow(ownCount, otherCount, poolType).toMs);
   const [own, others] = [ownCount, otherCount].map((count) => (count === 1 ? "1 agent" : `${count} agents`));
@@ -68,7 +69,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     ...forAll("all_out", set.targets, "failed | left | ''"),
     ...forAll("none_failed", set.targets, "left | ''"),
     ...forAll("all_shown", set.targets, "?*"),
-    // Before anything is forced out: who is hidden may still be alive here.
+    // Checked before any force-leave, because a member that ACLs hide may still be alive here.
     `culprit=${shellWord(set.targets[0]?.name ?? "")}; look`,
     `all_shown || whole || refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it. No member was force-left. This needs $needs"`,
     ...waiting(set, plan.poolType),
@@ -81,7 +82,9 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
   ];
 }
 
-/** `list` prints one "STATE NAME" per line. `look` keeps its output, so that many names need only one query. */
+/**
+ * `list` prints one "STATE NAME" per line. `look` keeps its output, so that many names need only one query.
+ */
 const READING = [
   'look() { listing=$(list); [ -n "$listing" ] || refuse "this agent does not answer, or shows no members; this needs $needs"; }',
   "state_of() {",
@@ -90,7 +93,10 @@ const READING = [
   `count() { printf '%s\\n' "$listing" | grep -c "^$1 "; }`,
 ];
 
-/** The check fails on every state that is not one of `states`, and on a name that is listed twice. It begins with the last culprit. */
+/**
+ * A shell function that fails if any target is in none of `states`, or is listed twice. It checks the name
+ * that failed last time first.
+ */
 function forAll(name: string, targets: readonly LeaveTarget[], states: string): string[] {
   return [
     `${name}() {`,
@@ -106,8 +112,8 @@ function forAll(name: string, targets: readonly LeaveTarget[], states: string): 
 }
 
 /**
- * The cut has a hole if somebody is still alive here after the time that this side needs, or when no further member fails.
- * If an agent lists only itself, or an own member as leaving, its force-leave exits with 0 but is not broadcast.
+ * Waits until all targets have failed, and gives up if one stays alive too long. Then refuses an agent that
+ * lists only itself, or any member as leaving: its force-leave exits with 0 but is not broadcast.
  */
 function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string[] {
   const { toMs } = failureWindow(ownCount, otherCount, poolType);

@@ -1,4 +1,7 @@
-/** Checks the Raft configurations of both sides, and whether a server can be removed without losing the majority. */
+/**
+ * Checks the Raft configurations of both sides, and whether a server can be removed without losing the
+ * majority.
+ */
 import { msg } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import { otherSide, type CaseMember } from "./case.ts";
@@ -24,32 +27,35 @@ export function raftSince({ seen }: Context, sinceMs: number): Map<number, RaftR
 }
 
 /** Peers that are not of that side, or that the case does not know. */
-export function foreignPeers({ journal }: Context, { peers }: RaftReading, side: SideKey): RaftMember[] {
+export function otherSidePeers({ journal }: Context, { peers }: RaftReading, side: SideKey): RaftMember[] {
   return peers.filter(({ id }) => id === undefined || journal.case.members[id]?.side !== side);
 }
 
-/** Checks that every server of the side was read after `sinceMs`, and that its Raft has a leader and only own peers. */
+/**
+ * Checks that every server of the side was read after `sinceMs`, and that its Raft has a leader and only own
+ * peers.
+ */
 export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): Check {
   const servers = serversOf(context, side);
   const read = raftSince(context, sinceMs);
   const unread = servers.filter(({ id }) => !read.has(id));
-  const mixed = servers.filter(({ id }) => {
+  const merged = servers.filter(({ id }) => {
     const reading = read.get(id);
-    return reading !== undefined && foreignPeers(context, reading, side).length > 0;
+    return reading !== undefined && otherSidePeers(context, reading, side).length > 0;
   });
   const leaderless = servers.filter(({ id }) => read.get(id)?.peers.every(({ leader }) => !leader) ?? false);
-  const isDone = servers.length > 0 && unread.length + mixed.length + leaderless.length === 0;
-  const place = context.journal.case.names[side];
+  const isDone = servers.length > 0 && unread.length + merged.length + leaderless.length === 0;
+  const sideName = context.journal.case.names[side];
   return {
     isDone,
-    progress: msg`${servers.length - unread.length - mixed.length} of ${servers.length} servers of ${place} have own peers only`,
+    progress: msg`${servers.length - unread.length - merged.length} of ${servers.length} servers of ${sideName} have own peers only`,
     missing: [
       ...(unread.length === 0
         ? []
         : [msg`Raft was not read since this step began on ${memberNames(unread)}.`]),
-      ...(mixed.length === 0
+      ...(merged.length === 0
         ? []
-        : [msg`Raft still holds servers of the other side on ${memberNames(mixed)}.`]),
+        : [msg`Raft still holds servers of the other side on ${memberNames(merged)}.`]),
       ...(leaderless.length === 0 ? [] : [msg`No leader is seen by ${memberNames(leaderless)}.`]),
     ],
   };
@@ -62,9 +68,9 @@ export function isLeaderless(context: Context, sinceMs: number): boolean {
 }
 
 /**
- * The server that reports itself as the leader, if no server that was read after `sinceMs` names another one. Servers
- * that name none don't object: one whose log is longer than the leader's keeps its old peers, and can't show the leader
- * that it follows.
+ * The server that reports itself as the leader, if no server that was read after `sinceMs` names another one.
+ * Servers that name none don't object: one whose log is longer than the leader's keeps its old peers, and
+ * can't show the leader that it follows.
  */
 export function agreedLeader(context: Context, sinceMs: number): CaseMember | undefined {
   const read = raftSince(context, sinceMs);

@@ -42,7 +42,9 @@ export function saveCommands(journal: Journal): ActionCommands {
   };
 }
 
-/** An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own. */
+/**
+ * An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own.
+ */
 function saveLines(kind: PoolKind, file: string): string[] {
   const { snapshot, beforeRetry } = serverTools(kind);
   return [
@@ -104,7 +106,9 @@ const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sides. On each client, of both sides: \`nomad node config -update-servers\` with the servers of its own side.`;
 
-/** Writes one peers.json for all servers of the side, or none if the id or address of any of them is unknown. */
+/**
+ * Writes one peers.json for all servers of the side, or none if the id or address of any of them is unknown.
+ */
 export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const { members, names, poolKind } = journal.case;
   const down = downMembers(journal);

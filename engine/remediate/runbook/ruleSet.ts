@@ -30,9 +30,9 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   );
   const policy = buildPolicy({ ...caseRoster(runbookCase), members: lines }, caseSides(runbookCase), {
     ...CAREFUL,
-    // Kind `raft`: both sites are in one WAN pool too, and should have no connection there either.
-    ports: { wan: runbookCase.kind === "raft", serverRpc: cutsRpc(runbookCase, ports), everything: false },
-    // The runbook offers this cut only after the surviving site has a Raft of its own.
+    // Servers that share a Raft are in one WAN pool too.
+    ports: { wan: runbookCase.kind === "raft", serverRpc: blocksRpc(runbookCase, ports), everything: false },
+    // The runbook offers these rules only after the side with the leader has a Raft of its own.
     raftIsApart: ports === "gossipAndRpc",
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,
   });
@@ -50,13 +50,19 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   return ok({ policy: policy.value, format, files });
 }
 
-/** The second rule set has file names of its own, because the first one is its way back. One undo.sh removes either. */
+/**
+ * The second rule set has file names of its own, because the first one is its way back. One undo.sh removes
+ * either.
+ */
 export function ruleFileName(name: string, ports: BlockedPorts): string {
   return ports === "gossip" || name === "undo.sh" ? name : name.replace(/(?=\.\w+$)/, "-rpc");
 }
 
-/** Kind `federation` closes the RPC port too: datacenters forward requests over it, and they never share a Raft. */
-export function cutsRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
+/**
+ * Kind `federation` closes the RPC port too: datacenters forward requests over it, and they never share a
+ * Raft.
+ */
+export function blocksRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
   return ports === "gossipAndRpc" || kind === "federation";
 }
 
@@ -79,7 +85,7 @@ export function setReadme(policy: Policy, format: FirewallFormat): string {
   return `${[
     `# ${t`Rule set \`${id}\``}`,
     "",
-    t`Keeps **${markdownText(a.name)}** (side A) and **${markdownText(b.name)}** (side B) of the pool ${markdownText(pool)} from gossiping with each other. Firewall format: ${format.isMeasured ? format.title : t`${format.title}, **not tested**`}. Revision \`${revision}\`.`,
+    t`Keeps **${markdownText(a.name)}** (side A) and **${markdownText(b.name)}** (side B) of the pool ${markdownText(pool)} from gossiping with each other. Firewall format: ${format.isTested ? format.title : t`${format.title}, **not tested**`}. Revision \`${revision}\`.`,
     "",
     ...(format.isScript
       ? steps(format, policy.confirmWithinSeconds)

@@ -2,7 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import type { RuleFile } from "../firewall/format.ts";
 import type { SideKey } from "../firewall/sides.ts";
-import type { Journal, StepId } from "./journal.ts";
+import { isSaid, type Journal, type StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";
 
@@ -11,8 +11,8 @@ export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verif
 
 /** What people are asked to run. The commands themselves are made in `commands.ts`. */
 export type Action =
-  /** A cut that leaves the servers' RPC port open can't cost anybody a quorum. */
-  | { readonly kind: "cut"; readonly ports: "gossip" | "gossipAndRpc" }
+  /** Applies firewall rules. Those that leave the servers' RPC port open can't cost a quorum. */
+  | { readonly kind: "block"; readonly ports: "gossip" | "gossipAndRpc" }
   | {
       readonly kind: "forceLeave";
       readonly on: SideKey;
@@ -40,15 +40,19 @@ export interface ActionCommands {
   readonly where: string;
   /** Files to save and to copy to the machines where they are run. */
   readonly files: readonly RuleFile[];
-  /** Lines of shell to type there. A line that begins with `#` says on whose machine the next ones are run. */
+  /**
+   * Lines of shell to type there. A line that begins with `#` says on whose machine the next ones are run.
+   */
   readonly lines: readonly string[];
-  /** Lines to run only after a person has checked something. Never shown or copied in one block with `lines`. */
+  /**
+   * Lines to run only after a person has checked something. Never shown or copied in one block with `lines`.
+   */
   readonly afterwards?: { readonly check: string; readonly lines: readonly string[] };
   /** What to know before, and what is not known from here; one sentence each. */
   readonly notes: readonly Message[];
 }
 
-/** All that a step may look at. */
+/** Everything that a step decides from. */
 export interface Context {
   readonly journal: Journal;
   readonly seen: Observation;
@@ -57,7 +61,7 @@ export interface Context {
 
 export interface Check {
   readonly isDone: boolean;
-  /** One line: `118 of 120 agents show every foreign member failed`. */
+  /** One line: `118 of 120 agents show every member of the other side as failed`. */
   readonly progress: Message;
   /** What is missing, one sentence each. */
   readonly missing: readonly Message[];
@@ -77,10 +81,13 @@ export interface SideCount {
 
 /** A problem that an observation proves. */
 export interface Relapse {
-  /** The step to open again. If undefined, the current step stays, and only actions that mend it are offered. */
+  /**
+   * The step to open again. If undefined, the current step stays, and only actions that fix the problem are
+   * offered.
+   */
   readonly backTo: StepId | undefined;
   readonly reason: Message;
-  /** Actions that mend the problem, besides taking the rules back. */
+  /** Actions that fix the problem, besides undoing the rules. */
   readonly mend?: readonly Action[];
 }
 
@@ -91,7 +98,9 @@ export interface Step {
   readonly isNeedless?: boolean;
   /** The one thing to do. For the open step, show `currentInstruction` instead. */
   readonly instruction: Message;
-  /** Who loses service once the instruction is followed. It is shown before the commands, and never folded. */
+  /**
+   * Who loses service once the instruction is followed. It is shown before the commands, and never folded.
+   */
   readonly outage?: (journal: Journal) => Message | undefined;
   /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
   readonly meanwhile?: Message;
@@ -115,10 +124,13 @@ export interface Runbook {
   readonly relapse: (context: Context) => Relapse | undefined;
 }
 
-/** Two actions have the same key if they run the same kind of command on the same side. Journals store it, so it stays English. */
+/**
+ * Two actions have the same key if they run the same kind of command on the same side. Journals store it, so
+ * it stays English.
+ */
 export function actionKey(action: Action): string {
   switch (action.kind) {
-    case "cut":
+    case "block":
       return `cut ${action.ports}`;
     case "forceLeave":
       return `forceLeave ${action.on}${action.prune ? " prune" : ""}`;
@@ -133,7 +145,10 @@ export function actionKey(action: Action): string {
   }
 }
 
-/** The instruction of the open step, given the actions that are allowed now: no order comes without its commands. */
+/**
+ * The instruction of the open step, given the actions that are allowed now: no order comes without its
+ * commands.
+ */
 export function currentInstruction(step: Step, actions: readonly Action[]): Message {
   if (step.actions === undefined || actions.length > 0) return step.instruction;
   return (
@@ -142,8 +157,18 @@ export function currentInstruction(step: Step, actions: readonly Action[]): Mess
 }
 
 /** A check that only a person can answer. */
-export function saidCheck(isDone: boolean, what: Message): Check {
+export function confirmationCheck(isDone: boolean, what: Message): Check {
   return isDone
     ? { isDone, progress: msg`you confirmed it`, missing: [] }
     : { isDone, progress: msg`waiting for your confirmation`, missing: [what], confirm: what };
+}
+
+/** A step whose result can't be observed. It is done when a person confirms it. */
+export function manualStep(id: StepId, words: Omit<Step, "id" | "check" | "actions" | "window">): Step {
+  return {
+    id,
+    ...words,
+    check: ({ journal }) =>
+      confirmationCheck(isSaid(journal, id), msg`Confirm when this is true: ${words.doneWhen}`),
+  };
 }

@@ -63,5 +63,5 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
 /** The rules are written at once, so that they can be reviewed. The journal records that they may be applied from now on. */
 function recordRules(journal: Journal, { policy }: CaseRuleSet, nowMs: number): Journal {
   const text = `Wrote firewall rules ${policy.id}, revision ${policy.revision}. Don't apply them before the step Isolate.`;
-  return logged(withOffer(journal, actionKey({ kind: "cut", ports: "gossip" }), nowMs), nowMs, text);
+  return logged(withOffer(journal, actionKey({ kind: "block", ports: "gossip" }), nowMs), nowMs, text);
 }

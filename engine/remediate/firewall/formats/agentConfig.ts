@@ -1,4 +1,7 @@
-/** Two formats for the agents' own configuration. Neither can deny, and only cluster labels separate a mixed pool. */
+/**
+ * Two formats for the agents' own configuration. Neither can deny, and only cluster labels separate merged
+ * pools.
+ */
 import { formatCidr } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
@@ -12,7 +15,7 @@ export const consulAllowedCidrs: FirewallFormat = {
   title: msg`Consul's allowed CIDRs`,
   group: "Agent configuration",
   isScript: false,
-  isMeasured: false,
+  isTested: false,
   canDeny: false,
   card: msg`can't deny: a list of who may join · needs a restart · both sides · Consul only`,
   render: (policy) => [
@@ -30,7 +33,7 @@ export const gossipKeys: FirewallFormat = {
   title: msg`A gossip key per lane`,
   group: "Agent configuration",
   isScript: false,
-  isMeasured: false,
+  isTested: false,
   canDeny: false,
   card: msg`can't deny · use it once the pools are separate · keeps them from merging again`,
   render: (policy) => [
@@ -56,7 +59,7 @@ function allowedText(policy: Policy): string {
     allowedLine(policy, side),
   ]);
   return text(
-    header(policy, { title: "Consul's allowed CIDRs", isMeasured: false, runsOn: undefined, notes }),
+    header(policy, { title: "Consul's allowed CIDRs", isTested: false, runsOn: undefined, notes }),
     blocks,
   );
 }
@@ -95,7 +98,8 @@ function keysText(policy: Policy, kind: Exclude<PoolKind, "ring">): string {
   const notes = [
     "Do this only when each side lists its own members only. While the pools are merged, a new key reaches both sides.",
     "With different keys, a wrong join fails with an error instead of merging the pools.",
-    // Source: consul agent/consul/internal_endpoint.go, KeyringOperation; only -list can be kept to one datacenter.
+    // Source: consul agent/consul/internal_endpoint.go, KeyringOperation; only -list can be kept to one
+    // datacenter.
     ...(kind === "consul"
       ? [
           "Don't do this if the two sides are federated: `consul keyring` on a server changes the keys of all datacenters in its WAN pool.",
@@ -104,7 +108,7 @@ function keysText(policy: Policy, kind: Exclude<PoolKind, "ring">): string {
     "Lanekeeper never writes a key into a file.",
   ];
   return text(
-    header(policy, { title: "a gossip key per lane", isMeasured: false, runsOn: undefined, notes }),
+    header(policy, { title: "a gossip key per lane", isTested: false, runsOn: undefined, notes }),
     steps,
   );
 }

@@ -16,13 +16,13 @@ export const awsNetworkAcl: FirewallFormat = {
   title: msg`AWS network ACL (Terraform)`,
   group: "Cloud",
   isScript: false,
-  isMeasured: false,
+  isTested: false,
   canDeny: true,
   card: msg`denies · stateless · IPv4 and IPv6 · between subnets only · few rules`,
   render: (policy) => [{ name: "network_acl.tf", languageId: "terraform", text: module(policy) }],
 };
 
-/** What a rule closes. Every protocol is "-1", with port 0. */
+/** The protocol and ports of one rule. "-1" with port 0 means all traffic. */
 interface Target {
   readonly protocol: "tcp" | "udp" | "-1";
   readonly from: number;
@@ -35,14 +35,14 @@ interface AclRule extends Target {
 }
 
 function module(policy: Policy): string {
-  // AWS counts IPv4 and IPv6 apart.
+  // AWS has a separate quota for IPv4 and IPv6.
   const counts = [policy.a, policy.b].flatMap((side) =>
     [true, false].map((isV6) => rulesOf(policy, side).filter((rule) => rule.isV6 === isV6).length),
   );
   const notes = [
     "Network ACLs filter between subnets. They don't separate two agents in one subnet. Security groups can't deny.",
     `The rules are numbered from ${FIRST_NUMBER}. They must come before the rules that allow.`,
-    // Beside the deny at the end of each list and one rule that allows.
+    // Two rules of the quota are taken: the final deny, and one that allows.
     ...(Math.max(...counts) > RULES_MAX - 2
       ? [
           `TOO MANY: ${Math.max(...counts)} rules for one ACL. AWS accepts ${RULES_MAX} per direction, unless your quota is higher. Accept wider ranges.`,
@@ -53,7 +53,7 @@ function module(policy: Policy): string {
   ];
   const head = header(policy, {
     title: "AWS network ACL (Terraform)",
-    isMeasured: false,
+    isTested: false,
     tried:
       "OpenTofu 1.11 with version 6.46 of the AWS provider applied it to a simulation of AWS, never to AWS itself",
     runsOn: undefined,
@@ -109,7 +109,9 @@ function rulesOf(policy: Policy, { key }: Side): AclRule[] {
   );
 }
 
-/** 8300, 8301, 8311 → 8300 to 8301 and 8311 to 8311: an ACL takes few rules. */
+/**
+ * Joins consecutive ports, because an ACL holds few rules: 8300, 8301, 8311 → 8300 to 8301 and 8311 to 8311.
+ */
 function runs(sorted: readonly number[]): [from: number, to: number][] {
   const found: [number, number][] = [];
   for (const port of sorted) {

@@ -1,7 +1,8 @@
 /**
- * A label for each side of a ring pool (Loki, Tempo, Mimir): the only setting that separates mixed pools by itself.
- * Tried on Loki and Tempo. Without `rejoin_interval`, members that do not verify yet believe those that do, and declare
- * their own neighbours dead. Without the last part, writes fail: only memberlist forgets the other side by itself.
+ * A label for each side of a ring pool (Loki, Tempo, Mimir): the only setting that separates merged pools by
+ * itself. Tested on Loki and Tempo. Without `rejoin_interval`, members that don't verify labels yet accept
+ * the failure reports of those that do, and lose their own peers. The last part is needed because the rings
+ * keep the other side's instances, and writes to them fail.
  */
 import { t } from "../../../base/message.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
@@ -36,7 +37,7 @@ export function clusterLabels(policy: Policy): RuleFile {
   const labels = labelsOf({ a: policy.a.name, b: policy.b.name });
   const title = "a cluster label for each side";
   const file = (tried: string, notes: readonly string[], steps: readonly string[]): RuleFile => {
-    const head = header(policy, { title, isMeasured: false, tried, runsOn: undefined, notes });
+    const head = header(policy, { title, isTested: false, tried, runsOn: undefined, notes });
     return {
       name: "cluster-labels.txt",
       languageId: "plaintext",
@@ -90,12 +91,15 @@ export function clusterLabels(policy: Policy): RuleFile {
 }
 
 function allOf({ name, members }: Side): string {
-  // By address: each restart gives a member another name.
+  // Counted by address, because each restart gives a member another name.
   const count = new Set(mayRun(members).map(({ ip, port }) => `${ip} ${port}`)).size;
   return t`all ${count}{one member|# members} of ${lineText(name, 40)}`;
 }
 
-/** Words that need no quotes in YAML, and are never the same: one label for both sides would keep them one pool. */
+/**
+ * Two labels that need no quotes in YAML. They always differ, because one label for both sides would keep
+ * them one pool.
+ */
 export function labelsOf({ a, b }: Readonly<Record<SideKey, string>>): Readonly<Record<SideKey, string>> {
   const [one, other] = [a, b].map((name) =>
     name

@@ -1,10 +1,10 @@
 /**
- * firewalld: direct rules in the table `raw`, before connection tracking. Zones and rich rules of any priority come
- * after firewalld's stateful accept, where a drop never ends existing flows.
+ * firewalld: direct rules in the table `raw`, before connection tracking. Zones and rich rules of any
+ * priority come after firewalld's stateful accept, where a drop never ends existing flows.
  */
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat } from "../format.ts";
-import { hostStations, type Policy, type RuleTarget } from "../policy.ts";
+import { hostTargets, type Policy, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
@@ -14,14 +14,14 @@ export const firewalld: FirewallFormat = {
   title: "firewalld",
   group: "Host",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies · IPv4 and IPv6 · rule by rule, not atomic · undo`,
   render: (policy) =>
     hostFiles(policy, {
       title: "firewalld",
-      isMeasured: true,
-      stations: hostStations(policy),
+      isTested: true,
+      targets: hostTargets(policy),
       needs: ["firewall-cmd", "iptables", "ip6tables", "ip"],
       notes: [
         "The rules are lost after `firewall-cmd --reload` and after a reboot. Then apply them again. They are direct rules of the running firewalld, in their own chain in table raw.",
@@ -38,9 +38,9 @@ export const firewalld: FirewallFormat = {
         "}",
       ],
       rules: [
-        ...hostStations(policy).flatMap((station) =>
+        ...hostTargets(policy).flatMap((target) =>
           ([4, 6] as const).flatMap((family) =>
-            heredoc(`rules_${station.key}_${family}`, restoreBlock(policy, station, family)),
+            heredoc(`rules_${target.key}_${family}`, restoreBlock(policy, target, family)),
           ),
         ),
         "# add FAMILY: every rule of a side, one by one. Only the comment has blanks in it.",
@@ -72,16 +72,16 @@ export const firewalld: FirewallFormat = {
         "done",
       ],
       dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
-      rulesOn: (station) => countMatches(policy, station),
+      rulesOn: (target) => countMatches(policy, target),
     }),
 };
 
-function restoreBlock(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
+function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
   const chain = chainName(policy);
   return [
     "*raw",
     `:${chain} - [0:0]`,
-    ...dropMatches(policy, station, family).map((match) => `-A ${chain} ${match}`),
+    ...dropMatches(policy, target, family).map((match) => `-A ${chain} ${match}`),
     "COMMIT",
   ];
 }

@@ -4,15 +4,15 @@ import { comments, lineText } from "../plainText.ts";
 import type { Policy, Side } from "../policy.ts";
 import { trafficText } from "../ports.ts";
 
-/** Members of a side that are named; the rest is only counted. */
+/** The header names this many members of a side, and counts the rest. */
 const NAMED_MAX = 12;
 const RANGES_SHOWN_MAX = 3;
 const NOTHING_TRIED = "this format was never used on a real cluster";
 
 export interface HeaderParts {
   readonly title: string;
-  readonly isMeasured: boolean;
-  /** Of a format that is not measured: what was tried all the same. */
+  readonly isTested: boolean;
+  /** For a format that was not tested on real clusters: what was checked instead. */
   readonly tried?: string;
   /** The machines that run this file and then drop packets; undefined if the file is used in another way. */
   readonly runsOn: "hosts" | "routers" | undefined;
@@ -20,17 +20,17 @@ export interface HeaderParts {
   readonly notes: readonly string[];
 }
 
-/** The header as comment lines, `#` in front. All foreign text in it is printable. */
+/** The header as comment lines. Control characters in names are escaped. */
 export function header(
   policy: Policy,
-  { title, isMeasured, tried = NOTHING_TRIED, runsOn, notes }: HeaderParts,
+  { title, isTested, tried = NOTHING_TRIED, runsOn, notes }: HeaderParts,
 ): string[] {
   const { a, b, pool, id, revision, statements, warnings, written } = policy;
   return comments([
     `Lanekeeper rule set ${id}, revision ${revision}, ${title}`,
     ...(written === "" ? [] : [`Written ${written}.`]),
     `Pool ${pool}: keeps ${a.name} (side A) and ${b.name} (side B) from gossiping with each other.`,
-    isMeasured
+    isTested
       ? "Tested: rules in this format were applied to real clusters."
       : `NOT TESTED: ${tried}. Review this file before you use it, and verify isolation afterwards.`,
     "",
@@ -67,7 +67,9 @@ function leftAlone({ statements }: Policy): string {
     : "Doesn't change: SSH, other ports and addresses, what a host sends, the default policy.";
 }
 
-/** Members are sorted, since a pool lists them in any order. Made late: the first collator takes milliseconds. */
+/**
+ * Sorts members, since a pool lists them in any order. Created on first use, because that takes milliseconds.
+ */
 let byName: Intl.Collator | undefined;
 
 function sideLines({ key, name, members }: Side): string[] {
@@ -83,8 +85,6 @@ function sideLines({ key, name, members }: Side): string[] {
   // A side that was picked by hand may be named after its size.
   return [`  Side ${key.toUpperCase()}${name === count ? "" : `, ${name}`}: ${count}`, ...shown, ...more];
 }
-
-// Pieces of POSIX shell: functions, literal text, lists of words.
 
 /** A shell function. An empty body becomes `:`, since no shell accepts an empty one. */
 export function fn(name: string, body: readonly string[]): string[] {

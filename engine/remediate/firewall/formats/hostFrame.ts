@@ -1,6 +1,7 @@
 /**
- * The part of a script that every format shares: finding the side, the rollback timer, the five tasks. It calls these
- * functions, defined before it: `dry_run`, `load`, `unload`, `list_rules`, `dropped`, `expected`, `flush_flows`.
+ * The part of a script that every format shares: finding the side, the rollback timer, the five tasks. It
+ * calls these functions, defined before it: `dry_run`, `load`, `unload`, `list_rules`, `dropped`, `expected`,
+ * `flush_flows`.
  */
 import { shellWord } from "../../../base/shell.ts";
 import { lineText } from "../plainText.ts";
@@ -51,7 +52,9 @@ function findingTheSide({ a, b }: Policy): string[] {
   ];
 }
 
-/** Refuses a machine that forwards nothing: its rules would never match, and the script would report success. */
+/**
+ * Refuses a machine that forwards nothing: its rules would never match, and the script would report success.
+ */
 const FINDING_A_ROUTER = fn("find_side", [
   'forwards() { [ "$(cat "/proc/sys/net/$1" 2>/dev/null)" = 1 ]; }',
   'forwards ipv4/ip_forward || forwards ipv6/conf/all/forwarding || refuse "this machine forwards neither IPv4 nor IPv6, so it is not a router; nothing was changed"',
@@ -59,8 +62,8 @@ const FINDING_A_ROUTER = fn("find_side", [
 ]);
 
 /**
- * The timer goes back to the revision that was confirmed last; if there is none, it removes the rules. For that, a copy
- * of the confirmed script is kept. `undo` does not need it.
+ * The timer goes back to the revision that was confirmed last; if there is none, it removes the rules. For
+ * that, a copy of the confirmed script is kept. `undo` does not need it.
  */
 const rollbackTimer = (isRouter: boolean): string[] => [
   "# arm SECONDS: outlives this shell and the connection that started it; a newer apply or a confirm disarms it.",

@@ -1,8 +1,7 @@
 /**
- * The shell script that every host format is wrapped into: one file for all hosts of both sides, or for all routers
- * between them. It finds its side by the host's own addresses and refuses elsewhere; `undo` needs nothing that `apply`
- * left behind.
- * POSIX sh, so that it runs where bash is not.
+ * The shell script that every host format is wrapped into: one file for all hosts of both sides, or for all
+ * routers between them. It finds its side by the host's own addresses and refuses elsewhere; `undo` needs
+ * nothing that `apply` left behind. POSIX sh, so that it runs where bash is not.
  */
 import { formatCidr } from "../../../base/address.ts";
 import { familyOf } from "../cidrs.ts";
@@ -13,11 +12,14 @@ import type { Policy, Statement, RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
 
-/** What a format adds to the frame: bodies of shell functions, each a list of lines. `$side` is a station's key. */
+/**
+ * What a format adds to the frame: bodies of shell functions, each a list of lines. `$side` is the key of a
+ * target.
+ */
 export interface HostParts {
   readonly title: string;
-  readonly isMeasured: boolean;
-  readonly stations: readonly RuleTarget[];
+  readonly isTested: boolean;
+  readonly targets: readonly RuleTarget[];
   /** Programs that must be installed. */
   readonly needs: readonly string[];
   /** What to know about this format, for the header. */
@@ -30,17 +32,23 @@ export interface HostParts {
   readonly dryRun: readonly string[];
   /** Loads them; a second time changes nothing. */
   readonly load: readonly string[];
-  /** Removes all that `load` may have left, of this or an older version of the set; silent when there is nothing. */
+  /**
+   * Removes all that `load` may have left, of this or an older version of the set; silent when there is
+   * nothing.
+   */
   readonly unload: readonly string[];
   /** Prints each rule of this set that is in place, with its counters; nothing when there is none. */
   readonly list: readonly string[];
   /** Prints the packets that were dropped so far, as one number. */
   readonly dropped: readonly string[];
-  /** How many lines `list` prints on a station when all is in place. */
-  readonly rulesOn: (station: RuleTarget) => number;
+  /** How many lines `list` prints on a target when all rules are in place. */
+  readonly rulesOn: (target: RuleTarget) => number;
 }
 
-/** Maximum number of flows to delete one by one. If there are more, none is deleted: the drop does not depend on it. */
+/**
+ * Maximum number of flows to delete one by one. If there are more, none is deleted: the drop does not depend
+ * on it.
+ */
 const FLUSHES_MAX = 128;
 
 export function hostFiles(policy: Policy, parts: HostParts): RuleFile[] {
@@ -51,7 +59,7 @@ export function hostFiles(policy: Policy, parts: HostParts): RuleFile[] {
 }
 
 function rulesScript(policy: Policy, parts: HostParts): string {
-  const isRouter = parts.stations.some(({ key }) => key === "R");
+  const isRouter = parts.targets.some(({ key }) => key === "R");
   return lines([
     "#!/bin/sh",
     ...header(policy, { ...parts, runsOn: isRouter ? "routers" : "hosts" }),
@@ -84,11 +92,8 @@ function rulesScript(policy: Policy, parts: HostParts): string {
     ...fn("unload", parts.unload),
     ...fn("list_rules", parts.list),
     ...fn("dropped", parts.dropped),
-    ...fn(
-      "expected",
-      caseOf(parts.stations.map((station) => [station.key, `echo ${parts.rulesOn(station)}`])),
-    ),
-    ...flushFlows(parts.stations),
+    ...fn("expected", caseOf(parts.targets.map((target) => [target.key, `echo ${parts.rulesOn(target)}`]))),
+    ...flushFlows(parts.targets),
     ...hostFrame(policy, parts.needs, isRouter),
   ]);
 }
@@ -115,11 +120,12 @@ function lines(all: readonly string[]): string {
 }
 
 /**
- * Deletes existing flows from the other side from the kernel's connection tracking. The drop does not need it (it comes
- * before connection tracking, or in a chain of its own), but a later stateful accept would still know them.
+ * Deletes existing flows from the other side from the kernel's connection tracking. The drop does not need it
+ * (it comes before connection tracking, or in a chain of its own), but a later stateful accept would still
+ * know them.
  */
-function flushFlows(stations: readonly RuleTarget[]): string[] {
-  const flows = stations.map(({ key, statements }) => ({ key, words: statements.flatMap(flowWords) }));
+function flushFlows(targets: readonly RuleTarget[]): string[] {
+  const flows = targets.map(({ key, statements }) => ({ key, words: statements.flatMap(flowWords) }));
   if (flows.some(({ words }) => words.length > FLUSHES_MAX)) {
     return fn("flush_flows", [": # too many ranges; the drop does not depend on it"]);
   }

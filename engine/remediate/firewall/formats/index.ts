@@ -1,4 +1,4 @@
-/** All dialects: the measured ones first, in the order in which they are offered. */
+/** All firewall formats, in the order in which they are offered: the tested ones first. */
 import type { FirewallFormat } from "../format.ts";
 import { consulAllowedCidrs, gossipKeys } from "./agentConfig.ts";
 import { awsNetworkAcl } from "./awsNetworkAcl.ts";

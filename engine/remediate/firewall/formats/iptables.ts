@@ -1,16 +1,20 @@
 /**
- * iptables and ip6tables, both backends: one chain of our own in the table `raw`, which PREROUTING enters first. That is
- * before connection tracking, NAT and every stateful accept, and covers what a machine receives and what it forwards.
- * iptables-restore loads each address family in one transaction, but not both families in the same one.
+ * iptables and ip6tables, both backends: one chain of our own in the table `raw`, which PREROUTING enters
+ * first. That is before connection tracking, NAT and every stateful accept, and covers what a machine
+ * receives and what it forwards. iptables-restore loads each address family in one transaction, but not both
+ * families in the same one.
  */
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
-import { hostStations, routerStations, type Policy, type RuleTarget } from "../policy.ts";
+import { hostTargets, routerTargets, type Policy, type RuleTarget } from "../policy.ts";
 import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
 import { hostFiles } from "./hostScript.ts";
 import { heredoc } from "./header.ts";
 
-/** A router has one rule for each pair of source and target. More rules than this slow down every forwarded packet. */
+/**
+ * A router has one rule for each pair of source and target. More rules than this slow down every forwarded
+ * packet.
+ */
 const ROUTER_RULES_MAX = 500;
 
 export const iptables: FirewallFormat = {
@@ -18,10 +22,10 @@ export const iptables: FirewallFormat = {
   title: msg`iptables and ip6tables`,
   group: "Host",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies · IPv4 and IPv6 · atomic per family · undo · dry run`,
-  render: (policy) => files(policy, "iptables and ip6tables", hostStations(policy)),
+  render: (policy) => files(policy, "iptables and ip6tables", hostTargets(policy)),
 };
 
 export const iptablesRouter: FirewallFormat = {
@@ -29,23 +33,23 @@ export const iptablesRouter: FirewallFormat = {
   title: msg`iptables on the routers between`,
   group: "Router",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies what crosses the router · IPv4 and IPv6 · atomic per family · undo · dry run`,
-  render: (policy) => files(policy, "iptables on the routers between", routerStations(policy)),
+  render: (policy) => files(policy, "iptables on the routers between", routerTargets(policy)),
 };
 
-function files(policy: Policy, title: string, stations: readonly RuleTarget[]): RuleFile[] {
+function files(policy: Policy, title: string, targets: readonly RuleTarget[]): RuleFile[] {
   return hostFiles(policy, {
     title,
-    isMeasured: true,
-    stations,
+    isTested: true,
+    targets,
     needs: ["ip"],
     notes: [
       "The rules are lost after a reboot, and when the table raw is restored as a whole.",
       "To use the legacy backend, set IPTABLES=iptables-legacy IP6TABLES=ip6tables-legacy. `iptables -V` shows which one this host uses.",
       "They are in their own chain in table raw, called first from PREROUTING, so they come before connection tracking and every stateful accept.",
-      ...manyRules(policy, stations),
+      ...manyRules(policy, targets),
     ],
     names: [
       `chain='${chainName(policy)}'`,
@@ -60,9 +64,9 @@ function files(policy: Policy, title: string, stations: readonly RuleTarget[]): 
       "}",
     ],
     rules: [
-      ...stations.flatMap((station) =>
+      ...targets.flatMap((target) =>
         ([4, 6] as const).flatMap((family) =>
-          heredoc(`rules_${station.key}_${family}`, restoreBlock(policy, station, family)),
+          heredoc(`rules_${target.key}_${family}`, restoreBlock(policy, target, family)),
         ),
       ),
       "wants_family() { \"rules_${side}_$1\" | grep -q '^-A'; }",
@@ -87,12 +91,12 @@ function files(policy: Policy, title: string, stations: readonly RuleTarget[]): 
       "done",
     ],
     dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
-    rulesOn: (station) => countMatches(policy, station),
+    rulesOn: (target) => countMatches(policy, target),
   });
 }
 
-function manyRules(policy: Policy, stations: readonly RuleTarget[]): string[] {
-  const [router] = stations;
+function manyRules(policy: Policy, targets: readonly RuleTarget[]): string[] {
+  const [router] = targets;
   const count = router?.key === "R" ? countMatches(policy, router) : 0;
   return count <= ROUTER_RULES_MAX
     ? []
@@ -102,11 +106,11 @@ function manyRules(policy: Policy, stations: readonly RuleTarget[]): string[] {
 }
 
 /** Naming the chain in a restore empties it; with `--noflush`, the rest of `raw` stays as it is. */
-function restoreBlock(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
+function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
   return [
     "*raw",
     `:${chainName(policy)} - [0:0]`,
-    ...dropMatches(policy, station, family).map((match) => `-A ${chainName(policy)} ${match}`),
+    ...dropMatches(policy, target, family).map((match) => `-A ${chainName(policy)} ${match}`),
     "COMMIT",
   ];
 }

@@ -32,9 +32,9 @@ function trafficMatches(traffic: Traffic): string[] {
   );
 }
 
-/** Number of matches on a station, in both address families. */
-export function countMatches(policy: Policy, station: RuleTarget): number {
-  return dropMatches(policy, station, 4).length + dropMatches(policy, station, 6).length;
+/** Number of matches on a target, in both address families. */
+export function countMatches(policy: Policy, target: RuleTarget): number {
+  return dropMatches(policy, target, 4).length + dropMatches(policy, target, 6).length;
 }
 
 /** The name of our chain: 28 characters at most, as iptables wants. */

@@ -1,6 +1,6 @@
 /**
- * Kubernetes NetworkPolicy: it can only allow. So this one allows everything except the other side's addresses on the
- * gossip ports. It needs a label on the pods, which only their owner can add.
+ * Kubernetes NetworkPolicy: it can only allow. So this one allows everything except the other side's
+ * addresses on the gossip ports. It needs a label on the pods, which only their owner can add.
  */
 import { formatCidr } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
@@ -13,7 +13,7 @@ export const kubernetes: FirewallFormat = {
   title: msg`Kubernetes NetworkPolicy`,
   group: "Kubernetes",
   isScript: false,
-  isMeasured: false,
+  isTested: false,
   canDeny: false,
   card: msg`can't deny: allows all but the other side · needs a label on the pods · IPv4 and IPv6`,
   render: (policy) => [{ name: "networkpolicy.yaml", languageId: "yaml", text: manifest(policy) }],
@@ -33,7 +33,7 @@ const NOTES = [
 function manifest(policy: Policy): string {
   const head = header(policy, {
     title: "Kubernetes NetworkPolicy",
-    isMeasured: false,
+    isTested: false,
     tried:
       "an API server of Kubernetes 1.34 accepts these policies, but they were not tried with a network plugin",
     runsOn: undefined,
@@ -69,7 +69,7 @@ function document(policy: Policy, side: Side, there: Side): string[] {
   ];
 }
 
-/** Every address of a family but these. */
+/** Allows every address of a family except the given ranges. */
 function addresses(family: 4 | 6, except: readonly string[]): string[] {
   return [
     "        - ipBlock:",

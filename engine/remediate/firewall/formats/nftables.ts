@@ -1,14 +1,14 @@
 /**
- * nftables: one table of our own, one base chain before connection tracking, NAT and every other filter, for what a
- * machine receives and for what it forwards: to a router's other side, or to a container whose port it publishes.
- * Loading is one transaction. A drop anywhere is final, whatever other tables accept.
+ * nftables: one table of our own, one base chain before connection tracking, NAT and every other filter, for
+ * what a machine receives and for what it forwards: to a router's other side, or to a container whose port it
+ * publishes. Loading is one transaction. A drop anywhere is final, whatever other tables accept.
  */
 import { formatCidr, type Cidr } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
 import { tagText } from "../plainText.ts";
 import type { Traffic } from "../ports.ts";
-import { hostStations, routerStations, type Policy, type Statement, type RuleTarget } from "../policy.ts";
+import { hostTargets, routerTargets, type Policy, type Statement, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { heredoc } from "./header.ts";
 
@@ -17,10 +17,10 @@ export const nftables: FirewallFormat = {
   title: "nftables",
   group: "Host",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies · IPv4 and IPv6 · atomic · undo · dry run`,
-  render: (policy) => files(policy, "nftables", hostStations(policy)),
+  render: (policy) => files(policy, "nftables", hostTargets(policy)),
 };
 
 export const nftablesRouter: FirewallFormat = {
@@ -28,24 +28,24 @@ export const nftablesRouter: FirewallFormat = {
   title: msg`nftables on the routers between`,
   group: "Router",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies what crosses the router · IPv4 and IPv6 · atomic · undo · dry run`,
-  render: (policy) => files(policy, "nftables on the routers between", routerStations(policy)),
+  render: (policy) => files(policy, "nftables on the routers between", routerTargets(policy)),
 };
 
-function files(policy: Policy, title: string, stations: readonly RuleTarget[]): RuleFile[] {
+function files(policy: Policy, title: string, targets: readonly RuleTarget[]): RuleFile[] {
   return hostFiles(policy, {
     title,
-    isMeasured: true,
-    stations,
+    isTested: true,
+    targets,
     needs: ["nft", "ip"],
     notes: [
       "The rules are lost after a reboot, after `flush ruleset`, and after a restart of nftables.service, which begins with it.",
       "They are in their own table, hook prerouting, priority -300, so they come before NAT and every stateful accept.",
     ],
     names: [`table='lanekeeper_${policy.id}'`],
-    rules: stations.flatMap((station) => heredoc(`rules_${station.key}`, ruleset(policy, station))),
+    rules: targets.flatMap((target) => heredoc(`rules_${target.key}`, ruleset(policy, target))),
     dryRun: ['"rules_$side" | nft -c -f -'],
     load: ['"rules_$side" | nft -f -'],
     unload: ['if nft -t list table inet "$table" >/dev/null 2>&1; then nft delete table inet "$table"; fi'],

@@ -1,10 +1,10 @@
 /**
- * ufw: a marked block in before.rules and before6.rules, ahead of the first rule of ufw-before-input. ufw's own `deny`
- * rules come after its stateful accept, where a drop never ends existing flows.
+ * ufw: a marked block in before.rules and before6.rules, ahead of the first rule of ufw-before-input. ufw's
+ * own `deny` rules come after its stateful accept, where a drop never ends existing flows.
  */
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat } from "../format.ts";
-import { hostStations, type Policy, type RuleTarget } from "../policy.ts";
+import { hostTargets, type Policy, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { countMatches, dropMatches } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
@@ -14,14 +14,14 @@ export const ufw: FirewallFormat = {
   title: "ufw",
   group: "Host",
   isScript: true,
-  isMeasured: true,
+  isTested: true,
   canDeny: true,
   card: msg`denies · IPv4 and IPv6 · reloads ufw · undo · dry run`,
   render: (policy) =>
     hostFiles(policy, {
       title: "ufw",
-      isMeasured: true,
-      stations: hostStations(policy),
+      isTested: true,
+      targets: hostTargets(policy),
       needs: ["ufw", "iptables", "ip6tables", "ip"],
       notes: NOTES,
       names: [
@@ -37,9 +37,9 @@ export const ufw: FirewallFormat = {
         'put() { cat >"$1.lanekeeper" && cat "$1.lanekeeper" >"$1" && rm -f "$1.lanekeeper"; }',
       ],
       rules: [
-        ...hostStations(policy).flatMap((station) =>
+        ...hostTargets(policy).flatMap((target) =>
           ([4, 6] as const).flatMap((family) =>
-            heredoc(`rules_${station.key}_${family}`, block(policy, station, family)),
+            heredoc(`rules_${target.key}_${family}`, block(policy, target, family)),
           ),
         ),
         "# with_block FILE FAMILY: prints it with Lanekeeper's block before the first rule of its input chain.",
@@ -74,7 +74,7 @@ export const ufw: FirewallFormat = {
         'ip6tables -w 5 -L ufw6-before-input -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
       ],
       dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
-      rulesOn: (station) => countMatches(policy, station),
+      rulesOn: (target) => countMatches(policy, target),
     }),
 };
 
@@ -84,7 +84,7 @@ const NOTES = [
   "The rules stay after a reboot, but the rollback timer doesn't. To remove them, run undo.",
 ];
 
-function block(policy: Policy, station: RuleTarget, family: 4 | 6): string[] {
+function block(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
   const chain = family === 4 ? "ufw-before-input" : "ufw6-before-input";
-  return dropMatches(policy, station, family).map((match) => `-A ${chain} ${match}`);
+  return dropMatches(policy, target, family).map((match) => `-A ${chain} ${match}`);
 }

@@ -1,9 +1,13 @@
-/** Kind `bridge`: an agent that belongs to neither pool is a member of one or both. Source: test/netns/consulKinds (B1). */
+/**
+ * The runbook for an agent that belongs to neither pool but is a member of one or both. Tested in
+ * test/netns/consulKinds.
+ */
 import { msg } from "../../../base/message.ts";
 import { unitOf } from "../agentText.ts";
 import type { RunbookCase } from "../case.ts";
-import type { Runbook } from "../step.ts";
-import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
+import { manualStep, type Runbook } from "../step.ts";
+import { cause, watch } from "./finish.ts";
+import { evidence, freeze, lanes } from "./prepare.ts";
 import { leaveStep } from "./leave.ts";
 
 export const bridgeRunbook = (runbookCase: RunbookCase): Runbook => ({
@@ -11,7 +15,7 @@ export const bridgeRunbook = (runbookCase: RunbookCase): Runbook => ({
     freeze(runbookCase),
     evidence(runbookCase),
     lanes,
-    written("stopBridge", {
+    manualStep("stopBridge", {
       title: msg`Stop the bridging agent`,
       why: msg`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
       instruction: msg`Stop the bridging agent for good. With systemd, on its host: \`systemctl disable --now ${unitOf(runbookCase.poolKind)}\`, or the unit that runs it.`,

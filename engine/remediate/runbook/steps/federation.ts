@@ -1,26 +1,19 @@
 /**
- * Kind `federation`: two datacenters that are federated and should not be. Only the WAN pool changes: LAN pools, Raft and gossip keys stay as
- * they are. Source: test/netns/consulFederation (W1).
+ * The runbook for two datacenters that are federated and should not be. Only the WAN pool changes. Tested in
+ * test/netns/consulFederation.
  */
 import { msg } from "../../../base/message.ts";
 import { knowsWanFlag } from "../forceLeave.ts";
 import type { RunbookCase } from "../case.ts";
-import type { Runbook, Step } from "../step.ts";
-import {
-  cause,
-  cutRelapse,
-  evidence,
-  freeze,
-  isolate,
-  lanes,
-  restartOutage,
-  watch,
-  written,
-} from "./common.ts";
+import { manualStep, type Runbook, type Step } from "../step.ts";
+import { cause, watch } from "./finish.ts";
+import { isolationRelapse, isolate } from "./isolate.ts";
+import { restartOutage } from "./outages.ts";
+import { evidence, freeze, lanes } from "./prepare.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep } from "./leave.ts";
 
-const restart = written("rollingRestart", {
+const restart = manualStep("rollingRestart", {
   title: msg`Restart servers older than Consul 1.11`,
   instruction: msg`Restart the servers one after the other, each without its snapshot of the WAN pool.`,
   outage: restartOutage,
@@ -79,6 +72,6 @@ export function federationRunbook(runbookCase: RunbookCase): Runbook {
       },
       watch,
     ],
-    relapse: cutRelapse,
+    relapse: isolationRelapse,
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Merged pools of Loki, Tempo, Mimir or Alertmanager, separated by a label for each side. Gossip doesn't show a member's
- * settings, so each round of restarts needs a person's word, and then lists that agree with it.
+ * The runbooks for Loki, Tempo, Mimir and Alertmanager, which separate the pools with a label for each side.
+ * Gossip doesn't show a member's settings, so a person confirms each round of restarts, and the lists must
+ * agree.
  */
 import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
 import { isPresent } from "../../../diagnose/evidence/evidence.ts";
@@ -12,11 +13,19 @@ import type { StrayInstance } from "../../../view/view.ts";
 import { otherSide } from "../case.ts";
 import { downMembers, isSaid, type Journal } from "../journal.ts";
 import { addressCount, sideFinder, type RingList } from "../ringLists.ts";
-import type { Action, Check, Context, Relapse, RestartRound, Runbook, Step } from "../step.ts";
-import { written } from "./common.ts";
+import {
+  manualStep,
+  type Action,
+  type Check,
+  type Context,
+  type Relapse,
+  type RestartRound,
+  type Runbook,
+  type Step,
+} from "../step.ts";
 
 const SIDES = ["a", "b"] as const;
-/** By then, ms, an instance that was cut off is unhealthy. */
+/** An instance whose heartbeats no longer arrive is unhealthy after this time. */
 const UNHEALTHY_MS = 75_000;
 
 /** Lists that were read since the open step began. */
@@ -58,7 +67,10 @@ function mergedText(lists: readonly RingList[]): Message[] {
     );
 }
 
-/** What keeps the lists from showing both sides whole and, with `isApart`, each by itself. */
+/**
+ * What the lists don't show yet: all members of both sides, and, with `isApart`, each side in a pool of its
+ * own.
+ */
 function missingInLists(context: Context, isApart: boolean): Message[] {
   const { journal } = context;
   const lists = listsOf(context);
@@ -88,7 +100,10 @@ function missingInLists(context: Context, isApart: boolean): Message[] {
       ];
 }
 
-/** A side keeps the partitions of the other one, and no page removes them. While one has no owner, all its queries fail. */
+/**
+ * A side keeps the partitions of the other one, and no page removes them. While one has no owner, all its
+ * queries fail.
+ */
 function missingOwners(context: Context): Message[] {
   const missing = SIDES.flatMap((side) =>
     listsOf(context)
@@ -160,7 +175,7 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
   };
 }
 
-/** Instances in the rings of a side that aren't its own. Those of no known side are unhealthy by now if they are gone. */
+/** Instances in a side's rings that belong to the other side, or that are unhealthy. */
 function straysOn(context: Context, key: SideKey): StrayInstance[] {
   const sideOf = sideFinder(context.journal.case);
   return listsOf(context)
@@ -169,7 +184,10 @@ function straysOn(context: Context, key: SideKey): StrayInstance[] {
     .filter(({ id, ip, isUnhealthy }) => isUnhealthy || sideOf({ name: id, ip, port: 0 }) === otherSide(key));
 }
 
-/** Before the rings show strays, these are the other side's hosts. A name that both sides have is never forgotten. */
+/**
+ * Each side forgets the other side's hosts and the strays in its rings, but never a name that both sides
+ * have.
+ */
 function forgetActions(context: Context): Action[] {
   const { journal, seen } = context;
   const members = [...journal.case.members, ...(seen.rings ?? []).flatMap((list) => list.members)];
@@ -275,7 +293,7 @@ export const alertmanagerLabels: Runbook = {
       otherwise: msg`Check that all peers of a cluster have the same label, and that \`--cluster.peer\` leads to them.`,
       goBack: UNDO,
     }),
-    written("silences", {
+    manualStep("silences", {
       title: msg`Review the silences`,
       why: msg`Each cluster keeps the silences of the other, and they can mute its alerts.`,
       instruction: msg`In each cluster, run \`amtool silence query\`. Expire those of the other cluster with \`amtool silence expire ID\`.`,

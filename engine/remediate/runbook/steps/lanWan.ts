@@ -1,7 +1,7 @@
 /**
- * Kind `lan-wan`: LAN and WAN of one datacenter are mingled, so each server exists twice with one node id. Any cut or
- * force-leave would take healthy servers out of Raft. So this runbook has neither: it stops all agents for a short time.
- * Source: test/netns/consulMingle (M1).
+ * The runbook for a datacenter whose LAN and WAN pools have merged, so each server is listed twice with one
+ * node id. Firewall rules or a force-leave would take healthy servers out of Raft, so it stops all agents for
+ * a short time instead. Tested in test/netns/consulLanWan.
  */
 import { msg } from "../../../base/message.ts";
 import { secondNames, type RunbookCase } from "../case.ts";
@@ -9,8 +9,16 @@ import { agentsToRead, isHeard, memberNames, readingsSince, unreadText } from ".
 import { isSaid, offeredAt } from "../journal.ts";
 import type { MemberState } from "../../../view/view.ts";
 import { ownPeersOnly, raftSince, serversOf } from "../raftChecks.ts";
-import { saidCheck, type Check, type Context, type Relapse, type Runbook, type Step } from "../step.ts";
-import { evidence, freshOf, watch } from "./common.ts";
+import {
+  confirmationCheck,
+  type Check,
+  type Context,
+  type Relapse,
+  type Runbook,
+  type Step,
+} from "../step.ts";
+import { watch } from "./finish.ts";
+import { evidence, freshOf } from "./prepare.ts";
 
 const freeze: Step = {
   id: "freeze",
@@ -24,7 +32,10 @@ const freeze: Step = {
   goBack: msg`Nothing was changed.`,
   actions: () => [{ kind: "saveSnapshots" }],
   check: ({ journal }) =>
-    saidCheck(isSaid(journal, "freeze"), msg`Confirm that the stop is announced and a snapshot is on disk.`),
+    confirmationCheck(
+      isSaid(journal, "freeze"),
+      msg`Confirm that the stop is announced and a snapshot is on disk.`,
+    ),
 };
 
 const stopAll: Step = {
@@ -45,7 +56,7 @@ const stopAll: Step = {
         .filter(({ step, what }) => step === "stopAll" && what === "done")
         .map(({ atMs }) => atMs),
     );
-    const said = saidCheck(isSaid(journal, "stopAll"), msg`Confirm that every agent is stopped.`);
+    const said = confirmationCheck(isSaid(journal, "stopAll"), msg`Confirm that every agent is stopped.`);
     const running = saidAtMs === -Infinity ? [] : answering(context, saidAtMs);
     return running.length === 0
       ? said
@@ -73,7 +84,7 @@ const clean: Step = {
   goBack: msg`Nothing to undo: the files are written again.`,
   actions: (context) => (stillStopping(context).length === 0 ? [{ kind: "clean" }] : []),
   check: (context) => {
-    const said = saidCheck(
+    const said = confirmationCheck(
       isSaid(context.journal, "clean"),
       msg`Confirm that both snapshot files are deleted on every host.`,
     );
@@ -90,10 +101,13 @@ const clean: Step = {
   },
 };
 
-/** On a busy machine an agent may be silent, then answer once more before it ends. After this time, ms, it runs on. */
+/**
+ * On a busy machine, an agent that is stopping may answer once more. One that answers after this time was not
+ * stopped.
+ */
 const STOPPING_MS_MAX = 60_000;
 
-/** Agents that answered since all were said to be stopped. */
+/** Agents that answered after the stop was confirmed. */
 function stillStopping(context: Context): ReturnType<typeof agentsToRead> {
   const stoppedAtMs = context.journal.verified.stopAll;
   return stoppedAtMs === undefined ? [] : answering(context, stoppedAtMs);
@@ -126,7 +140,7 @@ const startServers: Step = {
   },
 };
 
-/** Until agents that start have found each other, ms; an idle machine needs the shorter time. */
+/** Time until starting agents have found each other, on an idle machine and on a busy one. */
 const START_WINDOW = { fromMs: 4_000, toMs: 180_000 };
 
 const startClients: Step = {
@@ -146,7 +160,7 @@ function cleanLists(context: Context, sinceMs: number): Check {
   const agents = agentsToRead(context.journal);
   const read = readingsSince(context, sinceMs);
   const unread = agents.filter(({ id }) => !read.has(id));
-  const double = doublesSeen(context, sinceMs);
+  const double = listedTwice(context, sinceMs);
   return {
     isDone: unread.length === 0 && double.length === 0,
     progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
@@ -157,7 +171,7 @@ function cleanLists(context: Context, sinceMs: number): Check {
   };
 }
 
-function doublesSeen(
+function listedTwice(
   context: Context,
   sinceMs: number,
   isShown = (state: MemberState | undefined): boolean => state !== undefined && state !== "reaped",
@@ -177,7 +191,8 @@ const guard: Step = {
   doneWhen: msg`no LAN join of the datacenter names port 8302.`,
   otherwise: msg`Look in start scripts and deployment templates too.`,
   goBack: msg`Nothing to undo.`,
-  check: ({ journal }) => saidCheck(isSaid(journal, "cause"), msg`Confirm that no join names port 8302.`),
+  check: ({ journal }) =>
+    confirmationCheck(isSaid(journal, "cause"), msg`Confirm that no join names port 8302.`),
 };
 
 const lanWanWatch: Step = {
@@ -196,14 +211,14 @@ const lanWanWatch: Step = {
 };
 
 /**
- * Goes back to the stop if an agent that answers since the start hears a name twice again, or if one ran on while the files
- * were deleted. Who does not answer is not back yet, and shows nothing.
+ * Goes back to the stop if a restarted agent lists a name twice again, or if an agent kept running while the
+ * files were deleted.
  */
 function relapse(context: Context): Relapse | undefined {
   const { journal, nowMs } = context;
   const { stopAll: stoppedAtMs, clean: cleanedAtMs } = journal.verified;
   if (cleanedAtMs !== undefined) {
-    const double = doublesSeen(context, cleanedAtMs, isHeard);
+    const double = listedTwice(context, cleanedAtMs, isHeard);
     return double.length === 0
       ? undefined
       : {

@@ -1,4 +1,7 @@
-/** The step that forces one side's members out of the other's lists. It is done when every agent shows them as left. */
+/**
+ * The step that forces one side's members out of the other's lists. It is done when every agent shows them as
+ * left.
+ */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { largerFirst, unaddressable } from "../case.ts";
@@ -16,7 +19,7 @@ import { LEAVE_DEFAULTS } from "../forceLeave.ts";
 import { offeredAt, type Journal, type StepId } from "../journal.ts";
 import { actionKey, type Action, type Context, type Relapse, type Step } from "../step.ts";
 import { settleMs, type Window } from "../windows.ts";
-import { freshOf } from "./common.ts";
+import { freshOf } from "./prepare.ts";
 
 export interface LeaveStepOptions {
   readonly id: StepId;
@@ -52,7 +55,10 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
   };
 }
 
-/** How long a force-leave script waits for gossip to failed members to end. The step `waitFailed` has waited for that. */
+/**
+ * How long a force-leave script waits for gossip to failed members to end. The step `waitFailed` has waited
+ * for that.
+ */
 export function scriptSettleMs({ case: runbookCase, verified }: Journal): number {
   return verified.waitFailed === undefined ? settleMs(runbookCase.poolType) : 0;
 }
@@ -66,7 +72,10 @@ function leaveWindow(journal: Journal): Window {
   return { fromMs, toMs: fromMs + 60_000 };
 }
 
-/** The force-leave that may be run on a side now. It needs fresh lists that were read after the last one was offered. */
+/**
+ * The force-leave that may be run on a side now. It needs fresh lists that were read after the last one was
+ * offered.
+ */
 function leaveAction(context: Context, on: SideKey): Action[] {
   const key = actionKey({ kind: "forceLeave", on, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
@@ -89,7 +98,10 @@ function unaddressableText({ journal }: Context): Message[] {
   ];
 }
 
-/** Readings must be newer than this, ms since 1970: commands that were offered before may have changed the pool. */
+/**
+ * Readings must be newer than this, ms since 1970: commands that were offered before may have changed the
+ * pool.
+ */
 export function readSinceMs({ journal, nowMs }: Context, key: string): number {
   return Math.max(
     journal.stepSinceMs,
@@ -100,7 +112,9 @@ export function readSinceMs({ journal, nowMs }: Context, key: string): number {
   );
 }
 
-/** Offers to forget names, but only if every agent of both sides was just read and shows all of them as left. */
+/**
+ * Offers to forget names, but only if every agent of both sides was just read and shows all of them as left.
+ */
 export function pruneActions(context: Context): Action[] {
   return (["a", "b"] as const).flatMap((on): Action[] => {
     const sinceMs = readSinceMs(context, actionKey({ kind: "forceLeave", on, members: [], prune: true }));
@@ -114,7 +128,10 @@ export function pruneActions(context: Context): Action[] {
   });
 }
 
-/** If a member that was forced out is failed again, agents try to reconnect to it, so the runbook has to go back. */
+/**
+ * If a member that was forced out is failed again, agents try to reconnect to it, so the runbook has to go
+ * back.
+ */
 export function stragglerRelapse(context: Context, backTo: StepId): Relapse | undefined {
   const { leftAtMs, liftedAtMs } = context.journal;
   if (leftAtMs === undefined) return undefined;
@@ -123,5 +140,17 @@ export function stragglerRelapse(context: Context, backTo: StepId): Relapse | un
   return {
     backTo: liftedAtMs === undefined ? backTo : "isolate",
     reason: msg`Failed again, so agents try to reconnect to them: ${joinMessages(sightingText(failed))}`,
+  };
+}
+
+/** Own members that are listed as leaving: an agent that lists one does not broadcast its force-leaves. */
+export function leavingRelapse(context: Context): Relapse | undefined {
+  const { verified } = context.journal;
+  const stuck = own(context, verified.waitFailed ?? Number.MAX_SAFE_INTEGER, (state) => state === "leaving");
+  if (stuck.length === 0) return undefined;
+  return {
+    backTo: undefined,
+    reason: msg`Some of your own members are stuck: ${joinMessages(sightingText(stuck))} Until they rejoin, a force-leave is not broadcast, although it exits with 0. On the stuck node, join another of your own members again.`,
+    mend: [{ kind: "rejoin", members: [...new Set(stuck.map(({ member }) => member.id))] }],
   };
 }

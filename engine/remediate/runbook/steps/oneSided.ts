@@ -1,9 +1,13 @@
-/** Kind `one-sided`: one side lists the other, but not the reverse. Source: test/netns/consulHalf (H1). */
+/**
+ * The runbook for a merge in which one side lists the other, but not the reverse. Tested in
+ * test/netns/consulHalf.
+ */
 import { msg } from "../../../base/message.ts";
 import { unitOf } from "../agentText.ts";
 import type { RunbookCase } from "../case.ts";
-import type { Runbook } from "../step.ts";
-import { cause, evidence, freeze, lanes, watch, written } from "./common.ts";
+import { manualStep, type Runbook } from "../step.ts";
+import { cause, watch } from "./finish.ts";
+import { evidence, freeze, lanes } from "./prepare.ts";
 import { leaveStep } from "./leave.ts";
 
 export const oneSidedRunbook = (runbookCase: RunbookCase): Runbook => ({
@@ -11,7 +15,7 @@ export const oneSidedRunbook = (runbookCase: RunbookCase): Runbook => ({
     freeze(runbookCase),
     evidence(runbookCase),
     lanes,
-    written("fixListing", {
+    manualStep("fixListing", {
       title: msg`Correct the setting that lets one side in`,
       why: msg`A setting that only one side has lets that side accept what the other refuses.`,
       instruction:

@@ -1,29 +1,18 @@
 /**
- * Kind `pools`: two plain pools that became one. Cut, wait, force out, wait, lift.
- * Source: test/netns on real Serf agents, scenarios P1 to P9.
+ * The runbook for two pools that became one, without a shared Raft: isolate, wait, force-leave, wait, remove
+ * the rules. Tested on real Serf agents in test/netns.
  */
 import { msg } from "../../../base/message.ts";
 import type { PoolKind } from "../../../view/view.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { isMerged, serversOf } from "../raftChecks.ts";
 import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
-import {
-  cause,
-  checkAllRead,
-  cutRelapse,
-  evidence,
-  freeze,
-  freshOf,
-  isolate,
-  lanes,
-  leavingRelapse,
-  lift,
-  unreadRaft,
-  watch,
-} from "./common.ts";
-import { readRaftText } from "./productWords.ts";
+import { cause, lift, watch } from "./finish.ts";
+import { isolationRelapse, isolate } from "./isolate.ts";
+import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
+import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
-import { leaveStep, pruneActions, stragglerRelapse } from "./leave.ts";
+import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
 
 const forceLeave: Step = leaveStep({
   id: "forceLeave",
@@ -32,7 +21,7 @@ const forceLeave: Step = leaveStep({
   isLast: true,
 });
 
-/** If both sides share a Raft, a cut takes the leader from one of them. So Raft must be read before. */
+/** If both sides share a Raft, the rules take the leader from one of them, so the runbook must not go on. */
 function checkAllReadAndSeparate(context: Context): Check {
   const check = checkAllRead(context);
   if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
@@ -41,7 +30,10 @@ function checkAllReadAndSeparate(context: Context): Check {
 
 const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`;
 
-/** A later reading may still show a shared Raft. After the cut, the rules stay and a runbook of kind `raft` has to follow. */
+/**
+ * A later reading may still show a shared Raft. If the rules are in place by then, they stay, and a runbook
+ * for merged Raft has to follow.
+ */
 function mergedRelapse(context: Context): Relapse | undefined {
   const { case: runbookCase, verified, stepSinceMs, liftedAtMs } = context.journal;
   if (verified.isolate === undefined)
@@ -82,7 +74,7 @@ const raftPeers = (runbookCase: RunbookCase): Step => ({
 });
 
 /** Also offers to forget names that all agents show as left. This is optional. */
-const liftTidily: Step = {
+const liftAndPrune: Step = {
   ...lift,
   actions: (context) => {
     const lifting = lift.actions?.(context) ?? [];
@@ -105,11 +97,11 @@ export function poolsRunbook(runbookCase: RunbookCase): Runbook {
       forceLeave,
       raftPeers(runbookCase),
       cause,
-      liftTidily,
+      liftAndPrune,
       watch,
     ],
     relapse: (context) =>
-      cutRelapse(context) ??
+      isolationRelapse(context) ??
       mergedRelapse(context) ??
       leavingRelapse(context) ??
       stragglerRelapse(context, "forceLeave"),

@@ -1,8 +1,8 @@
 /**
- * Kind R: two sides of servers with one datacenter name, or of one region of Nomad, that share a Raft. First gossip is cut
- * and Raft mended on the side that has the leader; only then is the RPC port cut. The other side is recovered with a
- * peers.json.
- * Source: test/netns/consulRaftRunbook (R1, R2), consulRaft (R3) and nomadRaft (R4).
+ * The runbook for two clusters with one datacenter name, or one Nomad region, that share a Raft. It blocks
+ * gossip first, and removes the other side's servers from Raft on the side that has the leader. Only then
+ * does it block the RPC port, and recover the other side with a peers.json. Tested in test/netns:
+ * consulRaftRunbook, consulRaft and nomadRaft.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
@@ -11,7 +11,7 @@ import { foreign, isHeard } from "../checks.ts";
 import { isSaid, type Journal } from "../journal.ts";
 import {
   agreedLeader,
-  foreignPeers,
+  otherSidePeers,
   isLeaderless,
   keepsQuorum,
   ownPeersOnly,
@@ -20,7 +20,8 @@ import {
 } from "../raftChecks.ts";
 import {
   actionKey,
-  saidCheck,
+  confirmationCheck,
+  manualStep,
   type Action,
   type Check,
   type Context,
@@ -28,24 +29,13 @@ import {
   type Runbook,
   type Step,
 } from "../step.ts";
-import {
-  cause,
-  cutRelapse,
-  evidence,
-  freeze,
-  freshOf,
-  isolate,
-  isolationCheck,
-  lanes,
-  leavingRelapse,
-  lift,
-  restartOutage,
-  watch,
-  written,
-} from "./common.ts";
-import { hasRuleScripts, readRaftText } from "./productWords.ts";
+import { cause, lift, watch } from "./finish.ts";
+import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
+import { restartOutage } from "./outages.ts";
+import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
+import { hasRuleScripts, readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
-import { leaveStep, readSinceMs, stragglerRelapse } from "./leave.ts";
+import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
 
 const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the merge, and that a snapshot of each side is on disk.`;
 
@@ -58,7 +48,7 @@ const backup: Step = {
   otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
   goBack: msg`Nothing was changed.`,
   actions: () => [{ kind: "saveSnapshots" }],
-  check: ({ journal }) => saidCheck(isSaid(journal, "backup"), CONFIRM_SAVED),
+  check: ({ journal }) => confirmationCheck(isSaid(journal, "backup"), CONFIRM_SAVED),
 };
 
 /** Also records the servers' Raft ids, which peers.json needs after the leader has removed those servers. */
@@ -75,7 +65,9 @@ function raftEvidence(runbookCase: RunbookCase): Step {
   };
 }
 
-/** A runbook of the first edition has no step `backup`. It saves the data in the step that reads the agents. */
+/**
+ * A runbook of the first edition has no step `backup`. It saves the data in the step that reads the agents.
+ */
 function withBackup(step: Step): Step {
   return {
     ...step,
@@ -147,7 +139,9 @@ const leaveServers: Step = {
   check: (context) => ownPeersOnly(context, context.journal.survivor ?? "a", context.journal.stepSinceMs),
 };
 
-/** The first foreign peer that is failed in gossip and may leave without costing the quorum. */
+/**
+ * The first server of the other side that has failed in gossip and can leave Raft without costing the quorum.
+ */
 function nextServer(context: Context, side: "a" | "b"): Action[] {
   const key = actionKey({ kind: "forceLeave", on: side, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
@@ -157,7 +151,7 @@ function nextServer(context: Context, side: "a" | "b"): Action[] {
   const failed = new Set(
     foreign(context, sinceMs, (state) => state === "failed", side).map(({ member }) => member.id),
   );
-  const next = (reading === undefined ? [] : foreignPeers(context, reading, side)).find(
+  const next = (reading === undefined ? [] : otherSidePeers(context, reading, side)).find(
     ({ id }) =>
       id !== undefined &&
       failed.has(id) &&
@@ -175,7 +169,7 @@ const leaveClients = leaveStep({
   isLast: false,
 });
 
-const CUT_ALL: Action = { kind: "cut", ports: "gossipAndRpc" };
+const BLOCK_GOSSIP_AND_RPC: Action = { kind: "block", ports: "gossipAndRpc" };
 
 const HELD_BACK = msg`Don't run anything yet: the commands need a new reading of Raft.`;
 
@@ -187,7 +181,7 @@ function continuingOutage(journal: Journal): Message {
   return msg`${recoveredName(journal)} is down while it has no leader, until its servers have restarted with peers.json.`;
 }
 
-const cutRpc = (runbookCase: RunbookCase): Step => ({
+const blockRpc = (runbookCase: RunbookCase): Step => ({
   id: "cutRpc",
   title: msg`Block the RPC port too`,
   why: msg`Over the open RPC port, the two sides would form one Raft cluster again.`,
@@ -200,10 +194,12 @@ const cutRpc = (runbookCase: RunbookCase): Step => ({
     ? msg`Run \`sh rules.sh apply --confirm-within 0\` wherever you applied the rules. That opens the RPC port and keeps gossip blocked.`
     : msg`Replace the second set of rules with the first. That opens the RPC port and keeps gossip blocked.`,
   actions: (context) =>
-    ownPeersOnly(context, context.journal.survivor ?? "a", freshSince(context)).isDone ? [CUT_ALL] : [],
+    ownPeersOnly(context, context.journal.survivor ?? "a", freshSince(context)).isDone
+      ? [BLOCK_GOSSIP_AND_RPC]
+      : [],
   check: (context) => {
     const { journal } = context;
-    const rules = isolationCheck(journal, actionKey(CUT_ALL), "cutRpc");
+    const rules = isolationCheck(journal, actionKey(BLOCK_GOSSIP_AND_RPC), "cutRpc");
     const raft = ownPeersOnly(context, journal.survivor ?? "a", journal.stepSinceMs);
     return { ...rules, isDone: rules.isDone && raft.isDone, missing: [...rules.missing, ...raft.missing] };
   },
@@ -244,7 +240,7 @@ const restore: Step = {
   actions: ({ journal: { survivor: side } }) =>
     side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
   check: ({ journal }) =>
-    saidCheck(
+    confirmationCheck(
       isSaid(journal, "restore"),
       msg`Confirm that each side has its own data, with one checksum on all its servers.`,
     ),
@@ -277,9 +273,9 @@ const bothRafts = (runbookCase: RunbookCase): Step => ({
   },
 });
 
-/** Servers with one datacenter name also join each other's WAN pool by themselves, as scenario R1 shows. */
+/** Servers with one datacenter name also join each other's WAN pool by themselves. */
 const forgetWan: Step = {
-  ...written("rollingRestart", {
+  ...manualStep("rollingRestart", {
     title: msg`Clean the WAN lists`,
     why: msg`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other side is failed by now, or not even that. A minute after the rules are gone, both sides are one WAN pool again.`,
     instruction: msg`Restart the servers one after the other, each without its snapshot of the WAN pool.`,
@@ -291,7 +287,7 @@ const forgetWan: Step = {
   actions: () => [{ kind: "forgetWan" }],
 };
 
-/** The side that has no leader on purpose, between the cut of its RPC port and its recovery. */
+/** The side that is down on purpose, from the block of its RPC port until its recovery. */
 function stoppedSide({ journal: { survivor: side, verified } }: Context): SideKey | undefined {
   return side !== undefined && verified.cutRpc !== undefined && verified.recover === undefined
     ? otherSide(side)
@@ -302,7 +298,10 @@ function freshSince({ journal, nowMs }: Context): number {
   return Math.max(journal.stepSinceMs, nowMs - freshOf({ journal }));
 }
 
-/** Problems on the side that keeps its Raft: the quorum is lost, or foreign peers are back after it was mended. */
+/**
+ * Problems on the side that keeps its Raft: it lost the quorum, or servers of the other side are its peers
+ * again.
+ */
 function raftRelapse(context: Context): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
   if (side === undefined) return undefined;
@@ -324,7 +323,7 @@ function raftRelapse(context: Context): Relapse | undefined {
       ? []
       : [...raftSince(context, mended)].filter(([id, reading]) => {
           const at = context.journal.case.members[id];
-          return at?.side === side && foreignPeers(context, reading, side).length > 0;
+          return at?.side === side && otherSidePeers(context, reading, side).length > 0;
         });
   return again.length === 0
     ? undefined
@@ -346,7 +345,7 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
       waitFailed(runbookCase),
       leaveServers,
       leaveClients,
-      cutRpc(runbookCase),
+      blockRpc(runbookCase),
       recover(runbookCase),
       restore,
       leaveOther,
@@ -359,7 +358,7 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
     ],
     relapse: (context) =>
       raftRelapse(context) ??
-      cutRelapse(context, stoppedSide(context)) ??
+      isolationRelapse(context, stoppedSide(context)) ??
       leavingRelapse(context) ??
       stragglerRelapse(context, "leaveOther"),
   };

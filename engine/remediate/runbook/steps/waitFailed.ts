@@ -1,11 +1,11 @@
-/** The wait after a cut, until each side shows the other one as failed. */
+/** The step that waits, after the rules were applied, until each side shows the other one as failed. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { STILL_HEARD } from "../brokenCuts.ts";
 import { largerFirst, type RunbookCase } from "../case.ts";
 import { everyAgentShows, foreign, isHeard, sightingText } from "../checks.ts";
 import type { Check, Context, Step } from "../step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
-import { undoRulesText } from "./productWords.ts";
+import { undoRulesText } from "./productText.ts";
 
 export const waitFailed = (runbookCase: RunbookCase): Step => ({
   id: "waitFailed",
@@ -47,7 +47,7 @@ export const waitFailed = (runbookCase: RunbookCase): Step => ({
   },
 });
 
-/** Time from the cut until each side shows the other one as failed: the smaller one takes longest. */
+/** Time from the rules until each side shows the other one as failed. The smaller side takes longest. */
 function bothFailedWindow(runbookCase: RunbookCase): Window {
   const [more, fewer] = largerFirst(runbookCase);
   return failureWindow(fewer.count, more.count, runbookCase.poolType);
@@ -83,7 +83,7 @@ function lateText({ journal, nowMs }: Context): Message[] {
   ];
 }
 
-/** Only lists that were read since the step began count, since older ones may be from before the cut. */
+/** Only lists that were read since the step began count, since older ones may be from before the rules. */
 export function allFailed(context: Context): Check {
   return everyAgentShows(
     context,
@@ -93,22 +93,22 @@ export function allFailed(context: Context): Check {
   );
 }
 
-/** Members that are still heard after the longest time that a failure takes are not cut off. */
+/** Members that are still alive after the longest time that a failure takes are not isolated. */
 export function neverFailed(context: Context): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
   const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
   if (nowMs < overMs) return undefined;
-  const heard = foreign(context, overMs, isHeard);
-  return heard.length === 0
+  const alive = foreign(context, overMs, isHeard);
+  return alive.length === 0
     ? undefined
     : joinMessages([
-        msg`after the longest time that a failure takes, ${joinMessages(sightingText(heard))}`,
+        msg`after the longest time that a failure takes, ${joinMessages(sightingText(alive))}`,
         silentText(context),
       ]);
 }
 
-/** If no ping passes but nobody fails, it is one of two broken cuts. */
+/** Explains rules that block every ping although no member fails. */
 function silentText({ journal: { isolation } }: Context): Message {
   const isSilent = isolation?.rows.every(({ verdict }) => verdict === "blocked") ?? false;
   return isSilent ? msg`Even so, no ping passed. ${STILL_HEARD}` : "";

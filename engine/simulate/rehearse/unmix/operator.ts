@@ -1,7 +1,7 @@
 /** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
 import { unreachable } from "../../../base/assert.ts";
 import { listed, t } from "../../../base/message.ts";
-import { mingled } from "../../../remediate/firewall/refusal.ts";
+import { lanWanMerge } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/case.ts";
 import { planIsolation, type Round } from "../../../remediate/runbook/isolation.ts";
@@ -22,7 +22,7 @@ export class RunbookOperator {
   readonly pool: SimulatedPool;
   private readonly rafts: Rafts;
   /** Kind `lan-wan`: the second entries of servers that are listed twice. */
-  private readonly doubles: ReadonlySet<number>;
+  private readonly duplicates: ReadonlySet<number>;
   private isCleaned = false;
 
   constructor(
@@ -31,8 +31,8 @@ export class RunbookOperator {
   ) {
     const { case: own, addresses } = selection;
     this.pool = new SimulatedPool(own, seed, addresses);
-    this.doubles = new Set(mingled(caseRoster(own))?.members.map(({ id }) => id) ?? []);
-    const servers = own.members.filter(({ isServer, id }) => isServer && !this.doubles.has(id));
+    this.duplicates = new Set(lanWanMerge(caseRoster(own))?.members.map(({ id }) => id) ?? []);
+    const servers = own.members.filter(({ isServer, id }) => isServer && !this.duplicates.has(id));
     this.rafts = new Rafts(own.poolKind === "serf" ? [] : servers, own, this.pool);
   }
 
@@ -43,14 +43,14 @@ export class RunbookOperator {
   /** Lets time pass, then updates Raft from the members' lists. */
   pass(ms: number): void {
     this.pool.world.runFor(ms);
-    this.rafts.look();
+    this.rafts.update();
   }
 
   /** What every running agent would answer now. */
   read(atMs: number): Observation {
     const read = this.members.filter(
       ({ id, side }) =>
-        side !== "apart" && this.pool.isRunning(id) && !(this.isCleaned && this.doubles.has(id)),
+        side !== "apart" && this.pool.isRunning(id) && !(this.isCleaned && this.duplicates.has(id)),
     );
     return {
       atMs,
@@ -66,8 +66,8 @@ export class RunbookOperator {
 
   do(action: Action): void {
     switch (action.kind) {
-      case "cut":
-        return this.cut(action.ports);
+      case "block":
+        return this.block(action.ports);
       case "lift":
       case "rollBack":
         return this.lift();
@@ -86,9 +86,9 @@ export class RunbookOperator {
         this.isCleaned = true;
         return;
       case "startServers":
-        return this.startThose((member) => member.isServer);
+        return this.startMembers((member) => member.isServer);
       case "startClients":
-        return this.startThose((member) => !member.isServer);
+        return this.startMembers((member) => !member.isServer);
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
@@ -105,7 +105,7 @@ export class RunbookOperator {
   }
 
   /** Applies the rules of the case to every host, except where `whatIf` says otherwise. */
-  cut(ports: BlockedPorts): void {
+  block(ports: BlockedPorts): void {
     const { case: own, whatIf } = this.selection;
     const set = ruleSetOf(own, ports);
     if (!set.ok) return;
@@ -122,7 +122,10 @@ export class RunbookOperator {
     for (const id of this.selection.whatIf.returners) this.pool.start(id);
   }
 
-  /** Like the script, runs on one agent of the side: one that sees a fellow member alive and still lists a target. */
+  /**
+   * Like the script, runs on one agent of the side: one that sees a fellow member alive and still lists a
+   * target.
+   */
   forceLeave(on: SideKey, members: readonly number[]): void {
     const own = this.members.filter(({ side, id }) => side === on && this.pool.isRunning(id));
     const wants = (agent: number): number[] =>
@@ -130,9 +133,9 @@ export class RunbookOperator {
         const state = this.pool.stateOn(agent, id);
         return state !== undefined && state !== "left";
       });
-    const hasFriend = (agent: number): boolean =>
+    const hasLivePeer = (agent: number): boolean =>
       own.length === 1 || own.some(({ id }) => id !== agent && this.pool.stateOn(agent, id) === "alive");
-    const agent = own.find(({ id }) => hasFriend(id) && wants(id).length > 0);
+    const agent = own.find(({ id }) => hasLivePeer(id) && wants(id).length > 0);
     if (agent === undefined) return;
     const eachMs = this.selection.case.poolKind === "consul" ? LEAVE_MS.consul : LEAVE_MS.serf;
     for (const id of wants(agent.id)) {
@@ -149,10 +152,10 @@ export class RunbookOperator {
       this.pool.clean(id);
       this.pass(RESTART_MS);
       this.pool.start(id);
-      const friend = this.members.find(
+      const peer = this.members.find(
         (other) => other.side === side && other.id !== id && this.pool.isRunning(other.id),
       );
-      if (friend !== undefined) this.pool.join(id, friend.id);
+      if (peer !== undefined) this.pool.join(id, peer.id);
       this.pass(RESTART_MS);
     }
   }
@@ -168,7 +171,7 @@ export class RunbookOperator {
   }
 
   /** On how many hosts the rules are, and what they drop there. */
-  get cutText(): string {
+  get rulesText(): string {
     const { forgotten, onlySide, protocols } = this.selection.whatIf;
     const hosts = this.members.filter(({ side }) => side !== "apart");
     const ruled = hosts.filter(
@@ -201,8 +204,8 @@ export class RunbookOperator {
   private rejoin(members: readonly number[]): void {
     for (const id of members) {
       const { side } = this.members[id] ?? {};
-      const friend = this.members.find((other) => other.side === side && other.id !== id);
-      if (friend !== undefined) this.pool.join(id, friend.id);
+      const peer = this.members.find((other) => other.side === side && other.id !== id);
+      if (peer !== undefined) this.pool.join(id, peer.id);
     }
   }
 
@@ -214,12 +217,15 @@ export class RunbookOperator {
     for (const { id } of servers) this.pool.start(id);
   }
 
-  /** Starts members again. LAN names join LAN names, WAN names join WAN names: so there are two pools again. */
-  private startThose(wanted: (member: CaseMember) => boolean): void {
+  /**
+   * Starts the stopped members that match. LAN names join LAN names and WAN names join WAN names, which gives
+   * two pools again.
+   */
+  private startMembers(wanted: (member: CaseMember) => boolean): void {
     const started = this.members.filter((member) => wanted(member) && !this.pool.isRunning(member.id));
     for (const { id } of started) this.pool.start(id);
-    for (const isDouble of [false, true]) {
-      const pool = this.members.filter(({ id }) => this.doubles.has(id) === isDouble);
+    for (const isDuplicate of [false, true]) {
+      const pool = this.members.filter(({ id }) => this.duplicates.has(id) === isDuplicate);
       const first = pool.find(({ id }) => this.pool.isRunning(id));
       if (first === undefined) continue;
       this.pool.gather([

@@ -1,8 +1,9 @@
 /**
- * Raft of a rehearsed pool, as far as the runbook reads it: the voters in each server's configuration, and who can
- * lead. There is no log. A leader removes a server that its own list shows as left, and adds one of its own datacenter
- * or region that is alive there, as the leaders of Consul and Nomad do when they reconcile.
- * Source: consul leader.go, shouldHandleMember, handleLeftMember, joinConsulServer; nomad leader.go, reconcileMember.
+ * Raft of a rehearsed pool, as far as the runbook reads it: the voters in each server's configuration, and
+ * who can lead. There is no log. A leader removes a server that its own list shows as left, and adds one of
+ * its own datacenter or region that is alive there, as the leaders of Consul and Nomad do when they
+ * reconcile. Source: consul leader.go, shouldHandleMember, handleLeftMember, joinConsulServer; nomad
+ * leader.go, reconcileMember.
  */
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
@@ -31,7 +32,7 @@ export class Rafts {
   }
 
   /** Updates the voters from the lists and the network as they are now. */
-  look(): void {
+  update(): void {
     const now = this.pool.world.now;
     const isReconciling = now - this.reconciledAt >= RECONCILE_MS;
     if (isReconciling) this.reconciledAt = now;
@@ -69,7 +70,9 @@ export class Rafts {
       });
   }
 
-  /** The first electable server that this one reaches. All servers choose the same one, as with Raft's terms. */
+  /**
+   * The first electable server that this one reaches. All servers choose the same one, as with Raft's terms.
+   */
   private leaderFor(server: number): number | undefined {
     if (!this.pool.isRunning(server)) return undefined;
     return [...(this.voters.get(server) ?? [])].find(

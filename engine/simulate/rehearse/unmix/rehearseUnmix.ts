@@ -1,6 +1,6 @@
 /**
- * Follows the runbook of a case to its end on a copy of the pool in virtual time. Or simulates other steps or an incomplete
- * cut, to show the consequences. Same case, same seed, same rehearsal. The result holds as far as the assumptions do.
+ * Follows a runbook to its end on a simulated copy of the pool. It can also simulate another order of steps,
+ * or incomplete rules, to show the consequences. The same case and seed give the same result.
  */
 import { ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
@@ -41,7 +41,7 @@ export interface UnmixRehearsal {
   readonly members: number;
   readonly seed: number;
   readonly holds: boolean;
-  /** One sentence: why it holds, or what went wrong. */
+  /** One sentence: why the pools are separate, or what went wrong. */
   readonly verdict: string;
   /** ms of virtual time from the first step to the end. */
   readonly tookMs: number;
@@ -70,11 +70,13 @@ export function rehearseUnmix(
   if (!selection.ok) return selection;
   const performance = new Performance(selection.value, seed);
   const rehearsal = performance.run();
-  return ok(rehearsal.holds || !performance.isOfKindR ? rehearsal : asKindR(rehearsal, selection.value));
+  return ok(
+    rehearsal.holds || !performance.hasMergedRaft ? rehearsal : withRaftRunbook(rehearsal, selection.value),
+  );
 }
 
-/** Adds what becomes of it if people follow the runbook that is right for it. */
-function asKindR(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
+/** Adds the result of following the runbook for merged Raft instead. */
+function withRaftRunbook(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
   const other = new Performance(
     { ...selection, case: { ...selection.case, kind: "raft" } },
     rehearsal.seed,
@@ -94,7 +96,7 @@ class Performance {
   private journal: Journal;
   private readonly lines: RehearsedLine[] = [];
   private startedAt: Instant = 0;
-  private told = 1;
+  private loggedCount = 1;
   private readonly reached = new Set<RetryLoop>();
 
   constructor(
@@ -107,14 +109,14 @@ class Performance {
 
   run(): UnmixRehearsal {
     const { pool } = this.operator;
-    const mixedMs = pool.mix();
+    const mergedMs = pool.merge();
     this.startedAt = pool.world.now;
-    if (mixedMs === undefined)
+    if (mergedMs === undefined)
       return this.result(false, t`The simulated pool didn't form. Try another --seed.`);
     this.log(
-      t`${this.selection.case.members.length} members list each other, ${waitText(mixedMs)} after one join`,
+      t`${this.selection.case.members.length} members list each other, ${waitText(mergedMs)} after one join`,
     );
-    this.setOut();
+    this.setUp();
     this.journal = openJournal(this.selection.case, this.nowMs);
     for (const id of [...this.selection.absent, ...this.selection.whatIf.returners])
       this.journal = stated(this.journal, { step: "evidence", what: "down", member: id }, this.nowMs);
@@ -123,8 +125,8 @@ class Performance {
       : this.improvise(this.selection.whatIf.order);
   }
 
-  /** Stops the members that are away, and begins the retry loops. */
-  private setOut(): void {
+  /** Stops the members that had failed or return later, and starts the retry loops. */
+  private setUp(): void {
     const { absent, whatIf } = this.selection;
     for (const id of [...absent, ...whatIf.returners]) this.operator.pool.stop(id);
     for (const loop of whatIf.retryLoops) this.operator.loop(loop.from, loop.to, () => this.hasReached(loop));
@@ -149,7 +151,7 @@ class Performance {
   }
 
   /** Whether this is the runbook of another kind, and the two sides share a Raft by now. */
-  get isOfKindR(): boolean {
+  get hasMergedRaft(): boolean {
     const context = { journal: this.journal, seen: this.operator.read(this.nowMs), nowMs: this.nowMs };
     return this.selection.case.kind === "pools" && isMerged(context, 0);
   }
@@ -201,43 +203,47 @@ class Performance {
       done.add(key);
       this.handle(offer(this.journal, seen, action, this.nowMs));
       this.operator.do(action);
-      if (action.kind === "cut") {
-        this.log(this.operator.cutText);
+      if (action.kind === "block") {
+        this.log(this.operator.rulesText);
         this.operator.pass(1_000);
         this.handle(isolated(this.journal, this.operator.verify(), true, this.nowMs));
       }
     }
-    this.speak(step);
+    this.confirm(step);
   }
 
-  /** Reports a step as done, if that brings the runbook forward. */
-  private speak(step: StepId): void {
+  /** Confirms a step, if that brings the runbook forward. */
+  private confirm(step: StepId): void {
     const seen = this.operator.read(this.nowMs);
     const { check } = runbookStatus(this.journal, seen, this.nowMs);
     const said = stated(this.journal, { step, what: "done" }, this.nowMs);
     const after = runbookStatus(said, seen, this.nowMs).check;
     const counts = (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
-    if (counts && this.isNews(step)) this.handle(said);
+    if (counts && this.isUnconfirmed(step)) this.handle(said);
   }
 
-  private isNews(step: string): boolean {
+  private isUnconfirmed(step: string): boolean {
     const { said, stepSinceMs } = this.journal;
     return !said.some((each) => each.step === step && each.what === "done" && each.atMs >= stepSinceMs);
   }
 
-  /** Keeps the journal and tells its new lines. Returns why an earlier step is open again, if one is. */
+  /**
+   * Stores the journal and copies its new log entries to the transcript. Returns why an earlier step was
+   * reopened, if one was.
+   */
   private handle(journal: Journal): string | undefined {
     // The log has a maximum length, but rehearsals end before they reach it.
-    const news = journal.log.slice(this.told);
-    this.told = journal.log.length;
+    const entries = journal.log.slice(this.loggedCount);
+    this.loggedCount = journal.log.length;
     this.journal = journal;
-    for (const { atMs, text } of news) this.lines.push({ atMs: atMs - this.selection.case.openedAtMs, text });
-    return news.find(({ reopenedFor }) => reopenedFor !== undefined)?.reopenedFor;
+    for (const { atMs, text } of entries)
+      this.lines.push({ atMs: atMs - this.selection.case.openedAtMs, text });
+    return entries.find(({ reopenedFor }) => reopenedFor !== undefined)?.reopenedFor;
   }
 
   private end(seen: Observation): UnmixRehearsal {
-    const heard = this.heardIn(seen);
-    if (heard !== "") return this.result(false, t`The pools are still merged: ${heard}`);
+    const alive = this.aliveAcrossSides(seen);
+    if (alive !== "") return this.result(false, t`The pools are still merged: ${alive}`);
     const { kind } = this.selection.case;
     const when =
       kind === "lan-wan"
@@ -258,9 +264,9 @@ class Performance {
     for (let passed = 0; passed < WATCH_MS; passed += READ_EVERY_MS) {
       this.operator.pass(READ_EVERY_MS);
       this.noteRetries();
-      const heard = this.heardIn(this.operator.read(this.nowMs));
-      if (heard !== "" && isApart) return this.result(false, t`Members of the other side are back: ${heard}`);
-      isApart ||= heard === "";
+      const alive = this.aliveAcrossSides(this.operator.read(this.nowMs));
+      if (alive !== "" && isApart) return this.result(false, t`Members of the other side are back: ${alive}`);
+      isApart ||= alive === "";
     }
     return this.end(this.operator.read(this.nowMs));
   }
@@ -268,8 +274,8 @@ class Performance {
   private perform(act: Act): void {
     switch (act) {
       case "cut":
-        this.operator.cut("gossip");
-        return this.log(this.operator.cutText);
+        this.operator.block("gossip");
+        return this.log(this.operator.rulesText);
       case "wait":
         return this.waitFailed();
       case "leave":
@@ -291,12 +297,12 @@ class Performance {
     const { poolType } = this.selection.case;
     const [more, fewer] = largerFirst(this.selection.case);
     const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, poolType);
-    while (this.nowMs < untilMs && this.heardIn(this.operator.read(this.nowMs)) !== "")
+    while (this.nowMs < untilMs && this.aliveAcrossSides(this.operator.read(this.nowMs)) !== "")
       this.operator.pass(READ_EVERY_MS);
     this.operator.pass(settleMs(poolType));
   }
 
-  private heardIn(seen: Observation): string {
+  private aliveAcrossSides(seen: Observation): string {
     const context = { journal: this.journal, seen, nowMs: this.nowMs };
     return textOf(joinMessages(sightingText(foreign(context, this.nowMs - 1, isHeard)).slice(0, 3)));
   }

@@ -1,4 +1,4 @@
-/** A rehearsed unmix in words: the verdict, a transcript with virtual times, and what was assumed. */
+/** The report of a rehearsed runbook: the verdict, a transcript with simulated times, and the assumptions. */
 import { markdownSentence } from "../../../base/markdown.ts";
 import { t } from "../../../base/message.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";

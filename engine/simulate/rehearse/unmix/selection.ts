@@ -1,4 +1,7 @@
-/** Chooses the members that take part (in a large case only some), gives each an address, and lists the assumptions. */
+/**
+ * Chooses the members that take part (in a large case only some), gives each an address, and lists the
+ * assumptions.
+ */
 import { parseIp, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
@@ -27,7 +30,7 @@ export interface RehearsalCase {
   readonly assumptions: readonly string[];
 }
 
-/** Members of a side that take part; more of the same kind only take time. */
+/** At most this many members of a side are simulated. More would only take longer. */
 const SIDE_MAX = 24;
 
 /** The error says why this case can't be simulated. */
@@ -148,7 +151,7 @@ export interface RetryLoop {
 }
 
 export interface WhatIf {
-  /** Hosts where nobody applied the rules; in kind `lan-wan`, agents that nobody stopped. */
+  /** Hosts that don't get the rules. In kind `lan-wan`, agents that are not stopped. */
   readonly forgotten: readonly number[];
   /** The protocols that the rules really drop. */
   readonly protocols: readonly ("tcp" | "udp")[];
@@ -162,7 +165,7 @@ export interface WhatIf {
   readonly order: readonly Act[] | undefined;
 }
 
-/** Everything as the runbook asks for. */
+/** No deviation from the runbook. */
 export const AS_ASKED: WhatIf = {
   forgotten: [],
   protocols: ["tcp", "udp"],

@@ -1,4 +1,6 @@
-/** The members of a case as Serf nodes in virtual time: mixed as observed, stopped, started, given commands. */
+/**
+ * The members of a case as simulated Serf nodes, which can be merged, stopped, started, and given commands.
+ */
 import type { Address } from "../../../base/address.ts";
 import { SeededRandom, type Random } from "../../../base/random.ts";
 import { droppedBy, type Policy } from "../../../remediate/firewall/policy.ts";
@@ -12,7 +14,7 @@ import type { MemberState } from "../../../view/view.ts";
 
 const LINK = plainLink({ kind: "uniform", minMs: 0.2, maxMs: 2 });
 const JOIN_EVERY_MS = 20;
-/** A side that has not formed by then never will. */
+/** The longest wait for a side to form its pool. */
 const FORM_MS_MAX = 120_000;
 
 export class SimulatedPool {
@@ -50,8 +52,10 @@ export class SimulatedPool {
     return this.processes[id]?.isRunning === true;
   }
 
-  /** Forms each side alone, then joins one member to the other side: the accident. Returns the ms until all mixed. */
-  mix(): number | undefined {
+  /**
+   * Forms each side alone, then joins one member to the other side. Returns the ms until all are in one pool.
+   */
+  merge(): number | undefined {
     const all = this.runbookCase.members.map(({ id }) => id);
     const sides = [all.filter((id) => this.sideOf(id) !== "b"), all.filter((id) => this.sideOf(id) === "b")];
     for (const side of sides) this.gather(side);
@@ -80,7 +84,7 @@ export class SimulatedPool {
     this.processes[on]?.command({ kind: "forceLeave", node: name, prune: false });
   }
 
-  /** Stops a member without a goodbye, as a kill would. */
+  /** Stops a member without a leave, as SIGKILL would. */
   stop(id: number): void {
     this.processes[id]?.stop();
   }
@@ -125,9 +129,9 @@ function tagsOf({ isServer, datacenter }: CaseMember, { poolKind }: RunbookCase)
   return [...role, ...(datacenter === "" ? [] : [["dc", datacenter] as const])];
 }
 
-// The network between the members of a rehearsed pool, with the generated rules on their hosts. Each host drops
-// incoming packets by source address, protocol and port. The accepting end of a stream answers to a port that no rule
-// names, so only packets of the dialing end can be dropped, as on real hosts.
+// The network between the members of a rehearsed pool, with the generated rules on their hosts. Each host
+// drops incoming packets by source address, protocol and port. The accepting end of a stream answers to a
+// port that no rule names, so only packets of the dialing end can be dropped, as on real hosts.
 
 /** A member's side and address. Its `zone` in the world is its number. */
 export interface Place {
@@ -142,12 +146,15 @@ export interface HostRules {
   readonly protocols: readonly ("tcp" | "udp")[];
 }
 
-/** A dropped SYN is sent again after 1, 2 and 4 s: a dial may succeed 7 s later. Source: tcp(7), tcp_syn_retries. */
+/**
+ * A dropped SYN is sent again after 1, 2 and 4 s: a dial may succeed 7 s later. Source: tcp(7),
+ * tcp_syn_retries.
+ */
 const SYN_RETRIES_MS = [1_000, 2_000, 4_000];
 
 class RuledNetwork extends Network {
   private readonly rules = new Map<number, HostRules>();
-  /** Answers since the last change of the rules, because gossip needs the same ones all the time. */
+  /** Cached answers, valid until the rules change. */
   private readonly known = new Map<string, boolean>();
 
   constructor(

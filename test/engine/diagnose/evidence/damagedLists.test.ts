@@ -12,7 +12,7 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { everyAgentShows, isOut } from "../../../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
-import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/common.ts";
+import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/prepare.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 
 const NOW = 1_790_000_000_000;

@@ -137,7 +137,7 @@ describe("a cut is refused, and nothing guessed,", () => {
   });
 
   it("when LAN and WAN of one datacenter are mingled, since that would take servers out of Raft", () => {
-    const mingled = member({
+    const lanWanMerge = member({
       id: 7,
       name: "srv-1.dc1",
       ip: "10.1.0.10",
@@ -145,8 +145,8 @@ describe("a cut is refused, and nothing guessed,", () => {
       port: 8302,
       isServer: true,
     });
-    expect(refusal(roster([...mergedRoster().members, mingled]))).toEqual({
-      kind: "mingled",
+    expect(refusal(roster([...mergedRoster().members, lanWanMerge]))).toEqual({
+      kind: "lanWanMerge",
       members: ["srv-1.dc1"],
     });
   });

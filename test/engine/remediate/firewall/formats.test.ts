@@ -56,7 +56,7 @@ describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the format %s", (id) => {
     const format = firewallFormatOf(id);
     const policy = policyOf(mergedRoster(), { observerIps: ["10.2.0.11"] });
     const [first] = filesOf(id, policy);
-    expect(first?.text).toContain(format?.isMeasured === true ? "Tested: " : "NOT TESTED: ");
+    expect(first?.text).toContain(format?.isTested === true ? "Tested: " : "NOT TESTED: ");
     expect(first?.text).toContain("The address of your machine, 10.2.0.11, is in dc2");
     if (format !== undefined)
       expect(setReadme(policy, format)).toContain("The address of your machine, 10.2.0.11");

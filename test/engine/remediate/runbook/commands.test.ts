@@ -46,7 +46,7 @@ function reading(agent: number, foreign: MemberState): ListReading {
 
 describe("a cut", () => {
   it("is the whole set of the firewall, and closes the gossip port only", () => {
-    const { files, lines, afterwards } = made(journalOf("pools"), { kind: "cut", ports: "gossip" });
+    const { files, lines, afterwards } = made(journalOf("pools"), { kind: "block", ports: "gossip" });
     expect(files.map(({ name }) => name)).toEqual(["rules.sh", "undo.sh", "README.md"]);
     expect(files[0]?.text).toContain("8301");
     expect(files[0]?.text).not.toMatch(/\b830[02]\b/);
@@ -56,8 +56,8 @@ describe("a cut", () => {
 
   it("of kind R closes both gossip ports first and RPC later, under one name", () => {
     const journal = journalOf("raft");
-    const gossip = made(journal, { kind: "cut", ports: "gossip" });
-    const all = made(journal, { kind: "cut", ports: "gossipAndRpc" });
+    const gossip = made(journal, { kind: "block", ports: "gossip" });
+    const all = made(journal, { kind: "block", ports: "gossipAndRpc" });
     expect(gossip.files[0]?.text).toContain("8302");
     expect(gossip.files[0]?.text).not.toMatch(/\b8300\b/);
     expect(all.files[0]?.text).toMatch(/\b8300\b/);
@@ -67,8 +67,8 @@ describe("a cut", () => {
 
   it("of the RPC port leaves the first rules as they are, and goes back to them", () => {
     const first = withOffer(journalOf("raft"), "cut gossip", NOW);
-    const [rules] = made(first, { kind: "cut", ports: "gossip" }).files;
-    const second = made(first, { kind: "cut", ports: "gossipAndRpc" });
+    const [rules] = made(first, { kind: "block", ports: "gossip" }).files;
+    const second = made(first, { kind: "block", ports: "gossipAndRpc" });
     expect(second.files.map(({ name }) => name)).toEqual([
       "rules-rpc.sh",
       "undo.sh",
@@ -99,7 +99,7 @@ describe("a cut", () => {
     const commands = commandsOf(
       { journal: journalOf("pools", shared), seen: NOTHING, nowMs: LATER },
       {
-        kind: "cut",
+        kind: "block",
         ports: "gossip",
       },
     );
@@ -119,7 +119,10 @@ describe("a force-leave", () => {
   });
 
   it("is run on an agent that lists them, not on one that has restarted and knows none of them", () => {
-    const restarted: ListReading = { ...reading(0, "failed"), stateOf: (id) => (id < 4 ? "alive" : undefined) };
+    const restarted: ListReading = {
+      ...reading(0, "failed"),
+      stateOf: (id) => (id < 4 ? "alive" : undefined),
+    };
     const seen = { ...NOTHING, lists: [restarted, reading(2, "failed")] };
     expect(made(journalOf("pools"), action, seen).where).toContain("On ONE agent of dc1, web-2.");
   });
@@ -158,15 +161,20 @@ describe("a force-leave", () => {
 
   it("prunes only what was read as left", () => {
     const prune: Action = { ...action, prune: true };
-    const script = (...lists: ListReading[]) => made(journalOf("pools"), prune, { ...NOTHING, lists }).files[0]?.text;
-    expect(script(reading(1, "left"), reading(2, "failed"), reading(5, "left"))).not.toContain("leave 'edge-1' prune");
-    expect(script(reading(1, "left"), reading(2, "left"), reading(5, "left"))).toContain("leave 'edge-1' prune");
+    const script = (...lists: ListReading[]) =>
+      made(journalOf("pools"), prune, { ...NOTHING, lists }).files[0]?.text;
+    expect(script(reading(1, "left"), reading(2, "failed"), reading(5, "left"))).not.toContain(
+      "leave 'edge-1' prune",
+    );
+    expect(script(reading(1, "left"), reading(2, "left"), reading(5, "left"))).toContain(
+      "leave 'edge-1' prune",
+    );
   });
 });
 
 describe("a federation", () => {
   it("is cut on the RPC port too, over which requests are forwarded", () => {
-    const { files, title } = made(journalOf("federation"), { kind: "cut", ports: "gossip" });
+    const { files, title } = made(journalOf("federation"), { kind: "block", ports: "gossip" });
     expect(files[0]?.text).toMatch(/\b8300\b/);
     expect(title).toContain("gossip and RPC");
   });

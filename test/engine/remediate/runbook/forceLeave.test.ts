@@ -112,12 +112,12 @@ describe("whom to force out", () => {
 
   it("nobody at all where LAN and WAN are mingled", () => {
     const server = { isServer: true, state: "failed" } as const;
-    const mingled = [
+    const lanWanMerge = [
       ofA(1, { ...server, name: "s1" }),
       ofA(2, { ...server, name: "s1.dc1", ip: "10.1.0.1", port: 8302 }),
       ofB(3),
     ];
-    const result = plan(roster(mingled));
+    const result = plan(roster(lanWanMerge));
     expect(names(result)).toEqual([[], []]);
     expect(reasons(result)[0]).toContain("have merged");
   });

@@ -80,12 +80,14 @@ describe("a case", () => {
 
   it("is kind M for a mingle whatever was chosen, and never offers a cut", () => {
     const server = { isServer: true, datacenter: "dc1", ip: "10.1.0.10" };
-    const mingled = roster([
+    const lanWanMerge = roster([
       member({ id: 0, name: "srv-1", ...server }),
       member({ id: 1, name: "srv-1.dc1", ...server }),
       member({ id: 2, name: "web-1", ip: "10.1.0.11", datacenter: "dc1" }),
     ]);
-    const opened = caseOf(openCase(mingled, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }));
+    const opened = caseOf(
+      openCase(lanWanMerge, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    );
     expect(opened.kind).toBe("lan-wan");
     const { steps } = runbookStatus(openJournal(opened, NOW), observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("isolate");
@@ -221,7 +223,7 @@ describe("the first steps", () => {
     expect(runbookStatus(half, seen, NOW + 2).current?.id).toBe("evidence");
     const board = runbookStatus(observe(half, seen, NOW + 3), seen, NOW + 3);
     expect(board.current?.id).toBe("isolate");
-    expect(board.actions).toEqual([{ kind: "cut", ports: "gossip" }]);
+    expect(board.actions).toEqual([{ kind: "block", ports: "gossip" }]);
   });
 
   it("of kind P offer no cut while Raft holds servers of both sides, whenever that is read", () => {
@@ -324,5 +326,5 @@ it("accepts no statement about a cut whose rules were never shown, and offers a 
   expect(board.current?.id).toBe("isolate");
   expect(isCutStep(board)).toBe(true);
   expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
-  expect(board.actions).toEqual([{ kind: "cut", ports: "gossip" }]);
+  expect(board.actions).toEqual([{ kind: "block", ports: "gossip" }]);
 });

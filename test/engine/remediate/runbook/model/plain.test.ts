@@ -1,3 +1,3 @@
 import { describeOrders } from "./orders.ts";
 
-describeOrders("pools", 90, ["cut", "forceLeave", "prune", "lift", "rollBack", "finished"]);
+describeOrders("pools", 90, ["block", "forceLeave", "prune", "lift", "rollBack", "finished"]);

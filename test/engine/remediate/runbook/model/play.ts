@@ -122,7 +122,7 @@ export class Play {
   private perform(action: Action): void {
     const { world } = this;
     switch (action.kind) {
-      case "cut":
+      case "block":
         for (const agent of world.agents) if (this.random.below(24) > 0) agent.cut = action.ports;
         return;
       case "forceLeave":

@@ -1,3 +1,3 @@
 import { describeOrders } from "./orders.ts";
 
-describeOrders("raft", 180, ["cut", "forceLeave", "recoverPeers", "rollBack"]);
+describeOrders("raft", 180, ["block", "forceLeave", "recoverPeers", "rollBack"]);

@@ -1,0 +1,126 @@
+/** The step that applies the firewall rules, and the problems that show that they block too little or too much. */
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import type { RunbookCase } from "../case.ts";
+import { foreign, isHeard, memberNames, own, sightingText } from "../checks.ts";
+import { isSaid, offeredAt, type Journal } from "../journal.ts";
+import { ruleFileName } from "../ruleSet.ts";
+import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../step.ts";
+import { hasRuleScripts, undoRulesText } from "./productText.ts";
+import { neverFailed } from "./waitFailed.ts";
+import { isolationOutage } from "./outages.ts";
+
+const BLOCK_GOSSIP: Action = { kind: "block", ports: "gossip" };
+
+export function isolate(runbookCase: RunbookCase): Step {
+  return {
+    id: "isolate",
+    title: msg`Isolate`,
+    instruction: msg`Apply the firewall rules for both sides.`,
+    outage: isolationOutage,
+    why: msg`While the two sides can exchange packets, a member that you force-leave comes back at once. The rules drop incoming packets, on both sides. Don't drop outgoing packets instead: older agents whose sends are refused never suspect any member.`,
+    doneWhen: msg`you confirm that the rules are in place for good on both sides, and no verification between the members found an open pair.`,
+    otherwise: msg`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
+    goBack: msg`${undoRulesText(runbookCase)} No member was force-left yet, so the pools merge again within 31 s.`,
+    actions: () => [BLOCK_GOSSIP],
+    check: ({ journal }) => isolationCheck(journal, actionKey(BLOCK_GOSSIP), "isolate"),
+  };
+}
+
+function confirmRulesText(runbookCase: RunbookCase, step: "isolate" | "cutRpc"): Message {
+  const script = ruleFileName("rules.sh", step === "isolate" ? "gossip" : "gossipAndRpc");
+  return hasRuleScripts(runbookCase)
+    ? msg`Confirm that \`sh ${script} verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`
+    : msg`Confirm that the rules are in place for both sides. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;
+}
+
+/**
+ * Pings can only disprove isolation: they are UDP and need both directions, so rules for UDP only, or on one
+ * side only, block them too. So a person has to confirm that the rules are in place everywhere.
+ */
+export function isolationCheck(journal: Journal, rulesKey: string, step: "isolate" | "cutRpc"): Check {
+  const rulesAtMs = offeredAt(journal, rulesKey);
+  const { isolation } = journal;
+  const confirm = confirmRulesText(journal.case, step);
+  const rows = isolation !== undefined && isolation.atMs > journal.stepSinceMs ? isolation.rows : [];
+  const count = (verdict: string): number => rows.filter((row) => row.verdict === verdict).length;
+  const isConfirmed = isSaid(journal, step) && count("open") === 0;
+  const isDone = rulesAtMs !== undefined && isConfirmed;
+  const isVoid = rows.length > 0 && isolation?.isConfirmed !== true;
+  return {
+    isDone,
+    progress:
+      rows.length === 0
+        ? isConfirmed
+          ? msg`you confirmed it for every host`
+          : msg`not verified yet`
+        : isVoid
+          ? msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown (doesn't count: a rollback timer may have run)`
+          : msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown`,
+    missing: isDone
+      ? []
+      : [
+          ...(rulesAtMs === undefined ? [msg`The commands of this step were not shown yet.`] : []),
+          ...(isVoid ? [msg`Run \`confirm\` on every host, then verify the isolation.`] : []),
+          ...(rulesAtMs === undefined || isConfirmed ? [] : [confirm]),
+          ...rows
+            .filter(({ verdict }) => verdict === "open")
+            .slice(0, 10)
+            .map(
+              ({ helper, target }) => msg`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`,
+            ),
+        ],
+    ...(rulesAtMs === undefined || isConfirmed ? {} : { confirm }),
+  };
+}
+
+function nameOf({ case: { members } }: Journal, id: number): Message {
+  const member = members[id];
+  return member === undefined ? "?" : memberNames([member]);
+}
+
+/**
+ * Problems that show after the sides were isolated. Members of side `stopped` may fail, since it is down on
+ * purpose.
+ */
+export function isolationRelapse(context: Context, stopped?: SideKey): Relapse | undefined {
+  const { journal } = context;
+  const { verified } = journal;
+  if (verified.isolate === undefined) return undefined;
+  const lost = own(context, verified.isolate, (state) => state === "failed").filter(
+    ({ member }) => member.state === "alive" && member.side !== stopped,
+  );
+  if (lost.length > 0)
+    return {
+      backTo: undefined,
+      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} Either the rules block too much, or these members are down. Undo the rules at once, or record the members as stopped.`,
+    };
+  const hole = openPair(context) ?? neverFailed(context);
+  if (hole !== undefined)
+    return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
+  const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
+  if (sinceMs === undefined) return undefined;
+  const alive = foreign(context, sinceMs, isHeard);
+  return alive.length === 0
+    ? undefined
+    : {
+        backTo: "isolate",
+        reason: joinMessages([
+          journal.liftedAtMs === undefined
+            ? msg`The rules don't isolate the sides: ${joinMessages(sightingText(alive))}`
+            : msg`Members of the other side are back: ${joinMessages(sightingText(alive))}`,
+          ...context.seen.returns.slice(0, 3),
+        ]),
+      };
+}
+
+/** A pair that a later verification found open. */
+function openPair({ journal }: Context): Message | undefined {
+  const { isolation, verified, liftedAtMs } = journal;
+  if (isolation === undefined || isolation.atMs <= (verified.isolate ?? 0) || liftedAtMs !== undefined)
+    return undefined;
+  const open = isolation.rows.find(({ verdict }) => verdict === "open");
+  return open === undefined
+    ? undefined
+    : msg`${nameOf(journal, open.helper)} and ${nameOf(journal, open.target)} reach each other.`;
+}

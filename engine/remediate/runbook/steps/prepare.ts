@@ -1,0 +1,91 @@
+/** The steps before anything is blocked: remove the joins, read every agent, and give each a side. */
+import { msg, type Message } from "../../../base/message.ts";
+import { listPeers } from "../../../diagnose/verdict/steps.ts";
+import { hasSharedRaft, type RunbookCase } from "../case.ts";
+import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
+import { isSaid } from "../journal.ts";
+import { raftSince, serversOf } from "../raftChecks.ts";
+import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
+import { freshMs } from "../windows.ts";
+import { findJoinsCommand, joinSettingsText, listMembersCommand } from "./productText.ts";
+
+export function freeze(runbookCase: RunbookCase): Step {
+  return {
+    id: "freeze",
+    title: msg`Remove what rejoins the pools`,
+    instruction: msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}. To find them: \`${findJoinsCommand(runbookCase)}\`. If the merge came from a join that was typed by hand, there is nothing to remove.`,
+    why: msg`One leftover entry merges the pools again within a second after the firewall rules are removed. Start scripts, auto-join tags, and DNS names can lead to the other side too.`,
+    doneWhen: msg`no config or script of either side names the other, and deployments of agents are paused until the last step.`,
+    otherwise: msg`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
+    goBack: msg`Put the entries back.`,
+    check: ({ journal }) =>
+      confirmationCheck(
+        isSaid(journal, "freeze"),
+        msg`Confirm that no configuration on either side names the other side.`,
+      ),
+  };
+}
+
+/** Needs the list of every agent, and Raft of every server if it could be merged. */
+export function evidence(runbookCase: RunbookCase): Step {
+  const list = listMembersCommand(runbookCase);
+  const needsRaft = hasSharedRaft(runbookCase);
+  return {
+    id: "evidence",
+    title: msg`Read every agent`,
+    instruction: needsRaft
+      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${listPeers(runbookCase.poolKind)}\` from each server.`
+      : msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each.`,
+    why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
+    doneWhen: needsRaft
+      ? msg`the list of every agent and Raft of every server were read, except on agents that are known to be stopped.`
+      : msg`the list of every agent was read, except on agents that are known to be stopped.`,
+    otherwise: msg`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
+    goBack: msg`Nothing was changed.`,
+    check: checkAllRead,
+  };
+}
+
+export function checkAllRead(context: Context): Check {
+  const since = context.journal.case.openedAtMs - freshOf(context);
+  const agents = agentsToRead(context.journal);
+  const unread = agents.filter(({ id }) => !readingsSince(context, since).has(id));
+  const raft = unreadRaft(context, since);
+  return {
+    isDone: unread.length === 0 && raft.length === 0,
+    progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
+    missing: [...unreadText(unread), ...raft],
+  };
+}
+
+/** Maximum age of a reading for a pool of this size, ms. */
+export function freshOf({ journal }: Pick<Context, "journal">): number {
+  return freshMs(journal.case.members.length);
+}
+
+/** Names the servers whose Raft was not read; nothing if the two sides can't share a Raft. */
+export function unreadRaft(context: Context, sinceMs: number): Message[] {
+  if (!hasSharedRaft(context.journal.case)) return [];
+  const read = raftSince(context, sinceMs);
+  const unread = serversOf(context).filter(({ id }) => !read.has(id));
+  if (unread.length === 0) return [];
+  return [
+    msg`Raft was not read on ${memberNames(unread)}: run \`${listPeers(context.journal.case.poolKind)}\` there.`,
+  ];
+}
+
+export const lanes: Step = {
+  id: "lanes",
+  title: msg`Give every member a side`,
+  why: msg`A single missing member keeps the pools connected.`,
+  instruction: msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`,
+  doneWhen: msg`no list names a member that is on neither side.`,
+  otherwise: msg`A runbook can't take in new members, because its rules must name them all.`,
+  goBack: msg`Nothing was changed.`,
+  check: ({ seen }) => ({
+    isDone: seen.newcomers.length === 0,
+    progress:
+      seen.newcomers.length === 0 ? msg`every member has a side` : msg`${seen.newcomers.length} have none`,
+    missing: seen.newcomers.slice(0, 10).map((name) => msg`${JSON.stringify(name)} is on no side.`),
+  }),
+};
