@@ -75,7 +75,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.row("until you clear it").first().waitFor();
     // A look elsewhere leaves the question open.
     const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".foot .vantage").click();
+    await dashboard.locator(".foot .reporter").click();
     await workbench.row("until you clear it").first().click();
     await workbench.row("Active faults").first().waitFor();
     await workbench.row("1 suspect").first().waitFor();
