@@ -32,7 +32,7 @@ export { IncidentReport } from "./observe/recording/incidentReport.ts";
 export { Redactor } from "./observe/recording/redact.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";
 export { agentLists, readLists } from "./remediate/runbook/observation.ts";
-export { openCase } from "./remediate/runbook/case.ts";
+export { hasSharedRaft, openCase } from "./remediate/runbook/case.ts";
 export { commandsOf } from "./remediate/runbook/commands.ts";
 export { LEAVE_DEFAULTS, planForceLeave } from "./remediate/runbook/forceLeave.ts";
 export { forceLeaveScript } from "./remediate/runbook/forceLeaveScript.ts";

@@ -9,7 +9,6 @@ import {
   type RunbookCase,
   type SideKey,
 } from "../../engine/index.ts";
-import { messageOf } from "../log.ts";
 import { poolId, type KnownApi, type KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -63,7 +62,7 @@ export class RaftReaders {
           .then(
             (session) => (reader.session = session),
             (cause: unknown) =>
-              void (reader.problem = { kind: "internal", message: messageOf(cause), advice: "" }),
+              void (reader.problem = { kind: "internal", message: String(cause), advice: "" }),
           ),
       };
       this.readers.set(id, reader);

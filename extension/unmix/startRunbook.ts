@@ -125,7 +125,11 @@ const askKind: Step = async (frame, draft) => {
     description: textOf(draft.firewallFormat.title),
     mergeKind: undefined,
   };
-  const kinds = kindChoices(opened?.ok === true ? opened.value.kind : "pools", hasRaft);
+  const { hasSharedRaft } = await loadTools();
+  const guess = opened?.ok === true ? opened.value : undefined;
+  // Without a finding, the guess is plain pools. If the sides may share Raft, the safe runbook comes first.
+  const isRaftAtRisk = guess?.kind === "pools" && guess.certainty === "possible" && hasSharedRaft(guess);
+  const kinds = kindChoices(isRaftAtRisk ? "raft" : (guess?.kind ?? "pools"), hasRaft);
   const result = await pickStep(frame, placeHolder, [...kinds, format]);
   if (result.kind !== "next") return result;
   draft.kind = result.value.mergeKind;

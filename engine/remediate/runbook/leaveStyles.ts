@@ -17,7 +17,10 @@ export function defaultStyle(kind: PoolKind): LeaveStyle {
 }
 
 /** The command for one member that has failed in a pool that isn't merged. */
-export function forceLeaveLine({ kind, poolType, partition }: LeavePlan, name: string): string {
+export function forceLeaveLine(
+  { kind, poolType, partition }: Pick<LeavePlan, "kind" | "poolType" | "partition">,
+  name: string,
+): string {
   const program = kind === "consul" ? "consul" : kind === "nomad" ? "nomad server" : "serf";
   const flags = [
     ...(kind === "consul" && poolType === "wan" ? ["-wan"] : []),

@@ -44,8 +44,8 @@ it("calls when commands may be run, and when all is done", () => {
 });
 
 it("shows step, agents and the time that is left in the status bar", () => {
-  expect(barText(factsOf(upTo("isolate")), now)).toBe("unmix 4/10 · Isolate");
-  expect(barText(factsOf(upTo("waitFailed")), now)).toMatch(/^unmix 5\/10 · 0 of 12 agents · \d+:\d\d$/);
+  expect(barText(factsOf(upTo("isolate")), now)).toBe("unmix 4/9 · Isolate");
+  expect(barText(factsOf(upTo("waitFailed")), now)).toMatch(/^unmix 5\/9 · 0 of 12 agents · \d+:\d\d$/);
   expect(barText({ ...factsOf(upTo("isolate")), isAttached: false }, now)).toContain("pool not observed");
 });
 
