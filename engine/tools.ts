@@ -18,7 +18,7 @@ export { setReadme } from "./remediate/runbook/ruleSet.ts";
 export { generatedFile } from "./io/files/generatedFiles.ts";
 export { writeFiles } from "./io/files/writeFiles.ts";
 export { diagnose } from "./diagnose/verdict/diagnosis.ts";
-export { diagnosisMarkdown } from "./diagnose/verdict/diagnosisText.ts";
+export { diagnosisMarkdown, firstAnswerText } from "./diagnose/verdict/diagnosisText.ts";
 export { parseLane } from "./diagnose/verdict/lane.ts";
 export { RING_WAY } from "./diagnose/verdict/steps.ts";
 export { whyKeepBaseline, readBaseline } from "./lint/config/baseline.ts";

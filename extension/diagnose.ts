@@ -46,7 +46,7 @@ async function askLanes(): Promise<string[] | undefined> {
   const lanesIn = (text: string): string[] => text.trim().split(/\s*\|\s*/);
   const text = await askText({
     title: t`Name the Pools`,
-    prompt: t`The pools that are meant to be separate, with | between them. Name each by datacenter, IP range, or member names`,
+    prompt: t`The pools that are meant to be separate, with | between them. Name each by datacenter, IP range, or member names. Enter * if all are one pool`,
     placeHolder: "dc1 | dc2,dc3 | 10.4.0.0/16 | dev-*",
     validateInput: (value) =>
       lanesIn(value)
@@ -90,7 +90,9 @@ async function diagnoseText(
     findings: findings.map((finding) => ({ ...finding, checks: finding.checks.map(here) })),
     unknowns: unknowns.map((unknown) => ({ ...unknown, check: here(unknown.check) })),
   });
-  const needsLanes = findings.some(({ checks }) => checks.includes("lanes"));
+  const needsLanes =
+    findings.some(({ checks }) => checks.includes("lanes")) ||
+    (rest.verdict === "unknown" && rest.censuses.some(({ question }) => question !== undefined));
   return { markdown: `${t`Source: ${markdownText(source.name)}`}\n\n${page}`, needsLanes };
 }
 

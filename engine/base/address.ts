@@ -118,3 +118,10 @@ export function networkBase(ip: string, prefixBits: number): string {
 export function addressRange(ip: string): string {
   return ipaddr.parse(ip).range();
 }
+
+/** The /24 or /64 of an address, as text. A broken IPv6 address, as logs may have, is returned unchanged. */
+export function subnetOf(ip: string): string {
+  if (ip === "") return "";
+  if (!ip.includes(":")) return `${ip.slice(0, ip.lastIndexOf("."))}.0/24`;
+  return parseIp(ip).ok ? `${networkBase(ip, 64)}/64` : ip;
+}

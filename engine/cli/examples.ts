@@ -65,7 +65,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 const EXIT_CODES: Readonly<Record<string, string>> = {
   observe: "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged",
   "check-join": "0 one cluster already or a join that is meant, 1 can't tell, 2 wrong use, 3 two clusters",
-  diagnose: "0 no merged pools seen, 1 merged or another problem, 2 the text does not show it",
+  diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
   "force-leave": "0 commands written, 1 no member to force-leave, 2 wrong use",
   "unmix next": "0 step shown, 1 a problem to solve first or --wait gave up, 2 wrong use",

@@ -6,9 +6,10 @@ import { escapeControlChars } from "../base/controlChars.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { sidesByOrigin } from "../diagnose/evidence/evidence.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
-import { findingTitle } from "../diagnose/verdict/diagnosisText.ts";
+import { censusLines, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../diagnose/verdict/words.ts";
 import { isPartialView } from "../view/remediation.ts";
+import type { CensusView } from "../view/census.ts";
 import type { PoolEvent } from "../view/event.ts";
 import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
@@ -27,7 +28,7 @@ import { toPublicKind, toPublicFields } from "../view/publicNames.ts";
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
 
-type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
+type PrintedFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
   readonly toBeCertain?: Message;
   readonly needsLanes?: true;
 };
@@ -35,7 +36,7 @@ type ToldFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstSt
 /** A finding with the names of its members. */
 export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
   readonly members: readonly string[];
-  /** Where two pools met while they were watched: who belongs to which. */
+  /** If two pools merged while one was watched: which members belong to which. */
   readonly sides?: {
     readonly here: readonly string[];
     readonly came: readonly string[];
@@ -63,13 +64,22 @@ export function poolJson(view: PoolView): unknown {
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
+    census: view.census === undefined ? null : censusJson(view.census),
     edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),
     members: shownMembers(view).map((member) => {
       const { name, ip, port, state, tags, datacenter, versions } = member;
-      const incarnation = toldIncarnation(member);
+      const incarnation = knownIncarnation(member);
       const ring = isRing ? { datacenter: "", product: datacenter, role: roleOf(view, member.id) } : {};
       return { name, address: ip, port, state, incarnation, tags, datacenter, versions, ...ring };
     }),
+  };
+}
+
+export function censusJson({ by, groups, question }: CensusView): object {
+  return {
+    by,
+    groups: groups.map(({ selector, members, description }) => ({ selector, members, description })),
+    question: question === undefined ? null : { sentence: question.sentence, sides: question.sides },
   };
 }
 
@@ -100,7 +110,7 @@ function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
 }
 
 /** The findings, to be printed below the table; no lines if there are none. */
-export function findingLines(findings: readonly ToldFinding[], terminal = PIPE): string[] {
+export function findingLines(findings: readonly PrintedFinding[], terminal = PIPE): string[] {
   return findings.flatMap((finding) => [
     "",
     headline(escapeControlChars(textOf(findingTitle(finding))), terminal),
@@ -110,7 +120,7 @@ export function findingLines(findings: readonly ToldFinding[], terminal = PIPE):
   ]);
 }
 
-function stepsOf(finding: ToldFinding): (readonly [name: string, text: string])[] {
+function stepsOf(finding: PrintedFinding): (readonly [name: string, text: string])[] {
   const [step, check] = [textOf(finding.firstStep), textOf(finding.toBeCertain ?? "")];
   // `observe` has no `--lane`, and only their owners know whether such members belong together.
   if (mayBeOnePool(finding))
@@ -124,6 +134,11 @@ function stepsOf(finding: ToldFinding): (readonly [name: string, text: string])[
   return [["Do first", step], ...(check === "" ? [] : [["Confirm", `${capital(check)}.`] as const])];
 }
 
+/** The groups of the pool, to be printed below the table. */
+export function censusText({ census, info }: PoolView): string[] {
+  return census === undefined ? [] : ["", ...censusLines(census, info.name)];
+}
+
 /** The answer for a pool in which no merge was found; no lines if one was. */
 export function verdictLines(view: PoolView, terminal = PIPE): string[] {
   if (view.findings.some(isMerge)) return [];
@@ -132,14 +147,17 @@ export function verdictLines(view: PoolView, terminal = PIPE): string[] {
     .sort()
     .map((state) => `${states.filter((each) => each === state).length} ${state}`);
   const asked = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const question = view.census?.question;
   const verdict =
-    isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
-      ? t`Can't tell whether pools have merged, because members may be missing from this list.`
-      : t`No merged pools seen (${asked}{one member|# members} asked).`;
+    question !== undefined
+      ? escapeControlChars(t`Can't tell: ${question.sentence} If they are, there is nothing to do.`)
+      : isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
+        ? t`Can't tell whether pools have merged, because members may be missing from this list.`
+        : t`No merged pools seen (${asked}{one member|# members} asked).`;
   return ["", headline(t`${verdict} Members: ${counts.join(", ")}.`, terminal)];
 }
 
-/** One row for each member, in the order of `consul members`. Role and build are left out if no member tells them. */
+/** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */
 export function poolText(view: PoolView): string {
   const rows = shownMembers(view).map((member) => ({
     NAME: member.name,
@@ -148,7 +166,7 @@ export function poolText(view: PoolView): string {
     ROLE: roleOf(view, member.id),
     BUILD: agentFacts(member.tags).build,
     DC: member.datacenter,
-    INC: String(toldIncarnation(member) ?? ""),
+    INC: String(knownIncarnation(member) ?? ""),
   }));
   const columns = COLUMNS.filter((column) => !OPTIONAL.has(column) || rows.some((row) => row[column] !== ""));
   // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
@@ -195,7 +213,7 @@ export function eventText(
     return jsonText({
       version: 1,
       ...(pool === "" ? {} : { pool: escapeControlChars(pool) }),
-      event: { time, kind, member, by, incarnation: toldIncarnation(event), detail },
+      event: { time, kind, member, by, incarnation: knownIncarnation(event), detail },
       ...(finding === undefined ? {} : { finding }),
     });
   const where = pool === "" ? "" : `${escapeControlChars(pool)}  `;
@@ -212,7 +230,7 @@ function findingText({ certainty, sentence, members, sinceMs, firstStep }: Named
   return escapeControlChars(t`${certainty}: ${sentence}${who}  First safe step: ${firstStep}`);
 }
 
-/** An agent's API does not tell incarnations and gives 0; living members begin with 1. Source: memberlist, setAlive. */
-function toldIncarnation({ incarnation }: { readonly incarnation: number }): number | null {
+/** An agent's API doesn't report incarnations and gives 0; living members begin with 1. Source: memberlist, setAlive. */
+function knownIncarnation({ incarnation }: { readonly incarnation: number }): number | null {
   return incarnation === 0 ? null : incarnation;
 }

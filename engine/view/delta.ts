@@ -26,6 +26,7 @@ import type {
   TagSet,
   Reporter,
 } from "./view.ts";
+import type { CensusView } from "./census.ts";
 import type { Vitals } from "./vitals.ts";
 
 /** The changed rows, complete: `columns` has one entry per id, in the order of `ids`. */
@@ -49,6 +50,7 @@ export interface ViewDelta {
   readonly reporters?: readonly Reporter[];
   readonly edges?: readonly EdgeRow[];
   readonly findings?: readonly FindingRow[];
+  readonly census?: CensusView;
   readonly problems?: readonly PoolProblem[];
   readonly traffic?: OwnTraffic;
   readonly vitals?: Vitals;
@@ -64,6 +66,7 @@ export function follows(view: PoolView, delta: ViewDelta): boolean {
 export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
   assert(follows(view, delta), "a delta is applied to the view that it continues");
   const raft = delta.raft ?? view.raft;
+  const census = delta.census ?? view.census;
   const vitals = delta.vitals ?? view.vitals;
   return {
     revision: delta.revision,
@@ -81,6 +84,7 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
     problems: delta.problems ?? view.problems,
     traffic: delta.traffic ?? view.traffic,
     ...(raft === undefined ? {} : { raft }),
+    ...(census === undefined ? {} : { census }),
     ...(vitals === undefined ? {} : { vitals }),
   };
 }

@@ -4,6 +4,7 @@
  * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
  */
 import type { Message } from "../base/message.ts";
+import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Vitals } from "./vitals.ts";
 
@@ -226,6 +227,8 @@ export interface PoolView {
   readonly reporters: readonly Reporter[];
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
+  /** Absent before the first answer, and in recordings. */
+  readonly census?: CensusView;
   readonly problems: readonly PoolProblem[];
   readonly traffic: OwnTraffic;
   /** Absent if the source does not count messages: an API, pasted output, a recording. */

@@ -182,9 +182,11 @@ export class Sessions implements vscode.Disposable {
     if (session?.view === undefined) throw new Error(t`This pool isn't being observed.`);
     const merge = session.view.findings.find((each) => each.id === finding && mayBeOnePool(each));
     const edge = merge && edgeOfFinding(session.view, merge);
-    if (isMeant && edge === undefined) throw new Error(t`The pool has changed. Read the finding again.`);
+    const question = session.view.census?.question;
+    const sides = question?.id === finding ? question.sides : edge && [edge.from, edge.to];
+    if (isMeant && sides === undefined) throw new Error(t`The pool has changed. Read the finding again.`);
     const others = session.meant.filter((each) => each.finding !== finding);
-    session.meant = isMeant && edge ? [...others, { finding, sides: [edge.from, edge.to] }] : others;
+    session.meant = isMeant && sides ? [...others, { finding, sides }] : others;
     session.worker.send({ kind: "snapshot" });
     // A test cluster's next pool of this id is another one.
     if (session.role !== "followed")

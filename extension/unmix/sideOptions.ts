@@ -31,6 +31,8 @@ const TRAITS: Readonly<Record<SideChoice["by"][number], string>> = {
   origin: t`the pool that they joined first`,
   datacenter: t`datacenter`,
   raft: t`Raft peers`,
+  tag: t`tag`,
+  environment: t`environment`,
   name: t`name`,
   network: t`network`,
   version: t`version`,

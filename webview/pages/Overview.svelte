@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The Overview page: is the pool well, and if not, where do I look? */
-  import { countStates, type PoolView } from "../../engine/view/view.ts";
+  import { countStates, isMerge, type PoolView } from "../../engine/view/view.ts";
   import { wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
@@ -10,6 +10,7 @@
   import ChartCanvas from "../health/ChartCanvas.svelte";
   import ChartCard from "../health/ChartCard.svelte";
   import { t } from "../l10n.ts";
+  import Census from "../overview/Census.svelte";
   import Findings from "../overview/Findings.svelte";
   import { stateHistory, statesChart, troublesChart } from "../overview/history.ts";
   import LatestEvents from "../overview/LatestEvents.svelte";
@@ -28,6 +29,12 @@
   const isPartial = $derived(view.problems.some(({ kind }) => kind === "partial"));
 
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
+  /** The census's question, until a finding or the user has answered it. */
+  const question = $derived(
+    view.findings.some(isMerge) || meant.some(({ finding }) => finding === view.census?.question?.id)
+      ? undefined
+      : view.census?.question,
+  );
 </script>
 
 <div class="overview-page">
@@ -35,7 +42,9 @@
     <h2>{t`Findings`}</h2>
     {#if view.findings.length === 0}
       <p>
-        {#if troubled > 0}
+        {#if question !== undefined}
+          {t`Can't tell whether pools have merged: see the groups of members below.`}
+        {:else if troubled > 0}
           <span class="state-failed"><span class="shape" aria-hidden="true">✕</span></span>
           <Button
             label={troubled === 1
@@ -80,6 +89,9 @@
       selection.`}
       </HowToRead>
     </section>
+    {#if view.census !== undefined}
+      <Census groups={view.census.groups} {question} />
+    {/if}
     <Later><LatestEvents {view} /></Later>
   </div>
   <div class="column">

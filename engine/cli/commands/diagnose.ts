@@ -1,7 +1,6 @@
 /**
- * `lanekeeper diagnose FILE…`: reads pasted output and prints the kind of mix and the first safe step. Needs no key and
- * no network, and sends nothing. Exit codes: 0 apart as far as the text shows, 1 a mix or another problem, 2 wrong use, or
- * the text is not enough to tell.
+ * `lanekeeper diagnose FILE…`: reads pasted output, and prints whether pools have merged and what to do first. Sends
+ * nothing. Exit codes: 0 a proved all-clear, 1 a merge or another problem, 2 can't tell, or wrong use.
  */
 import { jsonText } from "../../base/json.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
@@ -19,10 +18,12 @@ import {
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
 import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
 import { parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
-import { checksText, checkText, FIRST, inWords } from "../../diagnose/verdict/steps.ts";
+import { firstStepText } from "../../diagnose/verdict/finding.ts";
+import { checksText, checkText, inWords } from "../../diagnose/verdict/steps.ts";
 import { readDebugFolders, readGiven } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
 import { openText, UnreadableText } from "../../io/files/readText.ts";
+import { censusJson } from "../poolOutput.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
@@ -52,7 +53,7 @@ export function addCommand(program: Command): void {
     .description("find out from pasted output whether pools have merged, and what to do first")
     .option(
       "--lane <what>",
-      "IP ranges, datacenters or names that should form one pool, such as 10.1.0.0/16, dc1 or 'dev-*'; repeat it for each pool",
+      "IP ranges, datacenters or names that should form one pool, such as 10.1.0.0/16, dc1 or 'dev-*'; repeat it for each pool, or give '*' if all members are one pool",
       (lane: string, lanes: readonly string[]) => [...lanes, lane],
       [],
     )
@@ -163,11 +164,12 @@ function diagnosisJson(diagnosis: Diagnosis): object {
   return {
     version: 1,
     verdict,
-    findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
+    allClear: diagnosis.allClear ?? null,
+    findings: findings.map(({ members, sinceMs, checks, advice, ...rest }) => ({
       ...rest,
       kind: toPublicKind(rest.kind),
       toBeCertain: checksText(checks),
-      firstStep: FIRST[rest.step],
+      firstStep: firstStepText({ step: rest.step, advice }),
       members: members.map(({ name, ip, port, state, agent }) => ({
         name,
         ip,
@@ -178,6 +180,8 @@ function diagnosisJson(diagnosis: Diagnosis): object {
       // Lines without a year count from 1970.
       since: sinceMs === undefined || sinceMs < Date.UTC(1971) ? null : new Date(sinceMs).toISOString(),
     })),
+    census: diagnosis.censuses.map((census) => ({ from: census.pool.from, ...censusJson(census) })),
+    warnings: diagnosis.warnings.map(({ first, ...warning }) => ({ ...first, ...warning })),
     notes,
     /** What would settle an unknown verdict, the first step first. */
     settledBy: gaps.map(({ ask }) => ask),

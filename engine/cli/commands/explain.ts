@@ -12,8 +12,8 @@ import { explainText } from "../../diagnose/explain/explainText.ts";
 import { speakerOf } from "../../diagnose/catalog/entry.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
-import { diagnosisText, findingsText } from "../../diagnose/verdict/diagnosisText.ts";
-import { FIRST } from "../../diagnose/verdict/steps.ts";
+import { diagnosisText, firstAnswerText } from "../../diagnose/verdict/diagnosisText.ts";
+import { firstStepText } from "../../diagnose/verdict/finding.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
@@ -68,10 +68,7 @@ export async function runExplain(
     stderr.write("lanekeeper explain: give a log line or an error, or pipe a log in\n");
     return 2;
   }
-  // What a single line says is told by its explanation, unless it is a whole page in JSON.
-  const together = diagnoseRead(
-    explained.messages !== 1 || lists.some(({ ring }) => ring !== undefined) ? [given] : [],
-  );
+  const together = diagnoseRead([given]);
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
     explained.unknown === explained.messages &&
@@ -84,7 +81,7 @@ export async function runExplain(
   stdout.write(
     output === "json"
       ? `${jsonText(explainJson(explained, together))}\n`
-      : `${findingsText(together, terminal)}${explainText(explained, all, terminal)}`,
+      : `${firstAnswerText(together, terminal)}${explainText(explained, all, terminal)}`,
   );
   return explained.unknown === 0 ? 0 : 1;
 }
@@ -119,11 +116,11 @@ function explainJson(
   return {
     version: 1,
     /** What the lines show together, as `diagnose` says it. */
-    together: findings.map(({ kind, certainty, sentence, step }) => ({
-      kind: toPublicKind(kind),
-      certainty,
-      sentence,
-      firstStep: FIRST[step],
+    together: findings.map((finding) => ({
+      kind: toPublicKind(finding.kind),
+      certainty: finding.certainty,
+      sentence: finding.sentence,
+      firstStep: firstStepText(finding),
     })),
     messages,
     unknown,

@@ -95,6 +95,20 @@ const foundLive = record(
   },
   ["sides"],
 );
+const censusFields = {
+  by: about("what tells the groups apart, such as name or network", texts),
+  groups: list(
+    record({
+      selector: about("selects the group as --lane, --a or --b; empty for all other members", text),
+      members: whole,
+      description: text,
+    }),
+  ),
+  question: about("null unless several groups could each be a cluster", {
+    ...record({ sentence: text, sides: texts }),
+    type: ["object", "null"],
+  }),
+};
 const rehearsed = {
   merges: list(
     record({
@@ -140,6 +154,7 @@ export const OUTPUT_SCHEMA = {
         pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
         problems: list(record({ kind: text, message: text, advice: text })),
         findings: list(foundLive),
+        census: { ...record(censusFields), type: ["object", "null"] },
         edges: list(record({ from: text, to: text, expected: flag, members: texts })),
         members: list(member),
       }),
@@ -188,10 +203,28 @@ export const OUTPUT_SCHEMA = {
       record(
         {
           version,
-          verdict: about("apart means as far as the texts show", {
+          verdict: about("apart is a proved all-clear about these texts", {
             enum: ["mix", "problem", "apart", "unknown"],
           }),
+          allClear: about("what was established; null unless the verdict is apart", {
+            type: ["string", "null"],
+          }),
           findings: list(record({ ...findingFields, step })),
+          census: list(record({ from: text, ...censusFields })),
+          warnings: about(
+            "log messages to look into, the most severe first",
+            list(
+              record({
+                id: text,
+                severity: { enum: ["error", "warning", "notice"] },
+                from: text,
+                line: whole,
+                count: whole,
+                means: text,
+                todo: text,
+              }),
+            ),
+          ),
           settledBy: about(
             "what to run where the verdict is unknown",
             list(record({ command: text, where: text })),

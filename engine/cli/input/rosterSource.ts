@@ -24,11 +24,10 @@ import {
 import { parseSides, sideChoices } from "../../remediate/firewall/sideChoices.ts";
 import { sideArguments } from "../../diagnose/census/sides.ts";
 import { assign, splitMembers, type SidesRule } from "../../remediate/firewall/sides.ts";
-import { mayBeRing } from "../../diagnose/detectors/ringSystems.ts";
 import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { parseLane } from "../../diagnose/verdict/lane.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
-import { poolsOf } from "../../diagnose/verdict/pools.ts";
+import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital, wouldMatch } from "../../diagnose/verdict/words.ts";
 import { openCase, refusedKind, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
 import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";

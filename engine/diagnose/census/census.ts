@@ -6,6 +6,7 @@
 import { addTo } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { CensusMember } from "./member.ts";
+import { isIngester } from "./names.ts";
 import { selectorFor } from "./selector.ts";
 import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
 
@@ -63,7 +64,10 @@ function partition<Member extends CensusMember>(
     const key = keyOf(member);
     if (key !== "") addTo(parts, key, member);
   }
-  return { by: [trait], parts };
+  // Clients may have any number of names and networks. Then only the groups with servers count.
+  const isTooMany = parts.size > GROUPS_MAX;
+  const kept = [...parts].filter(([, part]) => !isTooMany || part.some(({ isServer }) => isServer));
+  return { by: [trait], parts: new Map(kept) };
 }
 
 /**
@@ -102,15 +106,25 @@ function describe<Member extends CensusMember>(
   { by, parts }: Partition<Member>,
   all: readonly Member[],
 ): Grouping<Member> {
-  const groups = [...parts.values()].map((members) => ({
-    selector: selectorFor(members, all, by),
-    members,
-    isWhole: by.includes("raft") || isWhole(members, all),
-  }));
+  const groups = [...parts.values()].map((members) => {
+    let selector: string | undefined;
+    return {
+      // It takes several passes over the whole pool, and most groupings are never shown.
+      get selector(): string {
+        return (selector ??= selectorFor(members, all, by));
+      },
+      members,
+      isWhole: by.includes("raft") || isWhole(members, all),
+    };
+  });
+  const firstName = ({ members }: Group<Member>): string =>
+    members.reduce((a, b) => (a.name < b.name ? a : b)).name;
   const placed = new Set(groups.flatMap(({ members }) => members));
   return {
     by,
-    groups: groups.sort((a, b) => b.members.length - a.members.length || (a.selector < b.selector ? -1 : 1)),
+    groups: groups.sort(
+      (a, b) => b.members.length - a.members.length || (firstName(a) < firstName(b) ? -1 : 1),
+    ),
     unplaced: all.filter((member) => !placed.has(member)),
   };
 }
@@ -124,8 +138,7 @@ function isWhole(group: readonly CensusMember[], all: readonly CensusMember[]): 
     const servers = group.filter(({ isServer }) => isServer);
     return servers.some(({ expect = 0 }) => servers.length >= (expect > 0 ? expect : USUAL_SERVERS));
   }
-  const hasIngester = ({ roles = "" }: CensusMember): boolean => roles.split(",").includes("ingester");
-  return all.some(hasIngester) ? group.some(hasIngester) : group.length > 1;
+  return all.some(isIngester) ? group.some(isIngester) : group.length > 1;
 }
 
 function rank({ by, groups }: Grouping<CensusMember>): number {

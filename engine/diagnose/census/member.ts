@@ -1,5 +1,6 @@
 /** What the census needs to know of a member, whether it comes from a live pool or from pasted text. */
 import type { SeenMember } from "../evidence/evidence.ts";
+import { environmentOf } from "./names.ts";
 
 /** Strings are "" where they are not known. */
 export interface CensusMember {
@@ -7,7 +8,10 @@ export interface CensusMember {
   readonly ip: string;
   /** For Nomad, the region. For a ring, the product. */
   readonly datacenter: string;
+  /** For Nomad, its datacenter. For plain Serf, its tags `env` and `cluster`. */
+  readonly tags?: readonly string[];
   readonly isServer: boolean;
+  readonly state?: SeenMember["state"];
   /** The agent's version. */
   readonly build: string;
   /** How many servers a server waits for (`bootstrap_expect`). */
@@ -20,10 +24,11 @@ export interface CensusMember {
 
 /** The member with the census's fields added. */
 export function censusMember(member: SeenMember): SeenMember & CensusMember {
-  const { product, role, region, datacenter, build, nodeId } = member.agent;
+  const { product, role, region, datacenter, build, nodeId, environment = "", cluster = "" } = member.agent;
   return {
     ...member,
     datacenter: product === "nomad" ? region : (member.system ?? datacenter),
+    tags: product === "nomad" ? [datacenter] : [environmentOf(environment) || environment, cluster],
     isServer: role === "server",
     build,
     expect: member.agent.isBootstrap ? 1 : member.agent.expect,

@@ -1,7 +1,8 @@
 /** Names a group of members in the syntax of `--a`, `--b` and `--lane`, as briefly as is still exact. */
 import { isInLane, parseLane } from "../verdict/lane.ts";
 import type { CensusMember } from "./member.ts";
-import { networkOf, PREFIXES, stemWords, type Trait } from "./traits.ts";
+import { stemWords } from "./names.ts";
+import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
 /** A longer list of datacenters, patterns or networks is no easier to read than the addresses. */
 const TERMS_MAX = 4;
@@ -19,6 +20,7 @@ export function selectorFor(
   const patterns = namePatterns(group);
   const short = [
     group.map(({ datacenter }) => datacenter),
+    group.map(({ tags }) => tags?.[0] ?? ""),
     ...(by.includes("network") ? [...networks, ...patterns] : [...patterns, ...networks]),
   ]
     .map(distinct)

@@ -1,13 +1,13 @@
 /** The traits that tell a pool's members apart. Each gives a member the key of its group. */
 import { networkBase } from "../../base/address.ts";
 import { UnionFind } from "../../base/collections.ts";
-import { hostOf } from "../../view/ring.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { sidesByOrigin } from "../evidence/evidence.ts";
 import type { CensusMember } from "./member.ts";
+import { environmentOf, stemWords } from "./names.ts";
 
 /** `origin` is the pool that a member joined first, which Serf's clock shows when two pools have merged. */
-export type Trait = "origin" | "datacenter" | "raft" | "name" | "network" | "version";
+export type Trait = "origin" | "datacenter" | "raft" | "tag" | "environment" | "name" | "network" | "version";
 
 export interface GroupKey {
   readonly trait: Trait;
@@ -31,6 +31,8 @@ export function groupKeys(
     byOrigin(members),
     { trait: "datacenter", keyOf: ({ datacenter }) => datacenter },
     byRaft(raft.map(({ peers }) => peers)),
+    ...[0, 1].map((index): GroupKey => ({ trait: "tag", keyOf: ({ tags }) => tags?.[index] ?? "" })),
+    { trait: "environment", keyOf: ({ name }) => environmentOf(name) },
     ...byName(members),
     ...PREFIXES.map((bits): GroupKey => ({ trait: "network", keyOf: ({ ip }) => networkOf(ip, bits) })),
     { trait: "version", keyOf: ({ build }) => build.split(":", 1)[0] ?? "" },
@@ -38,8 +40,8 @@ export function groupKeys(
 }
 
 export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): string {
-  const bits = ip.includes(":") ? ipv6 : ipv4;
-  return ip === "" ? "" : `${networkBase(ip, bits)}/${bits}`;
+  if (ip.includes(":")) return `${networkBase(ip, ipv6)}/${ipv6}`;
+  return ip === "" ? "" : `${ip.split(".", ipv4 / 8).join(".")}${".0".repeat(4 - ipv4 / 8)}/${ipv4}`;
 }
 
 function byOrigin(members: readonly CensusMember[]): GroupKey {
@@ -69,34 +71,18 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
   };
 }
 
-/** Words that name a product or a role, which both sides have. */
-const AGENT_ROLE = /^(?:consul|nomad|serf|agent|node|host|server|srv|svr|master|client|cli|worker|s|c|n)$/;
-const RING_ROLE =
-  /^(?:ingester|distributor|compactor|querier|query|frontend|scheduler|ruler|store|gateway|index|read|write|backend)$/;
-
-/**
- * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the last word
- * (`blue1`), but clusters in an earlier one (`env1-web-2`).
- */
-export function stemWords(name: string): string[] {
-  const words = hostOf(name)
-    .toLowerCase()
-    .split(/[^a-z\d]+/);
-  return words
-    .map((word, index) => (index === words.length - 1 ? word.replace(/\d+$/, "") : word))
-    .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !AGENT_ROLE.test(word) && !RING_ROLE.test(word));
-}
-
-/** Names are compared by their first and by their last word, of those words that not all members have. */
+/** Names are compared by their first word, their last word and all words, of those that not all members have. */
 function byName(members: readonly CensusMember[]): GroupKey[] {
   const stems = new Map(members.map((member) => [member, stemWords(member.name)]));
   const [first = [], ...others] = stems.values();
   const common = first.filter((word) => others.every((stem) => stem.includes(word)));
   // Members without a word of their own are a group too: `consul-1` beside `staging-consul-1`.
-  const wordAt = (index: number) => (member: CensusMember) =>
-    stems
-      .get(member)
-      ?.filter((word) => !common.includes(word))
-      .at(index) ?? "-";
-  return [0, -1].map((index) => ({ trait: "name", keyOf: wordAt(index) }));
+  const words = (start: number, end?: number) => (member: CensusMember) =>
+    `-${String(
+      stems
+        .get(member)
+        ?.filter((word) => !common.includes(word))
+        .slice(start, end),
+    )}`;
+  return [words(0, 1), words(-1), words(0)].map((keyOf) => ({ trait: "name", keyOf }));
 }

@@ -1,202 +1,157 @@
-/** Members of two declared lanes in one pool are a mix, whatever else is known. */
-import { parseIp } from "../../base/address.ts";
-import { listed, msg } from "../../base/message.ts";
+/** Members of two declared lanes in one pool are a merge, whatever else is known. */
+import { msg } from "../../base/message.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
-import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { firstSeen, type Finding } from "../verdict/finding.ts";
-import { isInLane, type Lane, type Placed } from "../verdict/lane.ts";
-import { sureness, type Pool, type Pools } from "../verdict/pools.ts";
-import type { FirstStep } from "../verdict/steps.ts";
-import { namedAll, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
-import { plainMembersOf } from "./plainMember.ts";
-import { ipOf, isCutSafe } from "./raftState.ts";
-import { stepOfLog } from "./ringSystems.ts";
-import { KIND_LETTERS } from "../../view/publicNames.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
+import { ipOf, isSafeToIsolate, type RaftState } from "../evidence/raft.ts";
+import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
+import { isInLane, peerPlace, type Lane, type Placed } from "../verdict/lane.ts";
+import { isServer, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
+import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
-export function* declaredLanes(pools: Pools): Generator<Finding> {
-  for (const pool of pools.pools) {
-    if (plainMembersOf(pool).length > 0) continue;
-    const inLanes = pools.lanes
-      .map((lane) => ({ lane, members: pool.present.filter((member) => isInLane(lane, member)) }))
-      .filter(({ members }) => members.length > 0)
-      .sort((a, b) => b.members.length - a.members.length);
-    const [own, ...others] = inLanes;
-    if (own === undefined) continue;
-    for (const other of others) yield findingOf(pools, pool, own, other);
-  }
-}
-
-interface Side {
+interface Side<Member> {
   readonly lane: Lane;
-  readonly members: readonly SeenMember[];
+  readonly members: readonly Member[];
 }
 
-function findingOf(pools: Pools, pool: Pool, own: Side, other: Side): Finding {
-  const raft = raftOf(pools, own, other);
-  const hasServers = [own, other].every(({ members }) =>
-    members.some(({ agent }) => agent.role === "server"),
-  );
-  const couldMerge = hasServers && shareRaftName(pool, own, other);
-  const isFederation = pool.poolType === "wan" && !(pool.product === "nomad" && couldMerge);
+export const declaredLanes: Detector = {
+  inPool(pool, all) {
+    const [own, ...others] = sidesOf(all.lanes, pool.present).sort(
+      (a, b) => b.members.length - a.members.length,
+    );
+    return own === undefined || mayBeBridgeList(pool)
+      ? []
+      : others.map((other) => inList(pool, own, other, all));
+  },
+  *inLog(log, { lanes }) {
+    yield* addedToRaft(log, lanes);
+    yield* joinedPool(log, lanes, "lan");
+    yield* joinedPool(log, lanes, "wan");
+  },
+};
+
+function sidesOf<Member extends Placed>(lanes: readonly Lane[], all: readonly Member[]): Side<Member>[] {
+  return lanes
+    .map((lane) => ({ lane, members: all.filter((member) => isInLane(lane, member)) }))
+    .filter(({ members }) => members.length > 0);
+}
+
+function inList(pool: Pool, own: Side<SeenMember>, other: Side<SeenMember>, all: Pools): Detection {
+  const raft = raftBetween(own, other, all);
+  const mayShareRaft = haveOneRaftName(pool, own.members, other.members);
+  const isFederation = pool.poolType === "wan" && !mayShareRaft;
   const kind = isFederation
     ? "federation"
-    : raft === "merged" || (couldMerge && raft !== "apart")
+    : raft === "merged" || (mayShareRaft && raft !== "apart")
       ? "raft"
       : "pools";
-  const isUnread = kind === "raft" && raft !== "merged";
-  const sides = pools.lanes.map((lane) => pool.members.filter((member) => isInLane(lane, member)));
-  const isRaftOpen = raft === "unread" && !isCutSafe(sides, pools.evidence.raft);
-  const readRaft = pool.product === "nomad" ? "nomadRaftBothSides" : "raftBothSides";
+  const isRaftUnread = kind === "raft" && raft !== "merged";
+  // Where tags are truncated, only the port shows that the members are Consul agents.
+  const mayBeConsul = pool.product === "consul" || pool.members.some(({ port }) => port === 8301);
+  const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
+  const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
   return {
-    id: `mix/${KIND_LETTERS[kind]}/${[own.lane.name, other.lane.name].sort().join("/")}`,
-    kind,
-    ...sureness(pool, isUnread ? "likely" : "certain", [readRaft]),
+    ...merge(kind, own.lane.name, other.lane.name),
+    certainty: isRaftUnread ? "likely" : "certain",
     sentence:
-      kind === "raft" && !isUnread
+      kind === "raft" && !isRaftUnread
         ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool, and one Raft cluster has servers of both.`
         : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool.`,
     evidence: [
       msg`${pool.from}: ${namedAll(other.members)}`,
-      ...(isUnread ? [RAFT_UNREAD_ON_A_SIDE] : []),
-      ...(raft === "apart" ? [msg`each side's Raft names its own servers only`] : []),
+      isRaftUnread ? RAFT_UNREAD_ON_A_SIDE : "",
+      raft === "apart" ? msg`each side's Raft names its own servers only` : "",
     ],
-    step:
-      pool.product === "nomad"
-        ? nomadFirstStep(kind)
-        : firstStepOf(kind, isUnread || (mayBeConsul(pool) && isRaftOpen)),
+    checks: ["raftBothSides"],
+    step: isFederation ? "removeWanJoins" : isRaftAtRisk ? STEP_BY_RAFT[raft] : "cut",
     members: other.members,
-    sinceMs: firstSeen(other.members),
   };
 }
 
-/** Consul's agents look like plain Serf's where their tags were cut off, but for their port. */
-function mayBeConsul({ product, members }: Pool): boolean {
-  return product === "consul" || members.some(({ port }) => port === 8301);
-}
-
-/** Whether the servers of both sides could share a Raft: those of one Consul datacenter or one Nomad region do. */
-function shareRaftName({ product, poolType }: Pool, own: Side, other: Side): boolean {
-  if (product === "serf" || (product === "consul" && poolType === "wan")) return false;
+/** Servers of one Consul datacenter or one Nomad region form one Raft. */
+function haveOneRaftName(
+  { product, poolType }: Pool,
+  own: readonly SeenMember[],
+  other: readonly SeenMember[],
+): boolean {
+  if (!own.some(isServer) || !other.some(isServer) || (product === "consul" && poolType === "wan"))
+    return false;
   const nameOf = ({ agent }: SeenMember): string => (product === "nomad" ? agent.region : agent.datacenter);
-  const names = new Set(own.members.map(nameOf));
-  return other.members.some((member) => names.has(nameOf(member)));
+  const names = new Set(own.map(nameOf));
+  return other.some((member) => names.has(nameOf(member)));
 }
 
-function firstStepOf(kind: "pools" | "raft" | "federation", mustReadRaft: boolean): FirstStep {
-  if (kind === "federation") return "removeWanJoins";
-  if (mustReadRaft) return "readRaft";
-  return kind === "raft" ? "saveRaft" : "cut";
+/** By the peers' addresses, so that peers count too that no list names. */
+function raftBetween(own: Side<SeenMember>, other: Side<SeenMember>, { evidence }: Pools): RaftState {
+  const [ofOwn = [], ofOther = []] = [own, other].map(({ lane, members }) =>
+    evidence.raft.filter(({ peers }) =>
+      peers
+        .map(peerPlace)
+        .some(
+          ({ ip }) => ip !== "" && (isInLane(lane, { ip }) || members.some((member) => member.ip === ip)),
+        ),
+    ),
+  );
+  if (ofOwn.some((configuration) => ofOther.includes(configuration))) return "merged";
+  return ofOwn.length > 0 && ofOther.length > 0 ? "apart" : "unread";
 }
 
-function nomadFirstStep(kind: "pools" | "raft" | "federation"): FirstStep {
-  if (kind === "federation") return "removeNomadJoins";
-  return kind === "raft" ? "saveNomadRaft" : "cut";
+/** The side of the agent that wrote the log comes first, else the side that the log names first. */
+function sidesInLog<Member extends Placed & { readonly line: number }>(
+  { reporter, ip }: AgentLog,
+  lanes: readonly Lane[],
+  named: readonly Member[],
+): Side<Member>[] {
+  const rank = ({ lane, members }: Side<Member>): number =>
+    isInLane(lane, { name: reporter, ip }) ? 0 : (members[0]?.line ?? 0);
+  return sidesOf(lanes, named).sort((a, b) => rank(a) - rank(b));
 }
 
-/** Whether the two lanes share a Raft, judged by the peers' addresses in the Raft configurations. */
-function raftOf({ evidence }: Pools, own: Side, other: Side): "merged" | "apart" | "unread" {
-  const sides = evidence.raft.map(({ peers }) => {
-    const ips = peers.flatMap(({ address }) => {
-      const ip = parseIp(ipOf(address));
-      return ip.ok ? [ip.value] : [];
-    });
-    const has = ({ lane, members }: Side): boolean =>
-      ips.some((ip) => isInLane(lane, { ip }) || members.some((member) => member.ip === ip));
-    return { hasOwn: has(own), hasOther: has(other) };
+function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType): Generator<Detection> {
+  const events = log.facts.filter(
+    (fact): fact is MemberEvent => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
+  );
+  const [own, ...others] = sidesInLog(log, lanes, events);
+  const hasRaft = poolType === "lan" && (log.product === "consul" || log.product === "nomad");
+  for (const { lane, members } of others) {
+    const [first] = members;
+    if (own === undefined || first === undefined) continue;
+    const latest = new Map(members.map(({ name, kind }) => [name, kind]));
+    const isThere = [...latest.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
+    yield {
+      ...merge(poolType === "wan" ? "federation" : "pools", own.lane.name, lane.name),
+      certainty: isThere ? "certain" : "likely",
+      sentence: isThere
+        ? msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
+        : msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) had joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`,
+      evidence: [
+        msg`${log.from}, line ${first.line}: ${first.name} at ${first.ip}`,
+        hasRaft ? RAFT_UNREAD : "",
+      ],
+      checks: ["someMembers"],
+      step: poolType === "wan" ? "removeWanJoins" : hasRaft ? "readRaft" : "cut",
+      sinceMs: first.atMs,
+    };
+  }
+}
+
+/** A leader added servers of another lane to its Raft. */
+function* addedToRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Detection> {
+  const added = factsOf(log, "raftPeerAdded", "raftPeerPromoted").map(({ address, line, atMs }) => {
+    return { name: "", ip: ipOf(address), address, line, atMs };
   });
-  if (sides.some(({ hasOwn, hasOther }) => hasOwn && hasOther)) return "merged";
-  return sides.some(({ hasOwn }) => hasOwn) && sides.some(({ hasOther }) => hasOther) ? "apart" : "unread";
-}
-
-// Declared lanes against a log: whoever of another lane was in the pool is a stranger, however slowly they came.
-
-type Sighting = Extract<LogFact, { readonly name: string; readonly ip: string }>;
-
-interface LoggedSide {
-  readonly lane: Lane;
-  readonly seen: readonly Sighting[];
-}
-
-export function* lanesInLogs({ evidence, lanes }: Pools): Generator<Finding> {
-  if (lanes.length < 2) return;
-  for (const log of evidence.logs) {
-    yield* inRaft(log, lanes);
-    for (const poolType of ["lan", "wan"] as const) yield* inPool(log, lanes, poolType);
-  }
-}
-
-function* inPool(log: AgentLog, lanes: readonly Lane[], poolType: "lan" | "wan"): Generator<Finding> {
-  const all = log.facts.filter(
-    (fact): fact is Sighting => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
-  );
-  const sides = lanes
-    .map((lane): LoggedSide => ({ lane, seen: all.filter((fact) => isInLane(lane, fact)) }))
-    .filter(({ seen }) => seen.length > 0);
-  // The pool is that of the agent itself, else of whoever was seen first.
-  const own =
-    sides.find(({ lane }) => isInLane(lane, selfOf(log))) ??
-    [...sides].sort((a, b) => (a.seen[0]?.line ?? 0) - (b.seen[0]?.line ?? 0))[0];
-  for (const other of sides) {
-    if (own !== undefined && other !== own) yield findingOfLog(log, own, other, poolType);
-  }
-}
-
-function selfOf({ reporter, ip }: AgentLog): Placed {
-  return { name: reporter, ip };
-}
-
-function findingOfLog(log: AgentLog, own: LoggedSide, other: LoggedSide, poolType: "lan" | "wan"): Finding {
-  const [first] = other.seen;
-  const names = [...new Set(other.seen.map(({ name }) => name))];
-  const last = new Map(other.seen.map(({ name, kind }) => [name, kind]));
-  const isThere = [...last.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
-  const isFederation = poolType === "wan";
-  const certainty = isThere ? "certain" : "likely";
-  return {
-    id: `mix/${isFederation ? "W" : "P"}/${[own.lane.name, other.lane.name].sort().join("/")}`,
-    kind: isFederation ? "federation" : "pools",
-    certainty,
-    sentence: isThere
-      ? msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
-      : msg`${names.length}{One member|# members} of lane ${other.lane.name} (${listed(names)}) had joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`,
-    evidence: [
-      msg`${log.from}, line ${first?.line ?? 0}: ${first?.name ?? ""} at ${first?.ip ?? ""}`,
-      ...(log.product === "serf" || log.product === "ring" || isFederation ? [] : [RAFT_UNREAD]),
-    ],
-    checks: isThere ? [] : [log.product === "ring" ? "ringPages" : "someMembers"],
-    step: isFederation ? "removeWanJoins" : stepOfLog(log, FIRST_STEPS[log.product]),
-    members: [],
-    sinceMs: first?.atMs,
-  };
-}
-
-const FIRST_STEPS: Readonly<Record<AgentLog["product"], FirstStep>> = {
-  consul: "readRaft",
-  nomad: "saveNomadRaft",
-  serf: "cut",
-  ring: "labelRings",
-};
-
-/** A leader that took servers of two lanes into its Raft. */
-function* inRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Finding> {
-  const added = log.facts.flatMap((fact) =>
-    fact.kind === "raftPeerAdded" || fact.kind === "raftPeerPromoted" ? [fact] : [],
-  );
-  const [own, other] = lanes
-    .map((lane) => ({ lane, peers: added.filter(({ address }) => isInLane(lane, { ip: ipOf(address) })) }))
-    .filter(({ lane, peers }) => peers.length > 0 || isInLane(lane, selfOf(log)))
-    .sort((a, b) => Number(isInLane(b.lane, selfOf(log))) - Number(isInLane(a.lane, selfOf(log))));
-  const [first] = other?.peers ?? [];
+  const self = { name: log.reporter, ip: log.ip, address: "", line: 0, atMs: undefined };
+  const [own, other] = sidesInLog(log, lanes, [self, ...added]);
+  const first = other?.members.find((peer) => peer !== self);
   if (own === undefined || other === undefined || first === undefined) return;
   yield {
-    id: `mix/R/${[own.lane.name, other.lane.name].sort().join("/")}`,
-    kind: "raft",
+    ...merge("raft", own.lane.name, other.lane.name),
     certainty: "certain",
     sentence: msg`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
     evidence: [msg`${log.from}, line ${first.line}: ${first.address}`],
-    checks: [],
-    step: log.product === "nomad" ? "saveNomadRaft" : "saveRaft",
-    members: [],
+    step: "saveRaft",
     sinceMs: first.atMs,
   };
 }

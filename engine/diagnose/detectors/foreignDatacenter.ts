@@ -1,88 +1,98 @@
-/** Kind `pools` by tags: members of two datacenters in one LAN pool. */
-import { msg } from "../../base/message.ts";
+/** Members of two datacenters in one LAN pool, by their tags or by a log. */
+import { listed, msg } from "../../base/message.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
-import { firstSeen, type Certainty, type Finding } from "../verdict/finding.ts";
-import { byDatacenter, isWanSelf, ownDatacenter, sureness, type Pool, type Pools } from "../verdict/pools.ts";
-import { namedAll, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
-import { plainMembersOf } from "./plainMember.ts";
-import { isCutSafe, stateBetween } from "./raftState.ts";
+import { factsOf } from "../evidence/memberEvents.ts";
+import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
+import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { areInOneLane } from "../verdict/lane.ts";
+import { byDatacenter, isWanSelf, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
+import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
-/** One finding for each foreign datacenter of each LAN list. */
-export function* foreignDatacenter(pools: Pools): Generator<Finding> {
-  for (const pool of pools.pools) {
-    if (pool.poolType !== "lan" || pool.product === "nomad") continue;
-    const groups = byDatacenter(pool.members.filter((member) => counts(pool, member)));
-    if (groups.size < 2) continue;
-    // A plain Serf agent that is in both pools lists the members of both. `plainMember` reports it as a bridge.
-    if (pool.product === "consul" && plainMembersOf(pool).length > 0) continue;
+export const foreignDatacenter: Detector = {
+  *inPool(pool, { lanes, evidence: { raft } }) {
+    if (pool.poolType !== "lan" || pool.product === "nomad") return;
+    const groups = byDatacenter(pool.members.filter((member) => isOfLanPool(member, pool)));
+    if (groups.size < 2 || mayBeBridgeList(pool)) return;
     const own = ownDatacenter(pool, groups);
+    const ownMembers = groups.get(own) ?? [];
     for (const [datacenter, members] of groups) {
-      if (datacenter === own) continue;
-      if (pool.product === "serf" && isRenamed(groups.get(own) ?? [], members)) continue;
-      const raft = stateBetween(groups.get(own) ?? [], members, pools.evidence.raft);
-      // `raftPeers` reports a Raft with servers of both: that is kind `raft`.
-      if (raft === "merged") continue;
-      const isSafe = raft === "apart" || isCutSafe([...groups.values()], pools.evidence.raft);
-      yield findingOf(pool, own, datacenter, members, isSafe);
+      const both = [...ownMembers, ...members];
+      const isIntended = pool.product === "serf" && (isBeingRenamed(both) || areInOneLane(lanes, both));
+      const state = stateBetween(ownMembers, members, raft);
+      // A Raft with servers of both is a merge of another kind.
+      if (datacenter === own || isIntended || state === "merged") continue;
+      const isRaftSafe =
+        pool.product === "serf" || state === "apart" || isSafeToIsolate([...groups.values()], raft);
+      yield inList(pool, own, datacenter, members, isRaftSafe);
     }
-  }
-}
+  },
+  *inLog(log) {
+    const servers = factsOf(log, "serverSeen");
+    const datacenters = [...new Set(servers.map(({ datacenter }) => datacenter))].sort();
+    const foreign = servers.find(({ datacenter }) => datacenter !== servers[0]?.datacenter);
+    if (foreign !== undefined)
+      yield {
+        ...merge("pools", ...datacenters),
+        certainty: "likely",
+        sentence: msg`Servers of ${listed(datacenters)} are in one LAN pool.`,
+        evidence: [
+          msg`${log.from}, line ${foreign.line}: ${foreign.name} of ${foreign.datacenter}`,
+          RAFT_UNREAD,
+        ],
+        checks: [msg`run \`consul members -detailed\` on this agent`],
+        step: "readRaft",
+        sinceMs: foreign.atMs,
+      };
+    for (const { server, datacenter, line, atMs } of factsOf(log, "serverElsewhere"))
+      yield {
+        ...merge("pools", `${log.from}/${datacenter}`),
+        certainty: "likely",
+        sentence: msg`${server}, a server of ${datacenter}, is in the LAN pool of another datacenter.`,
+        evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
+        checks: ["membersBothSides"],
+        step: "readRaft",
+        sinceMs: atMs,
+      };
+  },
+};
 
-/** All of them were of one datacenter when they were first seen: the tag is being changed, member by member. */
-function isRenamed(own: readonly SeenMember[], others: readonly SeenMember[]): boolean {
-  const names = new Set([...own, ...others].map(({ agent, beganIn = agent.datacenter }) => beganIn));
-  return names.size === 1;
-}
-
-/** Failed members count too: after a cut, they are what remains of the mix. WAN names do not: `mingle` reports them. */
-function counts(pool: Pool, member: SeenMember): boolean {
+/** Failed members count: once the sides are isolated, they are what remains of the merge. */
+function isOfLanPool(member: SeenMember, { product }: Pool): boolean {
   const isThere = (isPresent(member) || member.state === "failed") && member.known !== "nothing";
-  return isThere && member.agent.product === pool.product && !isWanSelf(member);
+  return isThere && member.agent.product === product && !isWanSelf(member);
 }
 
-function findingOf(
-  pool: Pool,
+/** All had one datacenter when they were first seen, so the tag is being changed, member by member. */
+function isBeingRenamed(members: readonly SeenMember[]): boolean {
+  return new Set(members.map(({ agent, beganIn = agent.datacenter }) => beganIn)).size === 1;
+}
+
+function inList(
+  { from, product, beganAs }: Pool,
   own: string,
   datacenter: string,
   members: readonly SeenMember[],
   isRaftSafe: boolean,
-): Finding {
-  const present = members.filter(isPresent);
-  const certainty = certaintyOf(pool, datacenter, present);
-  const isConsul = pool.product === "consul";
-  const mustReadRaft = isConsul && !isRaftSafe;
-  const count = members.length;
+): Detection {
+  const [isConsul, isThere, count] = [product === "consul", members.some(isPresent), members.length];
+  // A Serf pool may span datacenters on purpose, unless it had only one when watching began.
+  const isUnintended = isConsul || (beganAs !== "" && beganAs !== datacenter);
   return {
-    id: `mix/P/${[own, datacenter].sort().join("/")}`,
-    kind: "pools",
-    ...sureness(pool, certainty, isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"]),
-    sentence:
-      present.length === 0
-        ? msg`${count}{One member|# members} of ${datacenter} ${count}{was|were} in the LAN pool of ${own}, and ${count}{is|are} listed as failed.`
-        : msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in the LAN pool of ${own}.`,
+    ...merge("pools", own, datacenter),
+    certainty: isThere && isUnintended ? "certain" : "likely",
+    sentence: isThere
+      ? msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in the LAN pool of ${own}.`
+      : msg`${count}{One member|# members} of ${datacenter} ${count}{was|were} in the LAN pool of ${own}, and ${count}{is|are} listed as failed.`,
     evidence: [
-      msg`${pool.from}: ${namedAll(members)} with datacenter ${datacenter}`,
-      ...(pool.beganAs === own
-        ? [msg`the pool had only members of ${own} when Lanekeeper began to observe it`]
-        : []),
-      ...(isConsul
-        ? [msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`]
-        : []),
-      ...(mustReadRaft ? [RAFT_UNREAD_ON_A_SIDE] : []),
+      msg`${from}: ${namedAll(members)} with datacenter ${datacenter}`,
+      beganAs === own ? msg`the pool had only members of ${own} when Lanekeeper began to observe it` : "",
+      isConsul
+        ? msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`
+        : "",
+      isRaftSafe ? "" : RAFT_UNREAD_ON_A_SIDE,
     ],
-    step: mustReadRaft ? "readRaft" : "cut",
+    checks: isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"],
+    step: isRaftSafe ? "cut" : "readRaft",
     members,
-    sinceMs: firstSeen(members),
   };
-}
-
-/**
- * Consul keeps datacenters apart by itself, so two of them are a mix. A plain Serf pool may span datacenters on
- * purpose: there it is certain only if all members were of one datacenter when watching began.
- */
-function certaintyOf(pool: Pool, datacenter: string, present: readonly SeenMember[]): Certainty {
-  if (present.length === 0) return "likely";
-  if (pool.product === "consul") return "certain";
-  const isGrown = pool.beganAs !== "" && pool.beganAs !== datacenter;
-  return isGrown ? "certain" : "likely";
 }

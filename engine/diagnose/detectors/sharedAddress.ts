@@ -1,111 +1,99 @@
-/** Members that advertise one address, or none: each is probed in the other's place, and both seem to fail and return. */
-import { listed, msg, type Message } from "../../base/message.ts";
+/** Members that advertise one address, or one that others can't reach. They seem to fail and return all the time. */
+import { msg } from "../../base/message.ts";
+import { hostOf } from "../../view/ring.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
-import { firstSeen, type Finding } from "../verdict/finding.ts";
-import type { Pool, Pools } from "../verdict/pools.ts";
+import type { MemberEvent } from "../evidence/memberEvents.ts";
+import type { Detection, Detector } from "../verdict/finding.ts";
+import { grouped, isRing, type Pool } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
-const NO_ADDRESS = ["0.0.0.0", "::"];
-
-/** Docker's own bridge: every host has one, and nobody reaches that of another host. */
+const UNSPECIFIED = ["0.0.0.0", "::"];
+/** Every host has Docker's default bridge, and can't reach that of another host. */
 const DOCKER = /^172\.17\.0\./;
 const LOOPBACK = /^(?:127\.|::1$)/;
 
-/** Whether each host has this address. */
-export function isOfEachHost(ip: string): boolean {
-  return DOCKER.test(ip) || LOOPBACK.test(ip);
-}
-
-export function* sharedAddress({ pools, evidence }: Pools): Generator<Finding> {
-  for (const log of evidence.logs) yield* inLog(log);
-  for (const pool of pools) yield* onLoopback(pool);
-  // A catalog has no ports, and several agents may run on one host.
-  for (const { members, from, isCatalog } of pools) {
-    const byPlace = new Map<string, SeenMember[]>();
-    for (const member of members) {
-      if (member.ip === "" || !counts(member)) continue;
-      const place = `${member.ip} ${isCatalog === true ? member.name : member.port}`;
-      byPlace.set(place, [...(byPlace.get(place) ?? []), member]);
-    }
-    for (const sharing of byPlace.values()) {
-      const [first] = sharing;
-      const isNowhere = NO_ADDRESS.includes(first?.ip ?? "");
-      const names = new Set(sharing.map(({ name }) => name));
-      if (first === undefined || (!isNowhere && (names.size < 2 || !sharing.some(isPresent)))) continue;
+export const sharedAddress: Detector = {
+  *inPool(pool) {
+    // In a watched pool, an address is often reused before the member that had it has failed everywhere.
+    const members = pool.members.filter((member) =>
+      pool.isWatched
+        ? isPresent(member) && UNSPECIFIED.includes(member.ip)
+        : member.ip !== "" && (isPresent(member) || member.state === "failed"),
+    );
+    const local = members.filter(({ ip }) => LOOPBACK.test(ip));
+    const remote = pool.present.filter(({ ip }) => ip !== "" && !LOOPBACK.test(ip));
+    if (local[0] !== undefined && remote.length > local.length)
       yield {
-        id: `address/${first.ip}`,
-        kind: "sharedAddress",
-        certainty: isNowhere || sharing.filter(isPresent).length > 1 ? "certain" : "likely",
-        sentence: isNowhere
-          ? nowhere(namesOf(sharing), sharing.length, first.ip)
-          : msg`${namesOf(sharing)} advertise one address, ${first.ip}.`,
-        evidence: [from],
-        checks:
-          isNowhere || sharing.filter(isPresent).length > 1
-            ? []
-            : [msg`check whether the failed one still runs: its host may have taken the name of the other`],
-        step: "ownAddress",
-        members: sharing,
-        sinceMs: firstSeen(sharing),
+        ...badAddress(local[0].ip, pool.from),
+        sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
+        members: local,
       };
+    // A catalog has no ports, and several agents may run on one host.
+    const byAddress = grouped(
+      members,
+      ({ ip, port, name }) => `${ip} ${pool.isCatalog === true ? name : port}`,
+    );
+    for (const sharing of byAddress.values()) yield* atOneAddress(pool, sharing);
+  },
+  // A log names no ports, so only addresses that can't be a member's own count.
+  *inLog({ from, facts }) {
+    const events = facts
+      .filter((fact): fact is MemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
+      .filter(({ ip }) => UNSPECIFIED.includes(ip) || DOCKER.test(ip))
+      // Consul's servers join the WAN pool as `node.dc`, from the same address.
+      .map(({ name, ip }) => ({ name: name.split(".", 1)[0] ?? "", ip }));
+    for (const [ip, sharing] of grouped(events, (event) => event.ip)) {
+      if (UNSPECIFIED.includes(ip)) yield unspecified(ip, from, sharing);
+      else if (countNames(sharing) > 1)
+        yield {
+          ...badAddress(ip, from),
+          sentence: msg`${namesOf(sharing)} advertise one address of Docker's bridge, ${ip}.`,
+          checks: ["someMembers"],
+        };
     }
-  }
+  },
+};
+
+function* atOneAddress(pool: Pool, members: readonly SeenMember[]): Generator<Detection> {
+  const ip = members[0]?.ip ?? "";
+  if (UNSPECIFIED.includes(ip)) yield { ...unspecified(ip, pool.from, members), members };
+  else if (countNames(members) > 1 && members.some(isPresent) && !isRingRestart(pool, members, ip))
+    yield {
+      ...badAddress(ip, pool.from),
+      certainty: members.filter(isPresent).length > 1 ? "certain" : "likely",
+      sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
+      checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
+      members,
+    };
 }
 
-/** Most members reach each other across a network, and some have the address of a host's name in `/etc/hosts`. */
-function* onLoopback({ members, present, from }: Pool): Generator<Finding> {
-  const local = members.filter((member) => counts(member) && LOOPBACK.test(member.ip));
-  const [first] = local;
-  const others = present.filter(({ ip }) => ip !== "" && !LOOPBACK.test(ip));
-  if (first === undefined || others.length <= local.length) return;
-  yield {
-    id: `address/${first.ip}`,
+/** A ring's member gets a new name at each start, and is listed under both for a while. */
+function isRingRestart(pool: Pool, members: readonly SeenMember[], ip: string): boolean {
+  if (!isRing(pool)) return false;
+  const hosts = new Set(members.map(({ name }) => hostOf(name))).size;
+  const isAlertmanager = pool.program === "alertmanager";
+  if ((DOCKER.test(ip) || LOOPBACK.test(ip)) && hosts > (isAlertmanager ? 2 : 1)) return false;
+  return isAlertmanager || pool.ring === "instances" || hosts < members.length;
+}
+
+function countNames(members: readonly { readonly name: string }[]): number {
+  return new Set(members.map(({ name }) => name)).size;
+}
+
+function badAddress(ip: string, from: string): Omit<Detection, "sentence"> {
+  return {
+    id: `address/${ip}`,
     kind: "sharedAddress",
     certainty: "likely",
-    sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
     evidence: [from],
-    checks: [],
     step: "ownAddress",
-    members: local,
-    sinceMs: undefined,
   };
 }
 
-function nowhere(names: Message, count: number, ip: string): Message {
-  return msg`${names} ${count}{advertises|advertise} ${ip}, where no member can be reached.`;
-}
-
-/** A log names no ports, so that only addresses that no member can have are a sign. */
-function* inLog({ from, facts }: AgentLog): Generator<Finding> {
-  const names = new Map<string, Set<string>>();
-  for (const fact of facts) {
-    if (!("name" in fact && "ip" in fact) || fact.poolType === "wan") continue;
-    if (!NO_ADDRESS.includes(fact.ip) && !DOCKER.test(fact.ip)) continue;
-    // Servers of Consul join the WAN pool as `node.dc`, from the same address.
-    names.set(fact.ip, (names.get(fact.ip) ?? new Set()).add(fact.name.split(".", 1)[0] ?? ""));
-  }
-  for (const [ip, sharing] of names) {
-    const isNowhere = NO_ADDRESS.includes(ip);
-    if (!isNowhere && sharing.size < 2) continue;
-    yield {
-      id: `address/${ip}`,
-      kind: "sharedAddress",
-      certainty: isNowhere ? "certain" : "likely",
-      sentence: isNowhere
-        ? nowhere(listed([...sharing]), sharing.size, ip)
-        : msg`${listed([...sharing])} advertise one address of Docker's bridge, ${ip}.`,
-      evidence: [from],
-      checks: isNowhere ? [] : ["someMembers"],
-      step: "ownAddress",
-      members: [],
-      sinceMs: undefined,
-    };
-  }
-}
-
-/** In a watched pool, an address is often used again before the member that had it has failed everywhere. */
-function counts(member: SeenMember): boolean {
-  if (member.id !== undefined) return isPresent(member) && NO_ADDRESS.includes(member.ip);
-  return isPresent(member) || member.state === "failed";
+function unspecified(ip: string, from: string, members: readonly { readonly name: string }[]): Detection {
+  return {
+    ...badAddress(ip, from),
+    certainty: "certain",
+    sentence: msg`${namesOf(members)} ${countNames(members)}{advertises|advertise} ${ip}, where no member can be reached.`,
+  };
 }

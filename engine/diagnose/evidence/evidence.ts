@@ -1,6 +1,6 @@
 /**
- * All that is known about pools, in one form, whether it comes from a watched pool, an API or pasted text, and from one
- * side of a mix or from both. Missing information is never guessed, and nothing here judges.
+ * All that is known about pools, in one form, whether it comes from a watched pool, an API or pasted text.
+ * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
 import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
@@ -22,9 +22,9 @@ export interface SeenMember {
   readonly agent: AgentFacts;
   /** How much of `agent` is known: all (`tags`), role, datacenter and build (`type`, from a table), or `nothing`. */
   readonly known: "tags" | "type" | "nothing";
-  /** ms since 1970 when the observer first heard of it; undefined in pasted text. */
+  /** ms since 1970 when the observer first saw it; undefined in pasted text. */
   readonly firstSeenMs: number | undefined;
-  /** Which pool it joined first, as the pool's clock tells; absent where nobody can tell. */
+  /** Which pool it joined first, as the pool's clock shows; absent where that is unknown. */
   readonly origin?: Exclude<Origin, "unknown">;
   /** The datacenter that it had when it was first seen, where its tags have changed since. */
   readonly beganIn?: string;
@@ -42,6 +42,8 @@ export interface MemberList {
   readonly from: string;
   /** Name of the agent whose list it is, "" when not known. */
   readonly reporter: string;
+  /** When the list was read, ms since 1970; absent when not known. */
+  readonly atMs?: number;
   /** As the command or the port says. The members' names can overrule it. */
   readonly poolType: PoolType | undefined;
   /** Filtered or cut off: there may be members that it does not list. */
@@ -90,9 +92,9 @@ export interface Return {
   readonly name: string;
   readonly id: MemberId;
   readonly atMs: number;
-  /** Who re-added it: `ip:port` of the vantage, or a member's name. */
+  /** Who re-added it: `ip:port` of the reporter, or a member's name. */
   readonly by: string;
-  /** Vantages that never dropped it. */
+  /** Reporters that never dropped it. */
   readonly keptBy: readonly string[];
   readonly times: number;
 }
@@ -116,10 +118,25 @@ export interface SeenStore {
   readonly strays?: readonly StrayInstance[];
 }
 
+/** Log messages of one kind that are warnings or errors, or that the catalog says to look into. */
+export interface LoggedWarning {
+  /** The catalog's id of the message; "" if it has none. */
+  readonly id: string;
+  /** `error` needs a person, `warning` rules out an all-clear, and a `notice` is only worth knowing. */
+  readonly severity: "error" | "warning" | "notice";
+  readonly product: AgentLog["product"];
+  readonly first: TextLine;
+  readonly count: number;
+  /** What the catalog says of the message and its causes; "" if it knows neither. */
+  readonly means: Message;
+  readonly todo: Message;
+}
+
 export interface Evidence {
   readonly lists: readonly MemberList[];
   readonly raft: readonly RaftConfiguration[];
   readonly logs: readonly AgentLog[];
+  readonly warnings: readonly LoggedWarning[];
   readonly counts: readonly MemberCount[];
   readonly stores: readonly SeenStore[];
   readonly oneSided: readonly OneSided[];
@@ -131,6 +148,7 @@ export const NO_EVIDENCE: Evidence = {
   lists: [],
   raft: [],
   logs: [],
+  warnings: [],
   counts: [],
   stores: [],
   oneSided: [],
@@ -144,6 +162,7 @@ export function joinEvidence(parts: readonly Evidence[]): Evidence {
     lists: parts.flatMap(({ lists }) => lists),
     raft: parts.flatMap(({ raft }) => raft),
     logs: parts.flatMap(({ logs }) => logs),
+    warnings: parts.flatMap(({ warnings }) => warnings),
     counts: parts.flatMap(({ counts }) => counts),
     stores: parts.flatMap(({ stores }) => stores),
     oneSided: parts.flatMap(({ oneSided }) => oneSided),
@@ -157,19 +176,18 @@ export function isPresent({ state }: Pick<SeenMember, "state">): boolean {
   return state === "alive" || state === "suspect" || state === "leaving";
 }
 
-// Who belonged to which of two pools that met while they were watched, as the pool's clock tells.
-
+/** The members of two pools that merged while one was watched, as the pool's clock shows. */
 export interface SidesByOrigin<Member> {
   readonly own: readonly Member[];
   readonly came: readonly Member[];
-  /** They joined when both were one already: nobody but the user knows to which side they belong. */
+  /** They joined after the merge, so only the user knows their side. */
   readonly either: readonly Member[];
 }
 
 const CAME: readonly SeenMember["origin"][] = ["elsewhere", "bridge", "ahead"];
 const EITHER: readonly SeenMember["origin"][] = ["either", "unheard"];
 
-/** Undefined if nobody came from another pool. */
+/** Undefined if no member came from another pool. */
 export function sidesByOrigin<Member extends { readonly origin?: SeenMember["origin"] }>(
   members: readonly Member[],
 ): SidesByOrigin<Member> | undefined {

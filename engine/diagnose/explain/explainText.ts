@@ -82,8 +82,8 @@ export function explainText(text: ExplainedText, all = false, terminal = PIPE): 
   return report(text, terminalMarks(terminal), all);
 }
 
-export function explainMarkdown(text: ExplainedText): string {
-  return `# ${t`Log lines explained`}\n\n${report(text, MARKDOWN, true)}`;
+export function explainMarkdown(text: ExplainedText, firstAnswer = ""): string {
+  return `# ${t`Log lines explained`}\n\n${firstAnswer}${report(text, MARKDOWN, true)}`;
 }
 
 function report(text: ExplainedText, marks: Marks, all: boolean): string {

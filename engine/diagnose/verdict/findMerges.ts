@@ -1,62 +1,62 @@
-/** Runs every detection on the evidence. The same finding is returned only once, with its highest certainty. */
-import { distinct, msg, type Message } from "../../base/message.ts";
-import type { Evidence } from "../evidence/evidence.ts";
-import { ViewReader } from "../evidence/fromView.ts";
-import { isRingView } from "../../view/ring.ts";
-import { memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
-import { declaredLanes, lanesInLogs } from "../detectors/declaredLanes.ts";
-import { environments } from "../detectors/environments.ts";
+/** Runs every detector on the evidence. Detectors don't know each other: `precedence.ts` resolves overlaps. */
+import { distinct } from "../../base/message.ts";
+import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { federation } from "../detectors/federation.ts";
 import { foreignDatacenter } from "../detectors/foreignDatacenter.ts";
-import { oneSidedMerges, oneSidedMergesInLogs } from "../detectors/oneSidedMerge.ts";
-import { metPools } from "../detectors/metPools.ts";
-import { clientInWan, mingle, lanWanMergesInLogs } from "../detectors/lanWanMerge.ts";
+import { lanWanMerge } from "../detectors/lanWanMerge.ts";
+import { loggedError } from "../detectors/loggedError.ts";
+import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
-import { plainMember } from "../detectors/plainMember.ts";
-import { raftInLogs } from "../detectors/raftInLogs.ts";
-import { mergedRaft, namedInRaft, raftStrangers } from "../detectors/raftPeers.ts";
-import { foreignJoins } from "../detectors/refusals.ts";
-import { forRings, labelStep, mayBeRing, ringSystems } from "../detectors/ringSystems.ts";
+import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
+import { otherProduct } from "../detectors/otherProduct.ts";
+import { poolClock } from "../detectors/poolClock.ts";
+import { quorumLost, raftInLogs } from "../detectors/raftInLogs.ts";
+import { sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
+import { refusedJoins } from "../detectors/refusedJoins.ts";
+import { ringLogs } from "../detectors/ringLogs.ts";
+import { ringMembers, strayInstances } from "../detectors/ringMembers.ts";
 import { serverSets } from "../detectors/serverSets.ts";
-import { serversInLogs } from "../detectors/serversInLogs.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
-import { arrivals } from "../detectors/waves.ts";
-import { bySureness, isMerge, type Finding } from "./finding.ts";
+import { firstSeen } from "../evidence/arrivals.ts";
+import type { Evidence } from "../evidence/evidence.ts";
+import { isOfNomad } from "../evidence/raft.ts";
+import { compareCertainty, isMerge, type Detection, type Detector, type Finding } from "./finding.ts";
+import { adaptToProgram, withSafeStep } from "./firstStep.ts";
 import type { Lane } from "./lane.ts";
-import { poolsOf, type Pools } from "./pools.ts";
-import { FIRST } from "./steps.ts";
+import { mainProgram, poolsOf, programOfLog, type Pool, type Pools, type Program } from "./pools.ts";
+import { isSuperseded } from "./precedence.ts";
 
-/** Equally certain findings are shown in this order: those that forbid a cut come first. */
-const DETECTIONS: readonly ((pools: Pools) => Iterable<Finding>)[] = [
-  metPools,
-  mingle,
-  lanWanMergesInLogs,
-  clientInWan,
-  mergedRaft,
+/** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
+const MERGE_DETECTORS: readonly Detector[] = [
+  poolClock,
+  lanWanMerge,
+  sharedRaft,
   declaredLanes,
-  lanesInLogs,
   serverSets,
-  namedInRaft,
-  splitRaft,
   raftInLogs,
-  plainMember,
-  serversInLogs,
-  oneSidedMerges,
-  oneSidedMergesInLogs,
+  otherProduct,
+  oneSidedMerge,
   foreignDatacenter,
-  environments,
-  ringSystems,
-  arrivals,
-  nameConflict,
-  sharedAddress,
-  raftStrangers,
-  foreignJoins,
-  deadNameReturns,
+  ringMembers,
+  ringLogs,
+  massJoin,
   federation,
 ];
 
-/** Maximum number of findings that are returned. */
+/** What is wrong with a pool, whether it has merged or not. */
+const PROBLEM_DETECTORS: readonly Detector[] = [
+  splitRaft,
+  quorumLost,
+  strayInstances,
+  nameConflict,
+  sharedAddress,
+  strayRaftPeer,
+  refusedJoins,
+  deadNameReturns,
+  loggedError,
+];
+
 const FINDINGS_MAX = 200;
 
 /** All findings that the evidence supports, the most certain first. */
@@ -64,111 +64,57 @@ export function findMerges(evidence: Evidence, lanes: readonly Lane[] = []): Fin
   return findMergesIn(poolsOf(evidence, lanes));
 }
 
-/** The same for callers that need the pools themselves too. */
-export function findMergesIn(pools: Pools): Finding[] {
-  const found = new Map<string, Finding>();
-  const rings = pools.pools.filter((pool) => pool.ring !== undefined || mayBeRing(pool));
-  for (const detect of DETECTIONS) {
-    for (const each of detect(pools)) {
-      const finding = forRings(each, rings, rings.length === pools.pools.length);
-      if (finding === undefined) continue;
-      const known = found.get(finding.id);
-      if (known === undefined && found.size >= FINDINGS_MAX) break;
-      found.set(finding.id, known === undefined ? finding : surer(known, finding));
+export function findMergesIn(all: Pools): Finding[] {
+  const byId = new Map<string, Finding>();
+  for (const detector of [...MERGE_DETECTORS, ...PROBLEM_DETECTORS]) {
+    for (const finding of runDetector(detector, all)) {
+      const known = byId.get(finding.id);
+      if (known === undefined && byId.size >= FINDINGS_MAX) break;
+      byId.set(finding.id, known === undefined ? finding : combine(known, finding));
     }
   }
-  return withoutCuts(withoutShadows([...found.values()]))
-    .map(harmless)
-    .sort(bySureness);
+  const found = [...byId.values()];
+  const kept = found.filter((finding) => !isSuperseded(finding, found));
+  return kept.map((finding) => withSafeStep(finding, kept)).sort(compareCertainty);
 }
 
-/** Joins two findings with the same id: the more certain one, with the evidence of both. */
-function surer(one: Finding, other: Finding): Finding {
-  const [first, second] = bySureness(one, other) <= 0 ? [one, other] : [other, one];
-  const evidence = distinct([...first.evidence, ...second.evidence]);
-  // Only if neither speaks against it.
-  const step = first.step === "cut" ? second.step : first.step;
-  return { ...first, step, evidence, members: first.members.length > 0 ? first.members : second.members };
+function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Finding> {
+  for (const pool of all.pools)
+    for (const found of inPool?.(pool, all) ?? []) yield complete(limitCertainty(found, pool), pool.program);
+  for (const raft of all.evidence.raft)
+    for (const found of inRaft?.(raft, all) ?? [])
+      yield complete(found, isOfNomad(raft) ? "nomad" : "consul");
+  for (const log of all.evidence.logs)
+    for (const found of inLog?.(log, all) ?? []) yield complete(found, programOfLog(log, all.pools));
+  for (const found of inAll?.(all) ?? []) yield complete(found, mainProgram(all));
 }
 
-/** What is only possible never begins with firewall rules or an outage. */
-function harmless(finding: Finding): Finding {
-  const isDrastic = finding.step === "cut" || finding.step === "stopTogether";
-  return isDrastic && finding.certainty === "possible" ? { ...finding, step: "confirm" } : finding;
+/** A loose list may have rows of several agents, and a catalog has nodes that aren't members. */
+function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool): Detection {
+  if (found.certainty !== "certain" || !isMerge(found) || !(isLoose || isCatalog)) return found;
+  return { ...found, certainty: "likely", checks: [isCatalog ? "membersBothSides" : "oneList"] };
 }
 
-/** Where one Raft is seen to hold both sides, no other finding beside it begins with a cut. */
-function withoutCuts(findings: readonly Finding[]): Finding[] {
-  const merged = findings.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
-  return findings.map((finding) =>
-    merged !== undefined && finding.step === "cut" ? { ...finding, step: merged.step } : finding,
+function complete(found: Detection, program: Program): Finding {
+  const { certainty, checks = [], members = [], sinceMs = firstSeen(members) } = found;
+  const evidence = found.evidence.filter((line) => line !== "");
+  return adaptToProgram(
+    { ...found, evidence, checks: certainty === "certain" ? [] : checks, members, sinceMs },
+    program,
   );
 }
 
-/**
- * Removes findings that a more certain one explains: stray names and possible half-mixes if the mingle itself is seen,
- * and uncertain findings of kind `pools`, R or M if there is a certain one. Kind `pools` never hides kind `raft`.
- */
-function withoutShadows(findings: readonly Finding[]): Finding[] {
-  const isMixed = findings.some(isMerge);
-  const isLanWanMerged = findings.some(
-    ({ kind, certainty }) => kind === "lan-wan" && certainty !== "possible",
-  );
-  const isOneRaft = findings.some(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
-  const certain = new Set(findings.flatMap(({ kind, certainty }) => (certainty === "certain" ? [kind] : [])));
-  return findings.filter(({ kind, certainty, id }) => {
-    if (isMixed && (kind === "foreignJoin" || kind === "raftStranger")) return false;
-    if (certainty === "certain") return true;
-    if (isLanWanMerged && id.startsWith("mix/M?/")) return false;
-    if ((isLanWanMerged || isOneRaft) && kind === "one-sided" && certainty === "possible") return false;
-    if (isOneRaft && kind === "raft" && certainty === "possible") return false;
-    if (kind === "pools") return !certain.has("pools") && !certain.has("raft");
-    return !((kind === "raft" || kind === "lan-wan") && certain.has(kind));
-  });
-}
-
-// A user who names two pools expects two. If the named members list each other, both are in one pool: a finding.
-
-export interface NamedPool {
-  /** As the user named it. */
-  readonly name: string;
-  readonly view: PoolView;
-}
-
-export type OnePoolFinding = Pick<
-  FindingRow,
-  "kind" | "certainty" | "sentence" | "evidence" | "toBeCertain" | "firstStep"
->;
-
-/** Undefined unless each lists the other as alive. If one list is out of date, the next reading shows the finding. */
-export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined {
-  const evidence = [listing(a, b), listing(b, a)].filter((line) => line !== undefined);
-  if (evidence.length < 2) return undefined;
+/** Of two findings with one id, the more certain one, with the evidence of both. */
+function combine(one: Finding, other: Finding): Finding {
+  const [first, second] = compareCertainty(one, other) <= 0 ? [one, other] : [other, one];
   return {
-    kind: "onePool",
-    certainty: "certain",
-    toBeCertain: "",
-    evidence,
-    sentence: msg`${a.name} and ${b.name} are one pool: each lists the other as alive.`,
-    firstStep: isRingView(a.view)
-      ? msg`If they should be two pools: ${FIRST[labelStep(new ViewReader().list(a.view))]}`
-      : msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE --from ${a.name} -o unmix\` shows what to do first.`,
+    ...first,
+    // Firewall rules come first only if both findings allow them.
+    step: first.step === "cut" ? second.step : first.step,
+    evidence: distinct([...first.evidence, ...second.evidence]).slice(0, EVIDENCE_MAX),
+    members: first.members.length > 0 ? first.members : second.members,
   };
 }
 
-export function areOnePool(a: NamedPool, b: NamedPool): boolean {
-  return listing(a, b) !== undefined && listing(b, a) !== undefined;
-}
-
-/** Name and address must both match: either alone could be another member's. */
-function listing(lister: NamedPool, { name, view }: NamedPool): Message | undefined {
-  const self = view.reporters[0]?.member;
-  if (self === undefined) return undefined;
-  const asked = memberRow(view, self);
-  const { count, columns, strings } = lister.view;
-  const id = columns.name.subarray(0, count).indexOf(strings.indexOf(asked.name));
-  if (id < 0) return undefined;
-  const { address, state } = memberRow(lister.view, id);
-  if (address !== asked.address || state !== "alive") return undefined;
-  return msg`${lister.name} lists ${asked.name}, which is ${name}, as alive`;
-}
+/** Each of hundreds of lists may show the same merge. */
+const EVIDENCE_MAX = 12;

@@ -1,12 +1,15 @@
-/** What a detection returns: a sentence, how certain it is and why, and the first safe step. */
+/** What detectors report: a sentence, how certain it is and why, and the first safe step. */
 import type { Message } from "../../base/message.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
-import { MERGE_KINDS } from "../../view/view.ts";
-import type { Confirmation, FirstStep } from "./steps.ts";
+import { KIND_LETTERS } from "../../view/publicNames.ts";
+import { MERGE_KINDS, type MergeKind } from "../../view/view.ts";
+import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import type { Pool, Pools } from "./pools.ts";
+import { FIRST, type Confirmation, type FirstStep } from "./steps.ts";
 
 export { isMerge, type MergeKind } from "../../view/view.ts";
 
-/** The mixes, and findings that are no mix by themselves. */
+/** The kinds of merge, then the kinds of problem. */
 export const FINDING_KINDS = [
   ...MERGE_KINDS,
   "nameConflict",
@@ -20,6 +23,9 @@ export const FINDING_KINDS = [
   "raftStranger",
   /** An unhealthy instance that a ring still sends requests to. */
   "strayInstance",
+  "quorumLost",
+  /** An error in a log that no other finding accounts for. */
+  "loggedError",
 ] as const;
 
 /** The most certain first. */
@@ -37,19 +43,41 @@ export interface Finding {
   readonly checks: readonly Confirmation[];
   /** The first safe step; `FIRST` of `steps.ts` has its words. */
   readonly step: FirstStep;
+  /** Replaces the words of `step`, with the names of this case. */
+  readonly advice?: Message | undefined;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
   readonly members: readonly SeenMember[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
 }
 
-/** Sorts the most certain first. Findings that are equally certain keep their order. */
-export function bySureness(a: Finding, b: Finding): number {
+type Optional = "checks" | "members" | "sinceMs";
+
+/**
+ * A finding as its detector reports it. Its step and checks are those for Consul or Serf: `firstStep.ts` adapts
+ * them to other programs. Empty lines of evidence are dropped. Without `sinceMs`, it began when the first of
+ * its members was seen.
+ */
+export type Detection = Omit<Finding, Optional> & Partial<Pick<Finding, Optional>>;
+
+/** A detector looks at each list, each Raft configuration, each log, or once at all the evidence. */
+export interface Detector {
+  readonly inPool?: (pool: Pool, all: Pools) => Iterable<Detection>;
+  readonly inRaft?: (raft: RaftConfiguration, all: Pools) => Iterable<Detection>;
+  readonly inLog?: (log: AgentLog, all: Pools) => Iterable<Detection>;
+  readonly inAll?: (all: Pools) => Iterable<Detection>;
+}
+
+/** The kind and the id of a merge. The id is the same whichever side reports it. */
+export function merge(kind: MergeKind, ...sides: readonly string[]): Pick<Finding, "id" | "kind"> {
+  return { id: `mix/${KIND_LETTERS[kind]}/${[...sides].sort().join("/")}`, kind };
+}
+
+/** Negative if `a` is more certain than `b`. */
+export function compareCertainty(a: Pick<Finding, "certainty">, b: Pick<Finding, "certainty">): number {
   return CERTAINTIES.indexOf(a.certainty) - CERTAINTIES.indexOf(b.certainty);
 }
 
-/** When the first of these members was seen, ms since 1970; undefined if the evidence has no times. */
-export function firstSeen(members: readonly SeenMember[]): number | undefined {
-  const times = members.flatMap(({ firstSeenMs }) => (firstSeenMs === undefined ? [] : [firstSeenMs]));
-  return times.length === 0 ? undefined : times.reduce((a, b) => Math.min(a, b));
+export function firstStepText({ step, advice }: Pick<Finding, "step" | "advice">): Message {
+  return advice ?? FIRST[step];
 }

@@ -1,20 +1,22 @@
 /** A lane: the members that the user declares to be one pool, by address ranges, by datacenter or by their names. */
-import { cidrContains, parseCidr, type Cidr } from "../../base/address.ts";
+import { cidrContains, parseCidr, parseIp, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import { ipOf } from "../evidence/raft.ts";
 
 export interface Lane {
   readonly name: string;
   readonly ranges: readonly Cidr[];
-  /** Datacenters of Consul and Nomad, or regions of Nomad. */
+  /** Datacenters of Consul and Nomad, regions of Nomad, or exact names of members. */
   readonly datacenters: readonly string[];
   /** Patterns of members' names, such as `dev-*`. */
   readonly names: readonly RegExp[];
-  /** This lane is everybody who is not in that one. */
+  /** This lane has every member that isn't in that one. */
   readonly allBut?: Lane;
 }
 
-/** Somebody who is held against lanes: a member, a server of Raft, or whom a log names. "" or nothing if not known. */
+/** A member, a Raft peer, or an agent that a log names. What isn't known is "" or absent. */
 export interface Placed {
   readonly name?: string;
   readonly ip: string;
@@ -24,7 +26,12 @@ export interface Placed {
   readonly agent?: { readonly datacenter: string; readonly region: string };
 }
 
-/** Who knows only what belongs to one pool has declared a second lane too: the others. */
+export function peerPlace({ node, address }: RaftPeer): Placed & { readonly name: string } {
+  const ip = parseIp(ipOf(address));
+  return { name: node, ip: ip.ok ? ip.value : "" };
+}
+
+/** A single lane implies a second one: all other members. */
 export function withOthers(lanes: readonly Lane[]): readonly Lane[] {
   const [only] = lanes;
   if (only === undefined || lanes.length > 1) return lanes;
@@ -75,8 +82,15 @@ export function isInLane(
     );
   }
   return (
-    places.some((place) => datacenters.includes(place)) || isAddressInLane(ranges, ip) || isNamed(names, name)
+    [...places, name].some((place) => datacenters.includes(place)) ||
+    isAddressInLane(ranges, ip) ||
+    isNamed(names, name)
   );
+}
+
+/** Whether the user has declared that all these members belong to one pool. */
+export function areInOneLane(lanes: readonly Lane[], members: readonly Placed[]): boolean {
+  return lanes.some((lane) => lane.allBut === undefined && members.every((member) => isInLane(lane, member)));
 }
 
 export function isAddressInLane(ranges: readonly Cidr[], ip: string): boolean {

@@ -1,17 +1,27 @@
-/** Member lists with what every detection needs: LAN or WAN, the product, and which members take part. */
+/** Member lists with what every detector needs: the kind of list, its program, and which members take part. */
+import { addTo } from "../../base/collections.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { isPresent, type Evidence, type SeenMember, type MemberList } from "../evidence/evidence.ts";
-import { isNamedAtStart } from "../../view/ring.ts";
+import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
-import type { Finding } from "./finding.ts";
+import { isPresent, type Evidence, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { isOfNomad } from "../evidence/raft.ts";
 import { withOthers, type Lane } from "./lane.ts";
 
-/** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may suggest the wrong one. */
+/** What runs on the members, which decides the commands that advice names. */
+export type Program = Product | "ring" | "serfOrRing" | NonNullable<AgentLog["program"]>;
+
+/** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may mislead. */
 export interface Pool extends Omit<MemberList, "poolType"> {
+  /** What the list is a list of, such as `members consul lan`. Only lists of one kind are compared. */
+  readonly kind: string;
   readonly poolType: PoolType;
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
+  readonly program: Program;
+  /** The list comes from a live pool, so it is known when each member was first seen. */
+  readonly isWatched: boolean;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
   readonly present: readonly SeenMember[];
 }
@@ -23,24 +33,111 @@ export interface Pools {
 }
 
 export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
-  return { evidence, lanes: withOthers(lanes), pools: evidence.lists.map(poolOf) };
+  return { evidence, lanes: withOthers(lanes), pools: evidence.lists.map(toPool) };
 }
 
-function poolOf(list: MemberList): Pool {
+export function toPool(list: MemberList): Pool {
   const present = list.members.filter((member) => isPresent(member) && member.known !== "nothing");
-  return { ...list, poolType: poolTypeOf(list, present), product: productOf(present), present };
+  const [poolType, product] = [poolTypeOf(list, present), productOf(present)];
+  const content = list.isCatalog === true ? "catalog" : (list.ring ?? "members");
+  return {
+    ...list,
+    kind: `${content} ${product} ${poolType}`,
+    poolType,
+    product,
+    program: programOfList(list, product),
+    isWatched: list.members[0]?.firstSeenMs !== undefined,
+    present,
+  };
+}
+
+function programOfList({ ring, members }: MemberList, product: Product): Program {
+  if (ring !== undefined) return isAlertmanager(members) ? "alertmanager" : "ring";
+  if (!mayBeRing({ product, members })) return product;
+  return members.every(({ name }) => isNamedAtStart(name) && systemOfName(name) !== "")
+    ? "ring"
+    : "serfOrRing";
+}
+
+/** The default gossip port of Loki, Tempo and Mimir, and Serf's too. */
+export const RING_PORT = 7946;
+
+/** No proof: Serf agents without tags look the same, if their hosts are named after what runs there. */
+export function mayBeRing({ product, members }: Pick<Pool, "product" | "members">): boolean {
+  if (product !== "serf" || members.some(({ port, agent }) => port !== RING_PORT || agent.datacenter !== ""))
+    return false;
+  const named = members.filter(({ name }) => systemOfName(name) !== "" || isNamedAtStart(name));
+  return named.length * 2 > members.length;
+}
+
+export function isRing({ program }: Pool): boolean {
+  return program === "ring" || program === "alertmanager";
+}
+
+/** Bare lines of memberlist look like Serf's. Beside the lists of a ring, they are that ring's. */
+export function programOfLog({ product, program, facts }: AgentLog, pools: readonly Pool[]): Program {
+  if (facts.some((fact) => "name" in fact && startOfPeer(fact.name) !== undefined)) return "alertmanager";
+  if (product === "consul" || product === "nomad") return product;
+  const isBesideRing = product === "serf" && pools.every((pool) => pool.program !== pool.product);
+  return program ?? (isBesideRing ? pools[0]?.program : undefined) ?? product;
+}
+
+/** Where the evidence shows several programs, the first of these counts. */
+const PROGRAMS = [
+  "consul",
+  "nomad",
+  "swarm",
+  "metallb",
+  "alertmanager",
+  "ring",
+  "serfOrRing",
+  "serf",
+] as const;
+
+/** The program that the evidence as a whole is about. */
+export function mainProgram({ pools, evidence: { logs, warnings, raft, stores } }: Pools): Program {
+  const seen = new Set<Program>([
+    ...pools.flatMap(({ program, members }) => (members.length > 0 ? [program] : [])),
+    ...logs.map((log) => programOfLog(log, pools)),
+    ...warnings.map(({ product }) => product),
+    ...raft.map((configuration) => (isOfNomad(configuration) ? "nomad" : "consul")),
+    ...stores.map((store) => (isAlertmanager([store]) ? "alertmanager" : "ring")),
+  ]);
+  return PROGRAMS.find((program) => seen.has(program)) ?? "consul";
+}
+
+export function isServer({ agent }: SeenMember): boolean {
+  return agent.role === "server";
+}
+
+export function isClient({ agent }: SeenMember): boolean {
+  return agent.role === "client";
+}
+
+/** Members of a Consul or Nomad pool that are agents of another product. Any agent may be in a Serf pool. */
+export function otherProducts({ product, present }: Pool): SeenMember[] {
+  if (product === "serf") return [];
+  const own = present.filter(({ agent }) => agent.product === product);
+  // Lanekeeper's own member does harm only where it is in two pools.
+  const isBridged = product === "consul" && own.length < present.length && byDatacenter(own).size > 1;
+  return present.filter(({ agent }) => agent.product !== product && (isBridged || agent.isObserver !== true));
+}
+
+/** A plain Serf agent that is in two Consul pools lists the members of both, although they haven't merged. */
+export function mayBeBridgeList(pool: Pool): boolean {
+  return pool.product === "consul" && otherProducts(pool).length > 0;
 }
 
 /** Whether ACLs may hide members of a list that does not say so. Serf and Nomad show all or none. */
 export function mayHide({ product, members }: Pick<Pool, "product" | "members">): boolean {
-  const servers = members.filter(({ agent }) => agent.role === "server");
+  const servers = members.filter(isServer);
   return product === "consul" && !(servers.length > 0 && servers.every(({ agent }) => agent.hasNoAcls));
 }
 
 /** Whether this is a server under its WAN name, `node.dc`. Only its LAN entry has a tag with the WAN port. */
 export function isWanSelf({ name, agent }: SeenMember): boolean {
-  const isServer = agent.product === "consul" && agent.role === "server";
-  return isServer && agent.wanJoinPort === 0 && nodeOfWanName(name, agent.datacenter) !== undefined;
+  const isConsulServer = agent.product === "consul" && agent.role === "server";
+  return isConsulServer && agent.wanJoinPort === 0 && nodeOfWanName(name, agent.datacenter) !== undefined;
 }
 
 /** Whether this is a server under its LAN name. */
@@ -56,7 +153,7 @@ function poolTypeOf({ poolType }: MemberList, present: readonly SeenMember[]): P
   if (wanSelves > 0 && others === 0) return "wan";
   if (wanSelves === 0) return poolType === "wan" && others === 0 ? "wan" : "lan";
   if (poolType !== undefined) return poolType;
-  const hasClient = present.some(({ agent }) => agent.role === "client");
+  const hasClient = present.some(isClient);
   return !hasClient && wanSelves >= others ? "wan" : "lan";
 }
 
@@ -66,32 +163,8 @@ function productOf(present: readonly SeenMember[]): Product {
   return products.has("nomad") ? "nomad" : "serf";
 }
 
-/** Servers that are meant to be one Raft. */
-export interface RaftGroup {
-  /** Name of the datacenter, or of the Nomad region. */
-  readonly name: string;
-  readonly servers: readonly SeenMember[];
-}
-
-export function raftGroups({ product, poolType }: Pool, members: readonly SeenMember[]): RaftGroup[] {
-  const groups =
-    product === "nomad"
-      ? byRegion(members.filter(({ agent }) => agent.role === "server"))
-      : product === "consul" && poolType === "lan"
-        ? byDatacenter(
-            members.filter(isLanSelf),
-            members.every(({ agent }) => agent.datacenter === ""),
-          )
-        : new Map<string, SeenMember[]>();
-  return [...groups].map(([name, servers]) => ({ name, servers }));
-}
-
-/** Groups members by datacenter; those without one are left out, unless the list names none, as before Consul 0.5.1. */
-export function byDatacenter(
-  members: readonly SeenMember[],
-  isUnnamed = false,
-): ReadonlyMap<string, SeenMember[]> {
-  return isUnnamed ? new Map([["", [...members]]]) : grouped(members, ({ agent }) => agent.datacenter);
+export function byDatacenter(members: readonly SeenMember[]): ReadonlyMap<string, SeenMember[]> {
+  return grouped(members, ({ agent }) => agent.datacenter);
 }
 
 /** Groups Nomad's servers by region; each region has its own Raft. */
@@ -99,19 +172,14 @@ export function byRegion(members: readonly SeenMember[]): ReadonlyMap<string, Se
   return grouped(members, ({ agent }) => agent.region);
 }
 
-/** Members whose name is "" are left out. */
+/** Groups items by a key. Those whose key is "" are left out. */
 export function grouped<Member>(
   members: readonly Member[],
   nameOf: (member: Member) => string,
 ): ReadonlyMap<string, Member[]> {
   const groups = new Map<string, Member[]>();
-  for (const member of members) {
-    const name = nameOf(member);
-    if (name === "") continue;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [member]);
-    else group.push(member);
-  }
+  for (const member of members) addTo(groups, nameOf(member), member);
+  groups.delete("");
   return groups;
 }
 
@@ -127,28 +195,7 @@ export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly S
   return bySize[0]?.[0] ?? "";
 }
 
-/** Whether two lists are of one pool. Without an address, only a name that was made at random shows that. */
-export function sharesMember(one: Pool, other: Pool): boolean {
-  if (one.poolType !== other.poolType) return false;
-  const names = new Map(one.present.map(({ name, ip }) => [name, ip]));
-  return other.present.some(({ name, ip }) => (ip !== "" || isNamedAtStart(name)) && names.get(name) === ip);
-}
-
-/** Whether any Raft configuration was read. */
-export function hasRaft({ evidence }: Pools): boolean {
-  return evidence.raft.some(({ peers }) => peers.length > 0);
-}
-
-/**
- * Lowers `certain` to `likely` for a loose list, because its rows may come from several agents, and for a catalog, because
- * nodes can be in it without being members.
- */
-export function sureness(
-  { isLoose, isCatalog }: Pick<MemberList, "isLoose" | "isCatalog">,
-  certainty: Finding["certainty"],
-  checks: Finding["checks"],
-): Pick<Finding, "certainty" | "checks"> {
-  if (certainty !== "certain") return { certainty, checks };
-  if (isCatalog === true) return { certainty: "likely", checks: ["membersBothSides"] };
-  return isLoose ? { certainty: "likely", checks: ["oneList"] } : { certainty, checks: [] };
+/** Whether it means something that the list doesn't name a member. */
+export function isComplete({ isPartial, coverage }: Pool): boolean {
+  return !isPartial && coverage.unread.length === 0;
 }

@@ -1,6 +1,10 @@
 /** Commands that tell more, and first safe steps, as findings name them. Source: test/netns, on real agents. */
-import { msg, type Sentence, type Message } from "../../base/message.ts";
+import { msg, term, type Sentence, type Message } from "../../base/message.ts";
+import { utcText } from "../../base/time.ts";
+import type { Product } from "../../protocol/products/agentFacts.ts";
 import type { PoolKind } from "../../view/view.ts";
+import type { SeenMember } from "../evidence/evidence.ts";
+import type { Program } from "./pools.ts";
 
 /** Prints Raft's configuration as the asked server has it, with a leader or without. */
 export function listPeers(kind: PoolKind): string {
@@ -54,6 +58,31 @@ export const ASK = {
   collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: msg`for a server of each side` },
 } as const satisfies Readonly<Record<string, Ask>>;
 
+type Asks = Readonly<Record<"members" | "raft" | "log", Ask>>;
+
+/** The commands that show a program's members, its Raft and its log. What it lacks is shown by its members. */
+export function askFor(program: Program): Asks {
+  if (program === "consul") return { members: ASK.consulMembers, raft: ASK.consulRaft, log: ASK.consulLog };
+  if (program === "nomad") return { members: ASK.nomadMembers, raft: ASK.nomadRaft, log: ASK.nomadLog };
+  const members = {
+    serf: ASK.serfMembers,
+    serfOrRing: ASK.ringMembers,
+    ring: ASK.ringMembers,
+    alertmanager: ASK.alertmanagerPeers,
+    // No command lists their members, but their logs do, from the start.
+    swarm: ASK.swarmLog,
+    metallb: ASK.metallbLog,
+  }[program];
+  return { members, raft: members, log: members };
+}
+
+/** Whether `lanekeeper collect` runs this command. */
+export function isCollected({ command }: Ask): boolean {
+  return (
+    /^(?:consul|nomad|serf|journalctl -u (?:consul|nomad)) /.test(command) && !command.includes("-token")
+  );
+}
+
 export function inWords({ command, where }: Ask): Sentence {
   return where === "" ? msg`run \`${command}\`` : msg`run \`${command}\` ${where}`;
 }
@@ -90,6 +119,14 @@ export function checksText(checks: readonly Confirmation[]): Message {
   return first === undefined ? "" : others.reduce((before, next) => msg`${before}; and ${next}`, first);
 }
 
+/** An agent that has just started wasn't in another pool. Empty if the newcomers weren't seen arriving. */
+export function askStartTime(product: Product, [first]: readonly SeenMember[]): Confirmation[] {
+  if (first?.firstSeenMs === undefined) return [];
+  return [
+    msg`run \`ps -o lstart= -C ${term(product)}\` on ${first.name}: if that agent started long before ${utcText(first.firstSeenMs)}, another pool came with it`,
+  ];
+}
+
 /** For users who ask for what only Serf has. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
 
@@ -123,6 +160,7 @@ export const FIRST = {
   removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
   removeNomadJoins: msg`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
   renameOne: msg`Rename one of the two agents before you force-leave anything. A force-leave of the shared name hits whichever agent the pool knows.`,
+  readLogLine: msg`Follow the advice for this log line. \`lanekeeper explain\` shows the other lines.`,
   askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const;
 

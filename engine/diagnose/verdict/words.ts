@@ -1,5 +1,5 @@
 /** Names, counts and addresses in sentences. */
-import { formatAddress, networkBase, parseIp } from "../../base/address.ts";
+import { formatAddress, subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, series, term, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { Placed } from "./lane.ts";
@@ -9,24 +9,17 @@ export const POOL_TYPES = { lan: term("LAN"), wan: term("WAN") } as const;
 export const RAFT_UNREAD = msg`Raft was not read, so it may be merged too`;
 export const RAFT_UNREAD_ON_A_SIDE = msg`Raft was not read on each side, so it may be merged too`;
 
-export function namesOf(members: readonly SeenMember[]): Message {
-  return listed(members.map(({ name }) => name));
+export function namesOf(members: readonly { readonly name: string }[]): Message {
+  return listed([...new Set(members.map(({ name }) => name))]);
 }
 
 /** `s11 (10.0.0.1:8301)`. */
-export function named({ name, ip, port }: SeenMember): string {
+function named({ name, ip, port }: SeenMember): string {
   return ip === "" ? name : `${name} (${formatAddress({ ip, port })})`;
 }
 
 export function namedAll(members: readonly SeenMember[]): Message {
   return listed(members.map(named));
-}
-
-/** The /24 or /64 that an address lies in, as text. Logs may have a broken IPv6 address: that is returned unchanged. */
-export function subnetOf(ip: string): string {
-  if (ip === "") return "";
-  if (!ip.includes(":")) return `${ip.slice(0, ip.lastIndexOf("."))}.0/24`;
-  return parseIp(ip).ok ? `${networkBase(ip, 64)}/64` : ip;
 }
 
 export function capital(sentence: string): string {

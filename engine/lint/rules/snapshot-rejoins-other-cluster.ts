@@ -1,6 +1,6 @@
 /** GM704: an agent that starts joins another cluster again, which no config of its names. */
 import { msg, series, t } from "../../base/message.ts";
-import { subnetOf } from "../../diagnose/verdict/words.ts";
+import { subnetOf } from "../../base/address.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { snapshotsOf, type Snapshot } from "../model/snapshot.ts";
 import type { Report, Rule } from "../rule.ts";

@@ -5,6 +5,7 @@
 import { mapArguments } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { ALL_READ, NO_EVIDENCE, type SeenStore } from "../../diagnose/evidence/evidence.ts";
+import { summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import { isMerge, type Finding } from "../../diagnose/verdict/finding.ts";
 import { findMergesIn } from "../../diagnose/verdict/findMerges.ts";
@@ -58,6 +59,9 @@ export class LiveFindings {
   private isTimed = false;
   private evaluatedAtMs = -Infinity;
   private shown = "";
+  /** The census costs about 20 microseconds per member, so a large pool's follows its changes more slowly. */
+  private censusDueAtMs = -Infinity;
+  private isCensusStale = false;
   private resumedAtMs: readonly number[] = [];
   private gaps: Gaps = new Map();
   private readonly ringTracker: RingTracker;
@@ -101,8 +105,10 @@ export class LiveFindings {
   evaluate(nowMs: number): void {
     const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
-    const isDue = this.isStale || (this.isTimed && sinceMs >= LASTING_MS);
+    const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
+    const isDue = this.isStale || isCensusDue || (this.isTimed && sinceMs >= LASTING_MS);
     if (!isDue || sinceMs < pauseMs(count)) return;
+    this.isCensusStale ||= this.isStale;
     this.isStale = false;
     this.evaluatedAtMs = nowMs;
     if (this.renumbered !== this.viewBuilder.renumbered) {
@@ -113,7 +119,7 @@ export class LiveFindings {
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
-    const list = { ...this.reader.list(rows), isPartial, resumedAtMs: this.resumedAtMs };
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, resumedAtMs: this.resumedAtMs };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {
@@ -135,6 +141,13 @@ export class LiveFindings {
     const findings = findMergesIn(pools).map((finding) => findingRow(finding, nowMs));
     this.show(findings, pool === undefined ? [] : edgesOf(pool));
     this.announce(findings.filter(isMerge), nowMs);
+    if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
+      const census = summarizeCensus(pool, evidence.raft);
+      if (JSON.stringify(census) !== JSON.stringify(this.viewBuilder.get("census")))
+        this.viewBuilder.set("census", census);
+      this.isCensusStale = false;
+      this.censusDueAtMs = nowMs + 2 * count;
+    }
   }
 
   private get rows(): ViewRows {

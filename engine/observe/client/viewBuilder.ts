@@ -16,14 +16,15 @@ import {
   type PoolInfo,
   type PoolView,
 } from "../../view/view.ts";
-import { RTT_BUCKETS, rttBucket, type Vitals } from "../../view/vitals.ts";
+import { RTT_BUCKETS, rttBucket } from "../../view/vitals.ts";
 import { EVENTS_KEPT_MAX } from "./poolSource.ts";
 import { ViewTable } from "./viewTable.ts";
 
 type Lists = Pick<
   PoolView,
   "accusations" | "reporters" | "edges" | "findings" | "problems" | "traffic" | "info"
-> & { readonly raft?: NonNullable<PoolView["raft"]>; readonly vitals?: Vitals };
+> &
+  Pick<PoolView, "raft" | "vitals" | "census">;
 
 export class ViewBuilder {
   readonly table = new ViewTable();

@@ -126,6 +126,7 @@ export class LineEncoder {
     const lists = editable({
       ...rest,
       revision: undefined,
+      census: undefined,
       info: toPublicFields(rest.info),
       edges: rest.edges.map(toPublicFields),
       findings: rest.findings.map(encodeFinding),
@@ -155,6 +156,7 @@ export class LineEncoder {
       ...editable({
         ...rest,
         revision: undefined,
+        census: undefined,
         info: rest.info && toPublicFields(rest.info),
         edges: rest.edges?.map(toPublicFields),
         findings: rest.findings?.map(encodeFinding),

@@ -4,7 +4,7 @@
 import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { ipOf } from "../../diagnose/detectors/raftState.ts";
+import { ipOf } from "../../diagnose/evidence/raft.ts";
 import { FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster, RosterMember } from "./roster.ts";

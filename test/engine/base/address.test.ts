@@ -7,6 +7,7 @@ import {
   parseCidr,
   parseHostPort,
   parseIp,
+  subnetOf,
 } from "../../../engine/base/address.ts";
 
 it.each([
@@ -70,4 +71,15 @@ it("refuses a second slash", () => {
 
 it("prints IPv6 with brackets", () => {
   expect(formatAddress({ ip: "fd00::1", port: 8301 })).toBe("[fd00::1]:8301");
+});
+
+it.each([
+  ["10.1.2.3", "10.1.2.0/24"],
+  ["fd00::1:a:b:c:d", "fd00:0:0:1::/64"],
+  ["fd00::2:a:b:c:d", "fd00:0:0:2::/64"],
+  ["fd00::5", "fd00::/64"],
+  ["", ""],
+  ["a:b", "a:b"],
+])("%s lies in %s", (ip, subnet) => {
+  expect(subnetOf(ip)).toBe(subnet);
 });

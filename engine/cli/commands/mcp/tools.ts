@@ -7,17 +7,18 @@ import * as v from "valibot";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { joinMessages, textOf } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
+import { PIPE } from "../../../base/terminal.ts";
 import { explain } from "../../../diagnose/explain/explain.ts";
 import { explainText } from "../../../diagnose/explain/explainText.ts";
 import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
 import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
-import { diagnosisText } from "../../../diagnose/verdict/diagnosisText.ts";
+import { diagnosisText, firstAnswerText } from "../../../diagnose/verdict/diagnosisText.ts";
 import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { runLint } from "../lint/lint.ts";
-import { findingLines, poolText } from "../../poolOutput.ts";
+import { censusText, findingLines, poolText, verdictLines } from "../../poolOutput.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import { readJoinSide, withoutCredentials } from "../../input/joinSide.ts";
 import { problemText } from "../../terminal.ts";
@@ -84,7 +85,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Explain log lines or errors of Consul, Serf, Nomad or memberlist, and what to do about them.",
     parameters: { text: { is: "text", what: "one or more log lines" } },
-    run: ({ text }) => Promise.resolve(answer(explainText(explain(String(text)), false))),
+    run: explainLog,
   },
   {
     name: "check_join",
@@ -118,6 +119,11 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
   return read.success
     ? tool.run(read.output, pools)
     : refusal(`${name} takes ${Object.keys(tool.parameters).join(", ")}: ${v.summarize(read.issues)}`);
+}
+
+function explainLog({ text = "" }: ToolArguments): Promise<ToolAnswer> {
+  const firstAnswer = firstAnswerText(diagnose([{ name: "the text", text: String(text) }]), PIPE);
+  return Promise.resolve(answer(firstAnswer + explainText(explain(String(text)), false)));
 }
 
 async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
@@ -156,7 +162,8 @@ async function listMembers(
     const [head = "", ...rows] = poolText(view).split("\n");
     const hidden = rows.length - ROWS_MAX;
     const more = hidden > 0 ? [`and ${hidden} more members`] : [];
-    return answer([head, ...rows.slice(0, ROWS_MAX), ...more, ...findingLines(view.findings)].join("\n"));
+    const verdict = [...censusText(view), ...verdictLines(view), ...findingLines(view.findings)];
+    return answer([head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n"));
   } finally {
     await attached.value.detach();
   }

@@ -14,7 +14,7 @@ import { PoolComparison } from "./poolComparison.ts";
 import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { isMerge } from "../../../diagnose/verdict/finding.ts";
-import { sideArguments } from "../../../diagnose/census/sides.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
 import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
@@ -23,7 +23,15 @@ import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
-import { eventText, findingLines, namedFinding, poolJson, poolText, verdictLines } from "../../poolOutput.ts";
+import {
+  censusText,
+  eventText,
+  findingLines,
+  namedFinding,
+  poolJson,
+  poolText,
+  verdictLines,
+} from "../../poolOutput.ts";
 import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
@@ -218,15 +226,14 @@ async function follow(
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
 function planCommand(view: PoolView, { words }: Watch): string {
-  const choice = likelySides(view);
-  if (choice === undefined) return "";
   const merge = view.findings.find(isMerge);
-  const kind = merge !== undefined && choice.by.includes("origin") ? ` --kind ${merge.kind}` : "";
+  const choice = likelySides(view);
+  const [a, b] = (merge ? [choice?.a.selector, choice?.b.selector] : view.census?.question?.sides) ?? [];
+  if (a === undefined || b === undefined) return "";
+  const kind = merge !== undefined && choice?.by.includes("origin") === true ? ` --kind ${merge.kind}` : "";
   const source = words?.reading(view) ?? "--from HOST:PORT";
-  const plan = `lanekeeper unmix plan ${source} ${sideArguments(choice)}${kind} -o unmix`;
-  return escapeControlChars(
-    merge === undefined ? `  If these are two pools: ${plan}` : `  Then      ${plan}`,
-  );
+  const plan = `lanekeeper unmix plan ${source} --a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}${kind} -o unmix`;
+  return escapeControlChars(merge === undefined ? `  If not    ${plan}` : `  Then      ${plan}`);
 }
 
 /** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
@@ -244,6 +251,7 @@ function firstText(view: PoolView, watch: Watch): string {
   return [
     ...(watch.title === "" ? [] : [escapeControlChars(watch.title)]),
     poolText(view),
+    ...censusText(view),
     // A pool that looks fine by itself may still be the same as the next one.
     ...(watch.comparison === undefined ? verdictLines(view, terminal) : []),
     ...findingLines(view.findings, terminal),

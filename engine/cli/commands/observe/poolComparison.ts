@@ -1,5 +1,5 @@
 /** Compares the pools that one command observes, to find two addresses that lead to the same pool. */
-import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/findMerges.ts";
+import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/onePool.ts";
 
 export class PoolComparison {
   private readonly pools = new Map<string, NamedPool>();

@@ -74,9 +74,7 @@ describe("exit codes", () => {
 
 it("ends with commands that work as they are printed", async () => {
   const { out } = await run([fileWith("both sides.txt", MIXED)]);
-  const printed = ["Confirm", "Then"].map(
-    (name) => new RegExp(`^  ${name} +(lanekeeper .+)$`, "m").exec(out)?.[1],
-  );
+  const printed = [/^ {2}Confirm +(lanekeeper .+)$/m.exec(out)?.[1], out.trimEnd().split("\n").at(-1)];
   const results = printed.map((command = "") =>
     spawnSync(
       "sh",

@@ -25,14 +25,14 @@ function firstGrouping(...given: Parameters<typeof takeCensus>): string {
 it("divides two clusters of one name by their networks, and notes that the names agree", () => {
   const members = pool(`prod-s1=10.1.0.1 prod-s2=10.1.0.2 prod-s3=10.1.0.3 prod-web-1=10.1.0.9
     stage-s1=10.2.0.1 stage-s2=10.2.0.2 stage-s3=10.2.0.3 stage-db-1=10.2.0.9`);
-  expect(firstGrouping(members)).toBe("name+network: 10.1.0.0/24 4 whole | 10.2.0.0/24 4 whole");
+  expect(firstGrouping(members)).toBe("environment+name+network: 10.1.0.0/24 4 whole | 10.2.0.0/24 4 whole");
 });
 
 it.each([
   ["blue1 blue2 green1 green2", "blue* 2 whole | green* 2 whole"],
   [
     "web-1.qa.example.com db-1.qa.example.com web-1.dev.example.com db-2.dev.example.com",
-    "*dev* 2 whole | *qa* 2 whole",
+    "*qa* 2 whole | *dev* 2 whole",
   ],
   ["env1-web-1 env1-web-2 env2-web-1 env2-web-2", "env1-* 2 whole | env2-* 2 whole"],
   ["node-1 node-2 node-3 staging-node-1 staging-node-2", "node-* 3 whole | staging-* 2 whole"],

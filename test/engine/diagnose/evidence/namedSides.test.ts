@@ -2,10 +2,14 @@
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { answerTo } from "../verdict/answer.ts";
 
 function answer(lines: readonly string[]): string {
-  const { verdict, findings } = diagnose([{ name: "paste", text: lines.join("\n") }]);
-  return [verdict, ...findings.slice(0, 1).flatMap(({ certainty, step }) => [certainty, step])].join(" ");
+  const text = lines.join("\n");
+  const { findings } = diagnose([{ name: "paste", text }]);
+  return [answerTo(text), ...findings.slice(0, 1).flatMap(({ certainty, step }) => [certainty, step])].join(
+    " ",
+  );
 }
 
 const HEADER = "Node             Address           Status  Type    Build   Protocol  DC";
@@ -42,13 +46,16 @@ describe("two sets of servers", () => {
     ["consul", 3, "wiki-consul", 3],
   ])("are seen in %s × %d beside %s × %d", (one, ones, other, others) => {
     const all = servers([one, ones], [other, others]);
-    expect(answer(members(all))).toBe("mix possible readRaft");
-    expect(answer(peers(all))).toBe("mix possible saveRaft");
+    expect(answer(members(all))).toBe("question");
+    expect(answer(peers(all))).toBe("question");
   });
 
-  it.each(["mail-new", "mail-b", "mail-green-srv"])("are not seen in a generation such as %s", (name) => {
-    expect(answer(members(servers(["mail-srv", 3], [name, 3])))).not.toMatch(/^mix/);
-  });
+  it.each(["mail-new", "mail-b", "mail-green-srv"])(
+    "are only a question in a generation such as %s",
+    (name) => {
+      expect(answer(members(servers(["mail-srv", 3], [name, 3])))).toBe("question");
+    },
+  );
 
   it("are seen where Raft lacks servers that are alive", () => {
     const all = servers(["consul", 5]);
@@ -67,18 +74,18 @@ describe("two sets of servers", () => {
         `2026-03-01T08:00:00.100Z [INFO]  nomad: serf: EventMemberJoin: ${name}.global ${ip}`,
         `2026-03-01T08:00:00.101Z [INFO]  nomad: adding server: server="${name}.global (Addr: ${ip}:4647) (DC: oslo)"`,
       ]);
-    expect(answer(log(servers(["prod-nomad", 3], ["qa-nomad", 3])))).toBe("mix likely saveNomadRaft");
+    expect(answer(log(servers(["prod-nomad", 3], ["qa-nomad", 3])))).toBe("question");
     expect(answer(log(servers(["prod-nomad", 3])))).toBe("apart");
   });
 });
 
-it("reads the tag `cluster` of Serf agents, but takes no colour for a cluster", () => {
+it("reads the tag `cluster` of Serf agents", () => {
   const list = (one: string, other: string): string[] => [
     `a  10.1.0.1:7946  alive  cluster=${one}`,
     `b  10.2.0.1:7946  alive  cluster=${other}`,
   ];
-  expect(answer(list("mail", "wiki"))).toBe("mix possible askOwners");
-  expect(answer(list("blue", "green"))).toBe("apart");
+  expect(answer(list("mail", "wiki"))).toBe("question");
+  expect(answer(list("blue", "green"))).toBe("question");
   expect(answer(list("web,env=prod", "web"))).toBe("apart");
 });
 
@@ -86,7 +93,7 @@ it.each(["env", "cluster"])("repeats no password or key of the tag %s", (tag) =>
   const key = Buffer.from(Array.from({ length: 32 }, (_, at) => 7 * at + 3)).toString("base64");
   const text = `a  10.1.0.1:7946  alive  ${tag}=https://kim:Tr0ub4dor@host/x\nb  10.2.0.1:7946  alive  ${tag}=${key}`;
   const printed = diagnosisText(diagnose([{ name: "paste", text }]));
-  expect(printed).toContain("are in one pool");
+  expect(printed).toContain("meant to be one pool?");
   expect(printed).not.toContain("Tr0ub4dor");
   expect(printed).not.toContain(key);
 });
@@ -105,8 +112,8 @@ it("finds two environments in a ring, also in a page that a mail quotes", () => 
     ...names.map((name, at) => `tempo-${name}-0a1b2c3${at}\t10.8.0.${at + 1}:7946\t0`),
   ];
   const merged = page("qa-ingester-0", "qa-ingester-1", "prod-ingester-0", "prod-ingester-1", "querier");
-  expect(answer(merged)).toBe("mix possible askOwners");
-  expect(answer(merged.map((line) => `> ${line}`))).toBe("mix possible askOwners");
+  expect(answer(merged)).toBe("question");
+  expect(answer(merged.map((line) => `> ${line}`))).toBe("question");
   expect(answer(page("prod-ingester-0", "prod-ingester-1", "querier"))).toBe("apart");
 });
 
@@ -169,20 +176,18 @@ describe("environments of Consul", () => {
       .map((row) => row.replace("server", "client"));
 
   it("are seen in a catalog", () => {
-    expect(answer(catalog(servers(["prod-web", 2], ["uat-web", 2])))).toBe("mix possible askOwners");
+    expect(answer(catalog(servers(["prod-web", 2], ["uat-web", 2])))).toBe("question");
     expect(answer(catalog(servers(["prod-web", 2], ["prod-db", 2])))).toBe("apart");
   });
 
   it("are seen in clients of another one than the servers', but servers of none may serve all", () => {
-    expect(answer([...members(servers(["prod-srv", 3])), ...clients("uat-web")])).toBe(
-      "mix possible askOwners",
-    );
+    expect(answer([...members(servers(["prod-srv", 3])), ...clients("uat-web")])).toBe("question");
     expect(answer([...members(servers(["srv", 3])), ...clients("uat-web")])).toBe("apart");
   });
 
   it("are seen in the hosts that list the same members", () => {
     const on = (host: string): string[] => [`$ ssh ${host} consul members`, ...members(servers(["srv", 3]))];
-    expect(answer([...on("prod-1"), ...on("uat-1")])).toBe("mix possible askOwners");
+    expect(answer([...on("prod-1"), ...on("uat-1")])).toBe("unknown");
     expect(answer([...on("prod-1"), ...on("prod-2")])).toBe("apart");
   });
 
@@ -206,7 +211,7 @@ it("reads Alertmanager's page as a browser copies it, and knows whom curl asked"
   expect(answer(page)).toBe("apart");
   const status = JSON.stringify({ cluster: { peers: [{ name: one, address: "10.8.0.1:9094" }] } });
   const asked = (host: string): string[] => [`$ curl -s ${host}:9093/api/v2/status`, status];
-  expect(answer([...asked("alerts-prod"), ...asked("alerts-uat")])).toBe("mix possible askOwners");
+  expect(answer([...asked("alerts-prod"), ...asked("alerts-uat")])).toBe("unknown");
 });
 
 it("knows a plain Serf agent by the two tags that Consul 1.16 prints for every member", () => {

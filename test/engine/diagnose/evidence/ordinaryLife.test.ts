@@ -1,9 +1,10 @@
 /** Members restart, roll over and move one by one; another pool comes at once. And what other users of memberlist print. */
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { answerTo } from "../verdict/answer.ts";
 
 function verdictOf(...lines: readonly (string | readonly string[])[]): string {
-  return diagnose([{ name: "paste", text: lines.flat().join("\n") }]).verdict;
+  return answerTo(lines.flat().join("\n"));
 }
 
 function at(second: number): string {
@@ -93,7 +94,7 @@ describe("other users of memberlist", () => {
 
   it.each(Object.entries(FORMS))("%s shows two environments, and one", (_, form) => {
     const lines = (...names: string[]): string[] => names.map((name, n) => form(name, `10.4.1.${n + 1}`));
-    expect(verdictOf(lines("prod-1", "prod-2", "lab-1", "lab-2"))).toBe("mix");
+    expect(verdictOf(lines("prod-1", "prod-2", "lab-1", "lab-2"))).toBe("question");
     expect(verdictOf(lines("prod-1", "prod-2", "prod-3"))).toBe("apart");
   });
 
@@ -114,8 +115,8 @@ describe("other users of memberlist", () => {
     const added = joins.map((line) =>
       line.replace(at(0), at(3_600)).replace("10.4.1.", "10.9.1.").replace("0a1b", "ffff"),
     );
-    expect(verdictOf(joins, added)).toBe("unknown");
-    expect(verdictOf(said("Gossip cluster hostname 0a1b2c3d4e51"), joins, added)).toBe("unknown");
+    expect(verdictOf(joins, added)).toBe("question");
+    expect(verdictOf(said("Gossip cluster hostname 0a1b2c3d4e51"), joins, added)).toBe("question");
   });
 
   it("a line of Docker in the same journal hides no merge of Serf", () => {
@@ -190,7 +191,7 @@ describe("other users of memberlist", () => {
     ],
   ])("`%s` is asked for by who wrote the log", (command, text) => {
     const { gaps } = diagnose([{ name: "paste", text }]);
-    expect(gaps.map(({ ask }) => ask.command)).toEqual([expect.stringContaining(command)]);
+    expect([...new Set(gaps.map(({ ask }) => ask.command))]).toEqual([expect.stringContaining(command)]);
   });
 
   it("each address of a failed join keeps its own reason, although all stand in one line", () => {
@@ -262,13 +263,15 @@ describe("a list of Consul's members", () => {
   const CLIENTS = ["shop-web-1", "shop-db-1", "mail-web-1", "mail-db-1"];
 
   it("shows two clusters that each have servers and clients of their own name", () => {
-    expect(verdictOf(list(["shop-srv-1", "shop-srv-2", "shop-srv-3", "mail-srv-1"], CLIENTS))).toBe("mix");
+    expect(verdictOf(list(["shop-srv-1", "shop-srv-2", "shop-srv-3", "mail-srv-1"], CLIENTS))).toBe(
+      "question",
+    );
     expect(verdictOf(list(["shop-srv-1", "shop-srv-2", "mail-srv-1"], CLIENTS))).toBe("apart");
   });
 
   it("shows two server sets of which one is called after virtual machines too", () => {
     const set = (name: string): string[] => [1, 2, 3].map((n) => `${name}-${n}`);
-    expect(verdictOf(list([...set("shop"), ...set("vm-mail")], []))).toBe("mix");
+    expect(verdictOf(list([...set("shop"), ...set("vm-mail")], []))).toBe("question");
     expect(verdictOf(list([...set("shop"), ...set("vm-shop")], []))).not.toBe("mix");
   });
 
@@ -315,7 +318,7 @@ describe("a list of Consul's members", () => {
     expect(verdictOf(JSON.stringify(entries))).toBe("mix");
   });
 
-  it("with a node ID at another address later shows a move, and with another ID a conflict", () => {
+  it("with a node ID at another address later shows a move, and with another ID maybe a conflict", () => {
     const detailed = (ip: string, id: string): string[] => [
       "$ consul members -detailed",
       "Node   Address        Status  Tags",
@@ -323,7 +326,7 @@ describe("a list of Consul's members", () => {
       `web-1  ${ip}:8301  alive   build=1.18.1:a,dc=oslo,id=${id},role=node,vsn=2`,
     ];
     const later = (id: string): string => verdictOf(detailed("10.4.1.2", "b"), detailed("10.4.1.3", id));
-    expect([later("b"), later("c")]).toEqual(["apart", "problem"]);
+    expect([later("b"), later("c")]).toEqual(["apart", "unknown"]);
   });
 
   it("that one host printed before and after a join is no one-sided merge", () => {

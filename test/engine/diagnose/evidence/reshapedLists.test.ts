@@ -1,6 +1,7 @@
 /** A list keeps its answer in whatever shape a tool or a person gives it, and a list with rows missing gives no all-clear. */
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { answerTo } from "../verdict/answer.ts";
 
 type Table = readonly (readonly string[])[];
 
@@ -128,13 +129,15 @@ it("finds one merged list among those of two hundred hosts, or says that it didn
   );
 });
 
-it("names the environments of a plain Serf pool, by tags or by names", () => {
-  expect(verdictOf("a  10.1.0.1:7946  alive  env=prod\nb  10.2.0.1:7946  alive  env=staging")).toBe("mix");
-  expect(verdictOf("a  10.1.0.1:7946  alive  env=prod\nb  10.2.0.1:7946  alive  env=production")).toBe(
+it("asks about the environments of a plain Serf pool, by tags or by names", () => {
+  expect(answerTo("a  10.1.0.1:7946  alive  env=prod\nb  10.2.0.1:7946  alive  env=staging")).toBe(
+    "question",
+  );
+  expect(answerTo("a  10.1.0.1:7946  alive  env=prod\nb  10.2.0.1:7946  alive  env=production")).toBe(
     "apart",
   );
-  expect(verdictOf("web-prod  10.1.0.1:7946  alive\nweb-qa    10.2.0.1:7946  alive")).toBe("mix");
-  expect(verdictOf("web-prod  10.1.0.1:7946  alive\ndb        10.2.0.1:7946  alive")).toBe("apart");
+  expect(answerTo("web-prod  10.1.0.1:7946  alive\nweb-qa    10.2.0.1:7946  alive")).toBe("question");
+  expect(answerTo("web-prod  10.1.0.1:7946  alive\ndb        10.2.0.1:7946  alive")).toBe("apart");
 });
 
 it.each([

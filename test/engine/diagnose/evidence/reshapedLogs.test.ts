@@ -95,7 +95,7 @@ describe.each(Object.entries(KEEPING))("with %s", (_, shape) => {
 
 describe.each(Object.entries(LOSING))("with %s", (_, shape) => {
   it.each(MERGED)("%s gives no all-clear", (_file, lines) => {
-    expect(["mix", "unknown"]).toContain(verdictOf(shape(lines)));
+    expect(verdictOf(shape(lines))).not.toBe("apart");
   });
 
   it("a healthy log raises no alarm", () => {

@@ -28,7 +28,7 @@ const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "consul-1.8.7-mingle-repair-loses-raft.log": ["lan-wan certain"],
   "consul-1.8.7-peers-json-recovery.log": [],
   "consul-1.8.7-plain-client-hears-ciphertext.log": ["one-sided likely"],
-  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["raft possible"],
+  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["quorumLost likely"],
   "consul-1.8.7-same-dc-merge-winner.log": ["raft likely"],
   "serf-0.10.1-cut-in-out-prune.log": ["pools possible"],
   "serf-0.9.4-force-leave-alive-refuted.log": [],
@@ -37,7 +37,7 @@ const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "serf-0.9.4-name-conflict.log": ["nameConflict likely", "pools likely"],
   "serf-0.9.4-one-member-forgotten-flap.log": [],
   "serf-0.9.4-output-drop-stall.log": ["pools likely"],
-  "serf-0.9.4-udp-only-drop.log": [],
+  "serf-0.9.4-udp-only-drop.log": ["loggedError certain"],
 };
 
 it.each(Object.entries(EXPECTED))("%s", (file, findings) => {
@@ -85,7 +85,7 @@ const RECORDED: Readonly<Record<string, readonly string[]>> = {
   // Two servers that elected themselves: the bridge of the test before is still a member.
   "R-bootstrap-members.txt": ["bridge certain", "raft likely"],
   "R-bootstrap-raft.txt": [],
-  "R-bootstrap-s1.log": ["bridge certain", "pools likely"],
+  "R-bootstrap-s1.log": ["bridge certain", "pools likely", "raft likely"],
 };
 
 it.each(Object.entries(RECORDED))("%s, recorded of real agents", (file, findings) => {
@@ -124,9 +124,9 @@ describe("a leader that has to follow another one", () => {
       ({ kind, certainty }) => `${kind} ${certainty}`,
     );
 
-  it("was taken into another Raft, likely so when it had needed no vote but its own", () => {
+  it("was taken into another Raft if it was the only voter, and may just have been paused if not", () => {
     expect(told(won(1), overruled)).toEqual(["raft likely"]);
-    expect(told(won(2), overruled)).toEqual(["raft possible"]);
+    expect(told(won(2), overruled)).toEqual([]);
   });
 
   it("is an ordinary follower after a restart, or when its own quorum had gone", () => {
@@ -174,7 +174,7 @@ it("takes refused joins for what they are", () => {
 
 it("says honestly that a text holds nothing", () => {
   const text = diagnosisText(diagnose([{ name: "x", text: "Dear colleague,\nplease help." }]));
-  expect(text).toMatch(/^Unknown: this text does not show/);
+  expect(text).toMatch(/^Can't tell: this text does not show/);
   expect(text).toContain("Nothing in x shows the members of a pool.");
   expect(text).toMatch(/\n {4}consul members -detailed\n$/);
   expect(text).toMatch(/Not understood: .*\(x, lines? 1/);

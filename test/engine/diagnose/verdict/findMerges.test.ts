@@ -218,14 +218,14 @@ describe("kind R, server sets of one datacenter name", () => {
     expect(told(evidence([[...A, silent]]))).toEqual([]);
   });
 
-  it("is possible by a table without tags, where two whole sets stand in two networks", () => {
+  it("is left to the census in a table without tags, where two whole sets stand in two networks", () => {
     const typed = [...A, ...B].map((one) => ({
       ...one,
       known: "type" as const,
       agent: { ...one.agent, expect: 0 },
     }));
-    expect(told(evidence([typed]))).toEqual(["raft possible"]);
-    expect(told(evidence([typed.filter(({ name }) => name !== "t13")]))).toEqual([]);
+    expect(told(evidence([typed]))).toEqual([]);
+    expect(told(evidence([[...A, ...B]]))).toEqual(["raft possible"]);
   });
 
   it("is seen in a region of Nomad too, and not between regions", () => {
@@ -301,8 +301,14 @@ describe("kind H, half-mixed", () => {
 
   const [p, r] = [server("p1", "10.1.0.1", "dc1"), server("r1", "10.2.0.1", "dc1")];
 
-  it("is possible when one of two lists lacks members of the other", () => {
-    expect(told(evidence([[p, r], [r]]))).toEqual(["one-sided possible"]);
+  it("is possible when one agent's list lacks members of another's, and not before and after a join", () => {
+    const lists = (reporter: string, atMs?: number) => [
+      list([p, r], { reporter: "admin-1", atMs: 0 }),
+      list([r], { reporter, ...(atMs === undefined ? {} : { atMs }) }),
+    ];
+    expect(told(evidence(lists("admin-2")))).toEqual(["one-sided possible"]);
+    for (const earlier of [lists("admin-1"), lists(""), lists("admin-2", -3_600_000)])
+      expect(told(evidence(earlier))).toEqual([]);
   });
 
   it.each([
@@ -397,8 +403,8 @@ describe("kind W, a federation", () => {
 describe("names", () => {
   it("with two addresses in lists of one pool are reported", () => {
     const found = evidence([
-      [member("a", "10.1.0.1"), member("web", "10.1.0.2")],
-      [member("a", "10.1.0.1"), member("web", "10.2.0.2")],
+      list([member("a", "10.1.0.1"), member("web", "10.1.0.2")], { reporter: "a" }),
+      list([member("a", "10.1.0.1"), member("web", "10.2.0.2")], { reporter: "web" }),
     ]);
     expect(told(found)).toContain("nameConflict likely");
   });

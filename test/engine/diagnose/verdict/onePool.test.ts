@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/findMerges.ts";
+import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/onePool.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { worded } from "../../../support/worded.ts";

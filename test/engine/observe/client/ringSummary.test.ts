@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { poolJson, poolText } from "../../../../engine/cli/poolOutput.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { onePool } from "../../../../engine/diagnose/verdict/findMerges.ts";
+import { onePool } from "../../../../engine/diagnose/verdict/onePool.ts";
 import { FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { summarizeRings } from "../../../../engine/observe/client/ringSummary.ts";

@@ -1,0 +1,86 @@
+/**
+ * Finds the groups of a census that look like separate clusters, so that the user has to be asked. Being whole isn't
+ * always enough for that: any two Serf agents could be a pool, but `web-*` and `db-*` are hardly two.
+ */
+import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
+import { takeCensus, type Group, type Grouping } from "./census.ts";
+import type { CensusMember } from "./member.ts";
+import { isIngester, stemWords } from "./names.ts";
+import { networkOf, PREFIXES, type Trait } from "./traits.ts";
+
+export interface Clusters<Member> extends Grouping<Member> {
+  /** At least two of the groups. */
+  readonly clusters: readonly Group<Member>[];
+}
+
+export function findClusters<Member extends CensusMember>(
+  members: readonly Member[],
+  census: readonly Grouping<Member>[] = takeCensus(members),
+): Clusters<Member> | undefined {
+  const isCluster = members.some(({ isServer }) => isServer) ? isServerCluster : isPeerCluster;
+  for (const grouping of census) {
+    const clusters = grouping.groups.filter(
+      // A group that has failed completely was replaced, or is already cut off.
+      (group) => group.members.some(({ state }) => state !== "failed") && isCluster(group, grouping, members),
+    );
+    if (clusters.length > 1) return { ...grouping, clusters };
+  }
+  return undefined;
+}
+
+type Members = readonly CensusMember[];
+
+function isBy({ by }: Grouping<unknown>, ...traits: Trait[]): boolean {
+  return traits.some((trait) => by.includes(trait));
+}
+
+function countServers(members: Members): number {
+  return members.filter(({ isServer }) => isServer).length;
+}
+
+/** Consul and Nomad. An upgrade divides a cluster by version, so that trait is never enough. */
+function isServerCluster(
+  { members, isWhole }: Group<CensusMember>,
+  grouping: Grouping<CensusMember>,
+  all: Members,
+) {
+  if (!isBy(grouping, "datacenter", "raft", "environment", "tag", "name", "network")) return false;
+  if (isWhole) return true;
+  const servers = countServers(members);
+  // Servers that are named for no environment may serve several.
+  if (isBy(grouping, "environment"))
+    return countServers(grouping.unplaced) === 0 && (servers > 0 || members.length > 1);
+  // Three servers are one set, whatever their names.
+  return isBy(grouping, "name") && servers > 0 && members.length - servers > 1 && countServers(all) !== 3;
+}
+
+/** Rings, Alertmanager and plain Serf, whose members are peers. */
+function isPeerCluster(
+  { members }: Group<CensusMember>,
+  grouping: Grouping<CensusMember>,
+  all: Members,
+): boolean {
+  if (isBy(grouping, "datacenter", "tag")) return true;
+  if (isBy(grouping, "environment")) return members.length > 1 || grouping.unplaced.length === 0;
+  if (members.length < 2) return false;
+  if (all.some(isIngester)) return isBy(grouping, "name") && members.some(isIngester);
+  const isRing = all.every(({ name }) => isNamedAtStart(name) && startOfPeer(name) === undefined);
+  if (isBy(grouping, "name") && (isRing || haveSameRoles(grouping))) return true;
+  // Two sites, not the subnets of one site or the pod networks of one Kubernetes cluster.
+  return isBy(grouping, "network") && areTwoSites(grouping);
+}
+
+/** Whether the names in each group have the same roles, as `shop-web`, `shop-db`, `mail-web` and `mail-db` do. */
+function haveSameRoles({ groups }: Grouping<CensusMember>): boolean {
+  const [first = [], ...others] = groups.map(({ members }) =>
+    members.flatMap(({ name }) => stemWords(name).slice(-1)),
+  );
+  return new Set(first.filter((role) => others.every((roles) => roles.includes(role)))).size > 1;
+}
+
+function areTwoSites({ groups }: Grouping<CensusMember>): boolean {
+  const sites = groups.flatMap(({ members }) => [
+    ...new Set(members.map(({ ip }) => networkOf(ip, PREFIXES[1]))),
+  ]);
+  return groups.length === 2 && sites.length === 2 && sites[0] !== sites[1];
+}

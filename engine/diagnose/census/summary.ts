@@ -1,0 +1,102 @@
+/** Sums up the census of one pool for people: its most telling groups, and the question that they may raise. */
+import { addTo } from "../../base/collections.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
+import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
+import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import { areInOneLane, type Lane } from "../verdict/lane.ts";
+import type { Pool } from "../verdict/pools.ts";
+import { takeCensus, type Group } from "./census.ts";
+import { findClusters, type Clusters } from "./clusters.ts";
+import { censusMember, type CensusMember } from "./member.ts";
+import { networkOf, PREFIXES } from "./traits.ts";
+
+type Member = SeenMember & CensusMember;
+
+const SHOWN_MAX = 5;
+
+/** Members that have left aren't counted. Failed ones are, because they may be what remains of another pool. */
+export function summarizeCensus(
+  pool: Pool,
+  raft: readonly RaftConfiguration[],
+  lanes: readonly Lane[] = [],
+): CensusView {
+  const members = pool.members
+    .filter(({ state, known }) => state !== "left" && known !== "nothing")
+    .map(censusMember);
+  const census = takeCensus(members, raft);
+  const found = pool.poolType === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
+  const isOpen =
+    found !== undefined &&
+    !areInOneLane(
+      lanes,
+      found.clusters.flatMap((group) => group.members),
+    );
+  const { by = [], groups = [] } = found ?? census[0] ?? {};
+  const shown = (found?.clusters ?? groups).slice(0, SHOWN_MAX);
+  const placed = new Set(shown.flatMap((group) => group.members));
+  const others = members.filter((member) => !placed.has(member));
+  const rest = describe("", shown.length === 0 ? msg`all` : msg`others`, others);
+  return {
+    by,
+    groups: [
+      ...shown.map((group) => describe(group.selector, labelOf(group), group.members)),
+      ...(others.length === 0 ? [] : [rest]),
+    ],
+    ...(isOpen ? { question: ask(shown) } : {}),
+  };
+}
+
+/** Datacenters and regions are meant to share a WAN pool, but each is one cluster. */
+function findInOneDatacenter(
+  members: readonly Member[],
+  raft: readonly RaftConfiguration[],
+): Clusters<Member> | undefined {
+  const datacenters = new Map<string, Member[]>();
+  for (const member of members) addTo(datacenters, member.datacenter, member);
+  return [...datacenters.values()].flatMap((own) => findClusters(own, takeCensus(own, raft)) ?? [])[0];
+}
+
+function ask(clusters: readonly Group<Member>[]): CensusQuestion {
+  const sides = clusters.map(({ selector }) => selector);
+  return {
+    id: `census/${[...sides].sort().join("/")}`,
+    sentence: msg`${listed(clusters.map(labelOf))} could each be a cluster. Are they meant to be one pool?`,
+    sides,
+  };
+}
+
+function labelOf({ selector }: Group<Member>): Message {
+  const terms = escapeControlChars(selector).split(",");
+  return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
+}
+
+function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {
+  const count = (isCounted: (member: Member) => boolean): number => members.filter(isCounted).length;
+  const [servers, clients] = [
+    count(({ isServer }) => isServer),
+    count(({ agent }) => agent.role === "client"),
+  ];
+  const [peers, failed] = [members.length - servers - clients, count(({ state }) => state === "failed")];
+  const distinct = (valueOf: (member: Member) => string): string[] =>
+    [...new Set(members.map(valueOf))].filter((value) => value !== "").sort();
+  const networks = PREFIXES.map((bits) => distinct(({ ip }) => networkOf(ip, bits)));
+  const counts = [
+    servers === 0 ? "" : msg`${servers}{one server|# servers}`,
+    clients === 0 ? "" : msg`${clients}{one client|# clients}`,
+    peers === 0 ? "" : msg`${peers}{one member|# members}`,
+    failed === 0 ? "" : msg`${failed} failed`,
+  ];
+  const values = [
+    distinct(({ datacenter, tags = [] }) =>
+      escapeControlChars([datacenter, ...tags].filter(Boolean).join("/")),
+    ),
+    networks.find(({ length }) => length <= 2) ?? [],
+    distinct(({ build }) => escapeControlChars(build)),
+  ];
+  const parts = [
+    joinMessages(counts, ", "),
+    ...values.map((each) => (each.length === 0 ? "" : series(each, 3))),
+  ];
+  return { selector, label, members: members.length, description: joinMessages(parts, "; ") };
+}

@@ -1,0 +1,104 @@
+/** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
+import { joinMessages, msg } from "../../base/message.ts";
+import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
+import { sidesByOrigin, type SeenMember, type SidesByOrigin } from "../evidence/evidence.ts";
+import { stateBetween } from "../evidence/raft.ts";
+import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
+import { byDatacenter, byRegion, isServer, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
+import { askStartTime } from "../verdict/steps.ts";
+import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
+
+export const poolClock: Detector = {
+  *inPool(pool, all) {
+    // A ring has no such clock.
+    if (pool.ring !== undefined) return;
+    // When LAN and WAN pool merge, a datacenter's own members come from another pool too.
+    const present = pool.present.filter(
+      (member) => pool.product !== "consul" || isWanSelf(member) === (pool.poolType === "wan"),
+    );
+    const sides = sidesByOrigin(present);
+    yield* sides === undefined ? broughtAlong(pool, present, all) : joinedElsewhere(pool, sides, all);
+  },
+};
+
+function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<SeenMember>, all: Pools): Generator<Detection> {
+  const { own, came, either } = sides;
+  const found = classify(pool, sides, all);
+  if (found === undefined) return;
+  const { name, isRaftUnread, ...rest } = found;
+  const joiners = [...came, ...own].filter(({ origin }) => origin === "bridge" || origin === "inviter");
+  // An API shows only a jump of the clock, and agents in a crash loop move it too.
+  const isJump = came.some(({ origin }) => origin === "ahead");
+  yield {
+    ...rest,
+    certainty: isJump ? "likely" : "certain",
+    sentence: joinMessages([
+      name === ""
+        ? msg`${came.length}{One member|# members} of another pool joined this pool of ${own.length}: two pools merged.`
+        : msg`${came.length}{One member|# members} of another pool, also called ${name}, joined this pool of ${own.length}: two pools merged.`,
+      joiners.length === 1 ? msg`They probably came through ${namesOf(joiners)}.` : "",
+    ]),
+    evidence: [
+      isJump
+        ? msg`${pool.from}: when ${namedAll(came)} came, the pool's clock jumped by more than the number of joins, as it does when the other pool's clock is ahead`
+        : msg`${pool.from}: ${namedAll(came)} joined another pool first, as the pool's clock shows`,
+      either.length === 0
+        ? ""
+        : msg`${namedAll(either)} joined while the pools were merged, so only you know which side that belongs to`,
+      isRaftUnread ? RAFT_UNREAD_ON_A_SIDE : "",
+    ],
+    checks: askStartTime(pool.product, came),
+    members: came,
+  };
+}
+
+/** Members that never joined this pool arrived with one that did, so it was probably in a pool with them. */
+function* broughtAlong(pool: Pool, present: readonly SeenMember[], all: Pools): Generator<Detection> {
+  const brought = present.filter(({ origin }) => origin === "brought");
+  const sinceMs = firstSeen(brought);
+  if (sinceMs === undefined) return;
+  const joiners = present.filter(
+    ({ origin, firstSeenMs = 0 }) => origin === "here" && Math.abs(firstSeenMs - sinceMs) <= WAVE_MS,
+  );
+  const came = [...joiners, ...brought];
+  const own = present.filter((member) => !came.includes(member));
+  const found = classify(pool, { own, came, either: [] }, all);
+  if (found === undefined || joiners.length === 0) return;
+  const { id, kind, step } = found;
+  yield {
+    id,
+    kind,
+    step,
+    certainty: "possible",
+    sentence: msg`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
+    evidence: [
+      msg`${pool.from}: ${namedAll(brought)} never joined a member of this pool, as the pool's clock shows`,
+    ],
+    checks: askStartTime(pool.product, joiners),
+    members: came,
+    sinceMs,
+  };
+}
+
+/**
+ * The kind of merge, and the datacenter or region that has members on both sides. Undefined if none has: that
+ * is a federation or a foreign datacenter, which the tags show.
+ */
+function classify({ product }: Pool, { own, came, either }: SidesByOrigin<SeenMember>, { evidence }: Pools) {
+  const group = product === "nomad" ? byRegion : byDatacenter;
+  const [here, there] = [group(own), group(came)];
+  const name = here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));
+  // A member of unknown side may be the other side's server.
+  const [hasOwnServer, hasOtherServer] = [own.some(isServer), [...came, ...either].some(isServer)];
+  // Clients that found each other before they found a server weren't a cluster.
+  if (name === undefined || (product === "consul" && hasOwnServer && !hasOtherServer)) return undefined;
+  const raft = hasOwnServer && hasOtherServer ? stateBetween(own, came, evidence.raft) : "apart";
+  const step = STEP_BY_RAFT[raft];
+  return {
+    ...merge(raft === "apart" ? "pools" : "raft", name),
+    step,
+    name,
+    isRaftUnread: step === "readRaft",
+  };
+}

@@ -1,0 +1,82 @@
+/** A join that was refused merged nothing, but an agent of one pool has the address of another in its join list. */
+import { listed, msg } from "../../base/message.ts";
+import type { AgentLog, Refusal } from "../evidence/logFact.ts";
+import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
+import type { Detection, Detector } from "../verdict/finding.ts";
+import { grouped } from "../verdict/pools.ts";
+
+/** Reasons that show another pool. An unreachable agent may be one of this pool that starts late. */
+const OF_ANOTHER_POOL: readonly Refusal[] = [
+  "wrongDatacenter",
+  "wrongSegment",
+  "addressNotAllowed",
+  "encryption",
+  "label",
+];
+
+/** memberlist says this of every connection that isn't encrypted, HTTP too. Source: net.go, readStream. */
+const ANY_CONNECTION = /remote state is not encrypted/i;
+
+export const refusedJoins: Detector = {
+  *inLog(log) {
+    const isForeign = ({ refusal }: Refused): boolean => OF_ANOTHER_POOL.includes(refusal);
+    const incoming = factsOf(log, "refusedHere").filter((fact) => isForeign(fact) && fact.from !== "");
+    const senders = [...new Set(incoming.map(({ from }) => from.replace(/:\d+$/, "")))];
+    if (incoming.length > 0) yield refusedHere(log, incoming, senders);
+    const outgoing = factsOf(log, "joinFailed").filter((fact) => isForeign(fact) && fact.address !== "");
+    const targets = [...new Set(outgoing.map(({ address }) => address))];
+    if (outgoing.length > 0)
+      yield {
+        ...refusedJoin(log, outgoing, targets),
+        sentence: msg`This agent tried to join ${listed(targets)} and was refused, so that join merged nothing. ${targets.length}{The address leads|The addresses lead} to another pool, or to a member with another gossip key.`,
+      };
+  },
+};
+
+type Refused = FactOf<"joinFailed" | "refusedHere">;
+
+function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readonly string[]): Detection {
+  if (refused.every(({ text }) => ANY_CONNECTION.test(text)))
+    return {
+      ...refusedJoin(log, refused, senders),
+      certainty: "possible",
+      sentence: msg`Unencrypted connections from ${listed(senders)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
+      checks: [msg`run \`ss -tnp\` on ${senders[0] ?? ""} to see which program connects`],
+      step: "findSender",
+    };
+  return {
+    ...refusedJoin(log, refused, senders),
+    sentence:
+      log.product === "ring"
+        ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
+        : senders.length === 1
+          ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
+          : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
+  };
+}
+
+function refusedJoin(
+  { from, reporter, product }: AgentLog,
+  refused: readonly Refused[],
+  [address = ""]: readonly string[],
+): Omit<Detection, "sentence"> {
+  // Docker Swarm and MetalLB log as Serf does, but have neither its settings nor datacenters.
+  const isAboutKeys = product === "serf" && refused[0]?.refusal === "encryption";
+  return {
+    id: `join/${reporter || from}/${address}`,
+    kind: "foreignJoin",
+    certainty: "likely",
+    evidence: [...grouped(refused, ({ text }) => text)]
+      .slice(0, 5)
+      .map(([text, same]) => msg`${from}, line ${same[0]?.line ?? 0}: ${text}, ${same.length}{once|# times}`),
+    checks: [
+      product === "ring"
+        ? msg`look at the join addresses and the \`cluster_label\` of the member that asks, and at its page /memberlist`
+        : isAboutKeys
+          ? msg`compare the gossip keys of both`
+          : msg`look at retry_join, start_join and \`-join\` of the agent that asks, and compare the gossip keys of both`,
+    ],
+    step: product === "ring" ? "removeRingJoin" : isAboutKeys ? "compareKeys" : "removeJoin",
+    sinceMs: refused[0]?.atMs,
+  };
+}

@@ -1,0 +1,184 @@
+/**
+ * Merged pools of Loki, Tempo, Mimir and Alertmanager, by their members and their stores. Heartbeats under the
+ * keys of two products are proof. Names or keys alone are only signs.
+ */
+import { listed, msg } from "../../base/message.ts";
+import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "../../view/ring.ts";
+import { environmentOf } from "../census/names.ts";
+import { sidesByOrigin, type SeenMember, type SeenStore } from "../evidence/evidence.ts";
+import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { areInOneLane } from "../verdict/lane.ts";
+import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
+import { capital, namedAll } from "../verdict/words.ts";
+
+export const ringMembers: Detector = {
+  *inPool(pool, all) {
+    if (pool.product !== "serf" || pool.present.some(({ agent }) => agent.datacenter !== "")) return;
+    const products = twoProducts(pool);
+    yield* products;
+    if (products.length > 0 || areInOneLane(all.lanes, pool.present)) return;
+    if (pool.isWatched && pool.program !== "serf") yield* twoEnvironments(pool);
+    if (pool.ring === "members") yield* twoClusters(pool);
+    if (pool.program === "alertmanager" && all.lanes.length === 0) yield* morePeersThanDeployed(pool, all);
+  },
+  inAll: ({ evidence, pools }) => evidence.stores.flatMap((store) => [...keysOfTwoProducts(store, pools)]),
+};
+
+function productOf({ system, name }: SeenMember): string {
+  return system ?? systemOfName(name);
+}
+
+/** One finding for each product except the one with the most members. */
+function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
+  // A ring sends requests to its unhealthy instances too.
+  const [first, ...others] = [...grouped(ring === "instances" ? all : present, productOf)].sort(
+    ([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1),
+  );
+  if (first === undefined) return [];
+  const areAllKnown = present.every((member) => productOf(member) !== "");
+  return others.map((second) => {
+    const proofs = [second, first].flatMap(([system, named]) => {
+      const proven = named.filter((member) => member.system !== undefined);
+      if (proven.length === 0) return [];
+      return system === "mimir"
+        ? msg`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`
+        : msg`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`;
+    });
+    const [own, other, members] = [capital(first[0]), capital(second[0]), second[1]];
+    const [count, isProven] = [members.length, proofs.length === 2];
+    const proven = areAllKnown
+      ? msg`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
+      : msg`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
+    const byName = areAllKnown
+      ? msg`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
+      : msg`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
+    return {
+      ...merge("pools", first[0], second[0]),
+      certainty: isProven ? "certain" : "likely",
+      sentence: isProven ? proven : byName,
+      evidence: [msg`${from}: ${namedAll(members)}`, ...proofs],
+      checks: ["lanes"],
+      step: "labelRings",
+      members,
+    };
+  });
+}
+
+/** In pasted text this is the census's question. A watcher can't be asked, and a ring has no clock to show more. */
+function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
+  const sides = [...grouped(present, ({ name }) => environmentOf(name))]
+    .filter(([, members]) => members.length > 1)
+    .sort(([, one], [, other]) => other.length - one.length);
+  if (sides.length < 2) return;
+  const names = sides.map(([name]) => name).sort();
+  yield {
+    ...merge("pools", ...names),
+    certainty: "possible",
+    sentence: msg`Members of ${listed(names)} are in one pool.`,
+    evidence: sides.map(([name, members]) => msg`${from}: ${namedAll(members)} of ${name}`),
+    checks: ["lanes"],
+    step: "askOwners",
+    members: sides.slice(1).flatMap(([, members]) => members),
+  };
+}
+
+/** Two clusters of one product have the same keys. Only their start times or repeated pod names show them. */
+function* twoClusters({ from, present }: Pool): Generator<Detection> {
+  const { own = [], came = [] } = sidesByOrigin(present) ?? {};
+  const alive = present.filter(({ state }) => state === "alive");
+  const repeated = [...grouped(alive, ({ name }) => hostOf(name))].filter(
+    ([, members]) => new Set(members.map(({ ip }) => ip)).size > 1,
+  );
+  const twins = repeated.flatMap(([, members]) => members);
+  if (own.length > 0)
+    yield {
+      ...merge("pools"),
+      certainty: "likely",
+      sentence: isAlertmanager(present)
+        ? msg`${came.length}{One member|# members} of another Alertmanager cluster joined this pool of ${own.length}: two pools merged.`
+        : msg`${came.length}{One member|# members} of another cluster joined this pool of ${own.length}: two pools merged.`,
+      evidence: [msg`${from}: ${namedAll(came)} came together, and had been running long before`],
+      checks: [msg`check whose members these are: two parts of one cluster that reconnect look the same`],
+      step: isAlertmanager(present) ? "labelAlertmanagers" : "labelRings",
+      members: came,
+    };
+  // One repeated name may be a pod that crashed and started elsewhere.
+  else if (repeated.length > 1)
+    yield {
+      ...merge("pools"),
+      certainty: "possible",
+      sentence: msg`${listed(repeated.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
+      evidence: [msg`${from}: ${namedAll(twins)}`],
+      checks: [msg`read the members again in two minutes: after a crash, the old address is gone by then`],
+      step: "readRings",
+      members: twins,
+    };
+}
+
+/** The names of Alertmanager's peers are random, but the text may show how many there should be. */
+function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): Generator<Detection> {
+  const [most] = evidence.counts.filter(({ isDeployed }) => isDeployed).sort((a, b) => b.members - a.members);
+  if (most === undefined || present.length <= most.members) return;
+  yield {
+    ...merge("pools"),
+    certainty: "possible",
+    sentence: msg`This Alertmanager has ${present.length} peers, more than the text shows to be running or configured.`,
+    evidence: [msg`${most.from}: at most ${most.members} are expected`, msg`${from}: ${namedAll(present)}`],
+    checks: ["lanes"],
+    step: "askOwners",
+  };
+}
+
+/** A store keeps the other side's keys after a separation, so pasted keys count only where names leave it open. */
+function* keysOfTwoProducts(
+  { from, system, keys, strays }: SeenStore,
+  pools: readonly Pool[],
+): Generator<Detection> {
+  const byOwner = grouped(keys, (key) => systemOfRings(ringBit(key)));
+  const systems = [...new Set([system, ...byOwner.keys()])].filter((each) => each !== "").sort();
+  const isLive = strays !== undefined;
+  if (systems.length < 2) return;
+  const named = new Set(
+    pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(productOf))),
+  );
+  if (!isLive && !named.has("") && systems.some((each) => named.has(each))) return;
+  yield {
+    ...merge("pools", ...systems),
+    certainty: isLive ? "likely" : "possible",
+    sentence: isLive
+      ? msg`${listed(systems.map(capital))} both have rings in this pool.`
+      : msg`${listed(systems.map(capital))} are in one pool, or once were: one member has the keys of both.`,
+    evidence: [...byOwner].map(
+      ([owner, own]) => msg`${from}: ${own.at(-1) ?? ""} is a key of ${capital(owner)}`,
+    ),
+    checks: [isLive ? "ringPages" : "ringLive"],
+    step: isLive ? "labelRings" : "readRings",
+  };
+}
+
+/** memberlist forgets a member that is gone, but a ring keeps its instance. */
+export const strayInstances: Detector = {
+  *inAll({ evidence: { lists, stores } }) {
+    const found = [
+      ...stores.flatMap(({ from, strays = [] }) =>
+        strays
+          .filter(({ isUnhealthy }) => isUnhealthy)
+          .map(({ key, id, ip }) => ({ id, ip, from: `${from}, ${key}` })),
+      ),
+      ...lists.flatMap(({ from, ring, members }) =>
+        members
+          .filter(({ state }) => ring === "instances" && state === "failed")
+          .map(({ name, ip }) => ({ id: name, ip, from })),
+      ),
+    ].sort((a, b) => (`${a.from}: ${a.id}` < `${b.from}: ${b.id}` ? -1 : 1));
+    if (found.length === 0) return;
+    yield {
+      id: "strayInstance",
+      kind: "strayInstance",
+      certainty: "certain",
+      sentence: msg`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
+      evidence: found.slice(0, 10).map(({ id, ip, from }) => msg`${from}: ${id} ${ip}`),
+      step: "forgetInstances",
+    };
+  },
+};

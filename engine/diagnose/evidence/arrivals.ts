@@ -1,0 +1,58 @@
+/** When the members of a watched pool arrived. Another pool arrives all at once, a new machine alone. */
+import { subnetOf } from "../../base/address.ts";
+import type { MemberList, SeenMember } from "./evidence.ts";
+
+/** Members that are first seen within this time after the first answer were in the pool before, ms. */
+export const BEGINNING_MS = 20_000;
+/** Members that are first seen within this time arrived together, ms. */
+export const WAVE_MS = 10_000;
+
+export interface Wave {
+  readonly newcomers: readonly SeenMember[];
+  /** Present members that were there before. */
+  readonly earlier: readonly SeenMember[];
+  /** No newcomer is in a /24 or /64 of an earlier member. */
+  readonly isFromOtherNetworks: boolean;
+}
+
+/** When the first of these members was seen, ms since 1970; undefined if the evidence has no times. */
+export function firstSeen(members: readonly SeenMember[]): number | undefined {
+  const first = members.reduce((min, { firstSeenMs = Infinity }) => Math.min(min, firstSeenMs), Infinity);
+  return first === Infinity ? undefined : first;
+}
+
+/** Whether the pool's clock shows that the member joined this pool by itself, or may show it in seconds. */
+export function joinedHere({ origin }: SeenMember): boolean {
+  return origin === "here" || origin === "either" || origin === "unheard";
+}
+
+/**
+ * The largest group of members that arrived together. Members of the first answer, and of the first one after
+ * a pause, don't count: they may have joined one by one.
+ */
+export function largestWave(
+  { members, resumedAtMs = [] }: Pick<MemberList, "members" | "resumedAtMs">,
+  present: readonly SeenMember[],
+): Wave | undefined {
+  const beginnings = [firstSeen(members) ?? 0, ...resumedAtMs];
+  const isLate = ({ firstSeenMs: seen }: SeenMember): boolean =>
+    seen !== undefined && !beginnings.some((began) => seen >= began && seen < began + BEGINNING_MS);
+  const late = present
+    .filter((member) => isLate(member) && !joinedHere(member))
+    .sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
+  let newcomers: readonly SeenMember[] = [];
+  for (let from = 0, to = 0; to < late.length; to += 1) {
+    while ((late[to]?.firstSeenMs ?? 0) - (late[from]?.firstSeenMs ?? 0) > WAVE_MS) from += 1;
+    if (to - from + 1 > newcomers.length) newcomers = late.slice(from, to + 1);
+  }
+  const startMs = firstSeen(newcomers);
+  if (startMs === undefined) return undefined;
+  const isEarlier = ({ firstSeenMs = Infinity }: SeenMember): boolean => firstSeenMs < startMs;
+  // Members that have left since count too: their subnet isn't new.
+  const subnets = new Set(members.filter(isEarlier).map(({ ip }) => subnetOf(ip)));
+  return {
+    newcomers,
+    earlier: present.filter(isEarlier),
+    isFromOtherNetworks: newcomers.every(({ ip }) => !subnets.has(subnetOf(ip))),
+  };
+}

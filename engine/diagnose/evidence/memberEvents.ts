@@ -1,0 +1,123 @@
+/** Who joined and left according to a log, and which members joined together. */
+import { parseIp, subnetOf } from "../../base/address.ts";
+import type { AgentLog, LogFact } from "./logFact.ts";
+
+export type FactOf<Kind extends LogFact["kind"]> = LogFact & { readonly kind: Kind };
+/** A fact that names a member and its address. */
+export type MemberEvent = Extract<LogFact, { readonly name: string; readonly ip: string }>;
+
+/** A log reports all members of a joined pool within about this time, ms. */
+export const BURST_MS = 2_000;
+/** For this long, an agent that starts may still be looking for its own pool, ms. */
+export const STARTING_MS = 15_000;
+const BURST_MAX = 200;
+
+export function factsOf<Kind extends LogFact["kind"]>({ facts }: AgentLog, ...kinds: Kind[]): FactOf<Kind>[] {
+  return facts.filter((fact): fact is FactOf<Kind> => (kinds as string[]).includes(fact.kind));
+}
+
+/** Joins, failures and leaves in the agent's own LAN pool or region. */
+export function memberEvents(log: AgentLog): MemberEvent[] {
+  const events = factsOf(log, "memberJoined", "memberFailed", "memberLeft").filter(
+    ({ poolType }) => poolType !== "wan",
+  );
+  if (log.product === "nomad")
+    return events.filter(({ name }) => lastLabel(name) === lastLabel(events[0]?.name ?? ""));
+  // Consul before 1.7 doesn't log the pool type, but WAN names have a dot.
+  const undotted = events.filter(({ name }) => !name.includes("."));
+  return log.product === "consul" && undotted.length > 0 ? undotted : events;
+}
+
+/** The region in a Nomad server's name, or the datacenter in a WAN name. */
+export function lastLabel(name: string): string {
+  return name.slice(name.lastIndexOf(".") + 1);
+}
+
+/** The event at this index, and those that follow it within `BURST_MS`. */
+export function burstFrom(events: readonly MemberEvent[], index: number): MemberEvent[] {
+  const next = events.slice(index, index + BURST_MAX);
+  const endMs = (next[0]?.atMs ?? -Infinity) + BURST_MS;
+  const end = next.findIndex(({ atMs = Infinity }, at) => at > 0 && atMs > endMs);
+  return end < 0 ? next : next.slice(0, end);
+}
+
+/** Members that joined together, when the agent was already in a pool. */
+export interface MassJoin {
+  readonly newcomers: readonly MemberEvent[];
+  /** How many members the pool had before. */
+  readonly before: number;
+  /** False if their addresses are masked, or if this agent joined them in its own network. */
+  readonly isFromOtherNetworks: boolean;
+}
+
+/**
+ * The first burst of at least two new members from new networks. An agent that starts logs its own join, and
+ * the first burst after that is its own pool.
+ */
+export function findMassJoin(log: AgentLog): MassJoin | undefined {
+  const subnetByName = new Map<string, string>();
+  const subnetSizes = new Map<string, number>();
+  const isKnownNetwork = ({ ip }: MemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
+  const events = memberEvents(log);
+  const joins = factsOf(log, "joinStarted");
+  // Line numbers don't give the order: an export may have all messages in one line.
+  const order = new Map(log.facts.map((fact, index) => [fact, index]));
+  const indexOf = (fact?: LogFact): number => (fact && order.get(fact)) ?? Infinity;
+  const [self] = events;
+  let isAlone = true;
+  for (let index = 0; index < events.length;) {
+    const together = burstFrom(events, index);
+    // A join that this agent starts when it is already in a pool begins a new burst.
+    const firstOther = isAlone ? together.find(({ name }) => name !== self?.name) : together[0];
+    const nextJoin = joins.find((join) => indexOf(join) > indexOf(firstOther));
+    const burst = together.filter((event) => indexOf(event) < indexOf(nextJoin));
+    index += burst.length;
+    const joined = burst.filter(({ kind }) => kind === "memberJoined");
+    if (joined.some(({ name }) => name === self?.name)) isAlone = true;
+    const atMs = joined[0]?.atMs ?? 0;
+    const recentJoins = joins.filter((join) => atMs - (join.atMs ?? -Infinity) <= BURST_MS);
+    const isJoinedByHand =
+      joined.some(isKnownNetwork) &&
+      atMs - (self?.atMs ?? Infinity) > STARTING_MS &&
+      joinThatReached(recentJoins, joined) !== undefined;
+    const isFromOtherNetworks = !isJoinedByHand && joined.every(({ ip }) => parseIp(ip).ok);
+    const isNew = (event: MemberEvent): boolean =>
+      !subnetByName.has(event.name) && !(isFromOtherNetworks && isKnownNetwork(event));
+    if (!isAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
+      return { newcomers: joined, before: subnetByName.size, isFromOtherNetworks };
+    for (const { name, ip } of burst) {
+      const [before, subnet] = [subnetByName.get(name), subnetOf(ip)];
+      if (before !== undefined) subnetSizes.set(before, (subnetSizes.get(before) ?? 1) - 1);
+      subnetSizes.set(subnet, (subnetSizes.get(subnet) ?? 0) + 1);
+      subnetByName.set(name, subnet);
+    }
+    if (joined.some(({ name }) => name !== self?.name)) isAlone = false;
+  }
+  return undefined;
+}
+
+/** The join with which this agent reached one of the newcomers. */
+export function joinThatReached(
+  joins: readonly FactOf<"joinStarted">[],
+  newcomers: readonly MemberEvent[],
+): FactOf<"joinStarted"> | undefined {
+  return joins.find(
+    ({ line, addresses }) =>
+      line <= (newcomers[0]?.line ?? 0) &&
+      addresses.some((address) => newcomers.some(({ ip }) => address === ip || address.startsWith(`${ip}:`))),
+  );
+}
+
+/** Consul logs which members are servers. All members of Nomad's pool are, and those of a ring are alike. */
+export function serversAmong(log: AgentLog, events: readonly MemberEvent[]): readonly MemberEvent[] {
+  const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
+  return log.product === "consul" ? events.filter(({ name }) => servers.has(name)) : events;
+}
+
+/** A log may show no more than which product wrote it, or that its own member is there. */
+export function showsMembers({ product, facts, coverage }: AgentLog): boolean {
+  const events = facts.filter(({ kind }) => !kind.startsWith("ring"));
+  const distinct = new Set(events.map((fact) => (fact.kind === "memberJoined" ? fact.name : fact.kind)));
+  const ownJoin = product === "ring" && events[0]?.kind === "memberJoined" ? 1 : 0;
+  return distinct.size > ownJoin || coverage.cut.length + coverage.unread.length > 0;
+}

@@ -1,0 +1,93 @@
+/** The only place that gives an all-clear. The absence of findings isn't one: each condition here has to be proved. */
+import { joinMessages, msg, type Message } from "../../base/message.ts";
+import type { Paste } from "../input/paste.ts";
+import { counterparts } from "./comparison.ts";
+import type { Finding } from "./finding.ts";
+import { incompleteLists, unexplainedDifferences, unreadLines } from "./gaps.ts";
+import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
+import { gapsInLogs, unexplainedWarnings } from "./logGaps.ts";
+import type { PoolCensus } from "./poolCensus.ts";
+import { grouped, isComplete, type Pools } from "./pools.ts";
+import type { Ask } from "./steps.ts";
+
+/** Why there is no all-clear, and the command that may settle it. */
+export interface Gap {
+  readonly what: Message;
+  readonly ask: Ask;
+}
+
+/** A text that was read, with its name for people, such as the file's. */
+export interface ReadText extends Paste {
+  readonly name: string;
+  /** What stands for it on a command line, if that isn't its name. */
+  readonly argument?: string;
+}
+
+/** Everything that an all-clear is about. */
+export interface Case extends Pools {
+  readonly texts: readonly ReadText[];
+  readonly censuses: readonly PoolCensus[];
+}
+
+/** Each condition yields what keeps it from being proved. */
+const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
+  // The members of each pool are one cluster, or the user has said that they belong together.
+  openQuestions,
+  // Every line that may name a member, a join or a Raft peer was understood, and no list is known to lack members.
+  unreadLines,
+  incompleteLists,
+  // The lists agree with each other, with Raft and with the lanes.
+  unexplainedDifferences,
+  unexplainedServers,
+  emptyLanes,
+  // The logs account for every member that they name, and have no warning that is left unexplained.
+  gapsInLogs,
+  unexplainedWarnings,
+];
+
+export interface Proof {
+  /** What was established, and no more. Undefined if there is a finding or a gap. */
+  readonly allClear: Message | undefined;
+  readonly gaps: readonly Gap[];
+}
+
+export function proveAllClear(given: Case, findings: readonly Finding[]): Proof {
+  const gaps = CONDITIONS.flatMap((condition) => [...condition(given)]);
+  const isProved = given.texts.length > 0 && findings.length === 0 && gaps.length === 0;
+  return { gaps, allClear: isProved ? headline(given) : undefined };
+}
+
+function headline(given: Case): Message {
+  const { pools, lanes, evidence, texts } = given;
+  const lines = texts.reduce((sum, text) => sum + text.lines, 0);
+  const failed = new Set(
+    pools.flatMap(({ members }) => members.filter(({ state }) => state === "failed").map(({ name }) => name)),
+  ).size;
+  const isQuiet = failed === 0 && evidence.warnings.length === 0;
+  const answer = isQuiet
+    ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
+    : msg`No merged pools in ${lines}{this line|these # lines}.`;
+  if (pools.length === 0)
+    return evidence.raft.length === 0
+      ? msg`${answer} A log doesn't show who is in the pool.`
+      : msg`${answer} Raft's peers don't show who else is in the pool.`;
+  const hasUnrelatedLists = [...grouped(pools.filter(isComplete), ({ kind }) => kind).values()].some(
+    ([first, ...others]) =>
+      first?.isCatalog !== true &&
+      others.length > 0 &&
+      [first, ...others].every(
+        (pool) => pool?.present[0]?.ip !== "" && pool && counterparts(pool, given).length === 0,
+      ),
+  );
+  const separate =
+    lanes.filter(({ allBut }) => allBut === undefined).length > 1
+      ? msg`The lanes are separate: no list has members of two.`
+      : hasUnrelatedLists
+        ? msg`The pools are separate: their lists have no member in common.`
+        : "";
+  return joinMessages([
+    answer,
+    separate,
+    failed === 0 ? "" : msg`${failed}{One member has|# members have} failed.`,
+  ]);
+}

@@ -1,0 +1,111 @@
+/** What only the user can say: whether groups of members belong together. */
+import { either, listed, msg } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { ipOf, isPeer } from "../evidence/raft.ts";
+import type { Case, Gap, ReadText } from "./allClear.ts";
+import { areInOneLane, isInLane, peerPlace, type Placed } from "./lane.ts";
+import { grouped, isServer, type Pool } from "./pools.ts";
+import { raftGroups } from "./raftGroups.ts";
+import { askFor, type Ask } from "./steps.ts";
+import { lanesHere, namesOf, wouldMatch } from "./words.ts";
+
+/** The command that diagnoses the same texts with these lanes. */
+export function askWithLanes(
+  lanes: readonly string[],
+  texts: readonly Pick<ReadText, "name" | "argument">[],
+): Ask {
+  const words = [
+    ...lanes.flatMap((lane) => ["--lane", lane]),
+    ...texts.map(({ name, argument = name }) => argument),
+  ];
+  return { command: `lanekeeper diagnose ${words.map(quoteIfNeeded).join(" ")}`, where: "" };
+}
+
+/** As a lane, this says that all members are meant to be one pool. */
+export const ONE_POOL = "*";
+
+export function openQuestions({ censuses, texts }: Case): Gap[] {
+  const questions = new Map(censuses.flatMap(({ question }) => (question ? [[question.id, question]] : [])));
+  return [...questions.values()].map(({ sentence, sides }) => ({
+    what: sentence,
+    ask: askWithLanes(sides, texts),
+  }));
+}
+
+/** Servers that look alike, but are more than one cluster has or aren't all in its Raft. */
+export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }: Case): Generator<Gap> {
+  const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
+  for (const { pool, question } of censuses) {
+    const servers =
+      pool.program === "alertmanager" && !isCounted ? pool.present : pool.present.filter(isServer);
+    const clusters = grouped(servers, ({ agent }) => agent.region || agent.datacenter || "-");
+    for (const members of question === undefined ? clusters.values() : [])
+      if (areTooMany(pool, members.length, members[0]?.agent.expect ?? 0) && !areInOneLane(lanes, members))
+        yield {
+          what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
+          ask:
+            isCounted || evidence.raft.length > 0
+              ? askWithLanes([ONE_POOL], texts)
+              : askFor(pool.program).raft,
+        };
+  }
+  for (const pool of pools)
+    for (const { servers } of raftGroups(pool, pool.present)) {
+      const outside = servers.filter((server) => !evidence.raft.some((raft) => isPeer(server, raft)));
+      if (outside.length > 0 && outside.length < servers.length)
+        yield {
+          what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
+          ask: { ...askFor(pool.program).raft, where: msg`on every server` },
+        };
+    }
+  const listedIps = new Set(pools.flatMap(({ members }) => members.map(({ ip }) => ip)));
+  for (const { from, peers } of pools.some(({ isPartial }) => isPartial) ? evidence.raft : []) {
+    const unlisted = peers.filter(({ address, voter }) => voter && !listedIps.has(ipOf(address)));
+    if (unlisted.length > 0 && unlisted.length < peers.length)
+      yield {
+        what: msg`${from}: Raft counts on ${listed(unlisted.map(({ address }) => address))}, but the member list was filtered.`,
+        ask: { ...askFor("consul").members, where: msg`without a filter` },
+      };
+  }
+}
+
+/** A cluster has up to seven servers, an odd number, and one more during a replacement. Alertmanager has two or three. */
+function areTooMany({ program }: Pool, count: number, expect: number): boolean {
+  if (program === "alertmanager") return count > 3;
+  return count === 6 || count > 7 || (expect > 1 && count >= 2 * expect);
+}
+
+/** A lane without members is an answer if every member is in another lane. If not, it may be misspelled. */
+export function* emptyLanes({ lanes, pools, evidence, texts }: Case): Generator<Gap> {
+  const declared = lanes.filter(({ allBut }) => allBut === undefined);
+  if (declared.length === 0) return;
+  for (const { from, members, present } of pools) {
+    const failed = members.filter(({ state }) => state === "failed");
+    const gone = declared.find(
+      (lane) => failed.some((one) => isInLane(lane, one)) && !present.some((one) => isInLane(lane, one)),
+    );
+    if (gone !== undefined)
+      yield {
+        what: msg`${from} lists members of lane ${gone.name} as failed. They rejoin as soon as they can be reached.`,
+        ask: askFor(pools[0]?.program ?? "consul").members,
+      };
+  }
+  // Of several entries for one address, the last says most.
+  const named = [
+    ...evidence.raft.flatMap(({ peers }) => peers.map(peerPlace)),
+    ...evidence.logs
+      .flatMap(({ facts }) => facts.flatMap((fact) => ("name" in fact && "ip" in fact ? [fact] : [])))
+      .sort((a, b) => Number("datacenter" in a) - Number("datacenter" in b)),
+  ];
+  const byIp = new Map<string, Placed>(named.map((member) => [member.ip, member]));
+  const listedMembers = pools.flatMap((pool) => pool.members);
+  for (const { ip } of [...listedMembers, { ip: "" }]) byIp.delete(ip);
+  const members = [...listedMembers, ...byIp.values()];
+  const empty = declared.filter((lane) => !members.some((member) => isInLane(lane, member)));
+  const outside = members.filter((member) => !declared.some((lane) => isInLane(lane, member)));
+  if (empty.length > 0 && outside.length > 0)
+    yield {
+      what: msg`No member is in lane ${either(empty.map(({ name }) => name))}. ${wouldMatch(outside)}`,
+      ask: askWithLanes(lanesHere(outside), texts),
+    };
+}

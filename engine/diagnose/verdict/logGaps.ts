@@ -1,0 +1,191 @@
+/**
+ * What logs leave open. A log names a member only when it joins or leaves, so it shows the whole pool only from the
+ * agent's start on. These rules ask what the text accounts for, so whatever a reader missed fails them.
+ */
+import { subnetOf } from "../../base/address.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import {
+  BURST_MS,
+  burstFrom,
+  factsOf,
+  findMassJoin,
+  memberEvents,
+  serversAmong,
+  showsMembers,
+  STARTING_MS,
+  type MemberEvent,
+} from "../evidence/memberEvents.ts";
+import type { MessageGroup } from "../input/messageGroups.ts";
+import type { Case, Gap } from "./allClear.ts";
+import { areInOneLane } from "./lane.ts";
+import { grouped, mainProgram, programOfLog } from "./pools.ts";
+import { askFor } from "./steps.ts";
+import { namesOf } from "./words.ts";
+
+/** Warnings in the logs that nothing shows to be harmless or over. */
+export function unexplainedWarnings(given: Case): Gap[] {
+  const [first, ...others] = given.evidence.warnings.filter(({ severity }) => severity !== "notice");
+  if (first === undefined) return [];
+  const { from, line } = first.first;
+  const what = msg`${others.length + 1}{One kind|# kinds} of warning about the pool may be a sign of trouble, the first in ${from}, line ${line}.`;
+  const ask = askFor(mainProgram(given));
+  return [
+    { what, ask: given.pools.length > 0 && /raft|leader/i.test(first.first.text) ? ask.raft : ask.members },
+  ];
+}
+
+export function* gapsInLogs(given: Case): Generator<Gap> {
+  const { pools, lanes, evidence } = given;
+  const ask = askFor(mainProgram(given));
+  const shortened = evidence.logs.find(({ isShortened }) => isShortened);
+  if (shortened !== undefined)
+    yield {
+      what: msg`${shortened.from} has too many starts, hosts, or member events. Only the first and the last were compared.`,
+      ask: {
+        command: `${ask.log.command} --since -1h`,
+        where: msg`on one server (with the time of the trouble)`,
+      },
+    };
+  for (const log of evidence.logs) {
+    const what = areInOneLane(lanes, memberEvents(log)) ? undefined : unclearMassJoin(log);
+    if (what !== undefined) yield { what, ask: askFor(programOfLog(log, pools)).raft };
+  }
+  // A whole list shows who is there now. Logs alone have to show more.
+  if (pools.some(({ isPartial }) => !isPartial)) return;
+  const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent)?.lines[0];
+  if (unknown !== undefined)
+    yield {
+      what: msg`${unknown.from}, line ${unknown.line} may name a member, but was not read completely: "${unknown.text}".`,
+      ask: ask.members,
+    };
+  for (const [from, logs] of grouped(evidence.logs, (log) => log.from)) {
+    if (!logs.some(showsMembers)) continue;
+    const what = logs.some(({ isPartial }) => isPartial)
+      ? msg`Filtered or incomplete: ${from}. Members that are missing there may still be in the pool.`
+      : (unaccountedMember(from, logs) ?? (lanes.length > 0 ? undefined : unclearNetworks(from, logs)));
+    if (what !== undefined) yield { what, ask: ask.members };
+  }
+}
+
+/** A line that ends after its time, its level or its logger. */
+const TRUNCATED = /^\s*\d{4}[/-][\d/-]*(?:[ T][\d:.Z]*(?: \[\w*\]?(?: +\S*)?)?)?\s*$/;
+
+/** A message of Serf or a join that the catalog doesn't know, or what is left of a truncated one. */
+function mayBeMemberEvent({ match, first: { level, logger, text } }: MessageGroup): boolean {
+  if (match !== undefined || /^(?:DEBUG|TRACE)/.test(level)) return false;
+  return level === ""
+    ? TRUNCATED.test(text)
+    : /\bserf\b|\bagent: joi/.test(`${logger} ${text}`) || !text.includes(" ");
+}
+
+/** Several servers joined at once. They may replace the old ones, or be another cluster. */
+function unclearMassJoin(log: AgentLog): Message | undefined {
+  const join = findMassJoin(log);
+  if (join === undefined) return undefined;
+  const { newcomers, before, isFromOtherNetworks } = join;
+  // A Consul log that names no server at all is only an excerpt.
+  const areClients = serversAmong(log, newcomers).length < 2 && factsOf(log, "serverSeen").length > 0;
+  if (areClients) return undefined;
+  return isFromOtherNetworks
+    ? msg`${log.from}, line ${newcomers[0]?.line ?? 0}: ${namesOf(newcomers)} joined a pool of ${before} at once, from other networks. They may be replacements, or another cluster.`
+    : msg`${log.from}, line ${newcomers[0]?.line ?? 0}: ${namesOf(newcomers)} joined a pool of ${before} at once. They may be replacements, or another cluster.`;
+}
+
+/** The events that have no other one shortly before or after them. */
+function singleEvents(events: readonly MemberEvent[]): MemberEvent[] {
+  return events.filter(
+    ({ atMs }, index) =>
+      atMs !== undefined &&
+      [events[index - 1], events[index + 1]].every(
+        (other) => Math.abs((other?.atMs ?? Infinity) - atMs) > BURST_MS,
+      ),
+  );
+}
+
+/** The members of a rolling restart or replacement: those that joined one by one, and as many that left that way. */
+function rolledMembers(log: AgentLog): ReadonlySet<string> {
+  const events = memberEvents(log);
+  const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
+  const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
+  // The rest of its pool may follow a newcomer in the text's last line.
+  const joined = singleEvents(events.filter(({ kind }) => kind === "memberJoined")).filter(
+    (event) =>
+      !isNew(event) ||
+      event.line < (log.facts.at(-1)?.line ?? 0) ||
+      events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip)),
+  );
+  const gone = singleEvents(events.filter(({ kind }) => kind !== "memberJoined")).filter(
+    (event) => !isNew(event),
+  );
+  return new Set([...joined, ...gone.slice(0, joined.filter(isNew).length)].map(({ name }) => name));
+}
+
+/** Every member that the text names must have joined in it, or be part of a rolling restart. */
+function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | undefined {
+  const joins = logs.flatMap((log) => factsOf(log, "memberJoined", "serverSeen"));
+  const hasStart = logs.some((log) => log.hasStart);
+  // Swarm's names are random, and a single speaker of MetalLB may be of any cluster.
+  const isSingle = joins.every(({ name }) => name === joins[0]?.name);
+  const isAnonymous = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isSingle));
+  if (joins.length === 0 || (isAnonymous && !hasStart))
+    return msg`Nothing in ${from} shows the members of a pool.`;
+  const known = new Set(joins.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
+  const [first] = logs.flatMap((log) => {
+    const [events, rolledNames] = [memberEvents(log), rolledMembers(log)];
+    const rolled = new Set(events.flatMap(({ name, ip }) => (rolledNames.has(name) ? [name, ip] : [])));
+    const firsts = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
+    return [
+      ...firsts.filter(
+        ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
+      ),
+      ...log.mentioned.filter(
+        ({ name }) => ![name, subnetOf(name)].some((one) => known.has(one) || rolled.has(one)),
+      ),
+    ];
+  });
+  return (
+    first && msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`
+  );
+}
+
+/** More members at once than a set of servers are a whole pool: the agent's own, or another one. */
+const BURST_MAX = 3;
+
+/** Several networks belong to one pool if an agent met them at its start, or one by one. */
+function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | undefined {
+  const networksOf = (some: readonly AgentLog[]): Set<string> =>
+    new Set(some.flatMap((log) => memberEvents(log).map(({ ip }) => subnetOf(ip))));
+  const whole = logs.filter(showsWholeStart);
+  const isRolling = (log: AgentLog): boolean =>
+    rolledMembers(log).size === new Set(memberEvents(log).map(({ name }) => name)).size;
+  const networks = networksOf(logs);
+  if (networks.size > Math.max(1, networksOf(whole).size) && !(logs.length === 1 && logs.every(isRolling)))
+    return msg`${from}: members of ${listed([...networks])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
+  const burst = logs
+    .map((log) => (log.hasStart || beginsWithOwnJoin(log) ? [] : burstFrom(memberEvents(log), 0)))
+    .find(({ length }) => length > BURST_MAX);
+  return (
+    burst &&
+    msg`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`
+  );
+}
+
+/** Whether the log has the agent's start, the addresses of its first join, and a comparable time for each event. */
+function showsWholeStart(log: AgentLog): boolean {
+  const [firstJoin] = factsOf(log, "joinStarted", "joinSucceeded");
+  // A line without a date counts from 1970.
+  const hasDate = new Set(
+    memberEvents(log).map(({ atMs }) => (atMs === undefined ? undefined : atMs > Date.UTC(1971))),
+  );
+  return log.hasStart && firstJoin?.kind !== "joinSucceeded" && hasDate.size < 2 && !hasDate.has(undefined);
+}
+
+/** An agent that starts logs its own join, and then joins the others. */
+function beginsWithOwnJoin(log: AgentLog): boolean {
+  const [self, other] = memberEvents(log);
+  if (self?.kind !== "memberJoined" || other === undefined) return false;
+  return log.facts
+    .slice(log.facts.indexOf(self), log.facts.indexOf(other))
+    .some(({ kind, atMs = 0 }) => kind === "joinStarted" && atMs - (self.atMs ?? 0) <= STARTING_MS);
+}

@@ -1,0 +1,94 @@
+/** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
+import { parseIp } from "../../base/address.ts";
+import { msg, type Message } from "../../base/message.ts";
+import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
+import type { CensusView } from "../../view/census.ts";
+import { summarizeCensus } from "../census/summary.ts";
+import { ALL_READ, type RaftConfiguration, type SeenMember } from "../evidence/evidence.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
+import { isOfNomad, stateBetween } from "../evidence/raft.ts";
+import { memberKey } from "./comparison.ts";
+import { isInLane, parseLane, peerPlace } from "./lane.ts";
+import { isRing, toPool, type Pool, type Pools } from "./pools.ts";
+import { FIRST } from "./steps.ts";
+
+export interface PoolCensus extends CensusView {
+  readonly pool: Pool;
+  /** What to know before answering the question with no; "" if nothing. */
+  readonly caution: Message;
+}
+
+/** A list whose members are all in a larger list of its kind adds nothing. */
+export function takeCensuses(all: Pools): PoolCensus[] {
+  const { pools, lanes, evidence } = all;
+  const counted = new Set<string>();
+  const addsMembers = (keys: readonly string[]): boolean => {
+    const before = counted.size;
+    for (const key of keys) counted.add(key);
+    return counted.size > before;
+  };
+  const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
+  const fromLists = lists.filter(
+    (pool) =>
+      addsMembers(pool.members.map((member) => `${pool.kind} ${memberKey(member)}`)) ||
+      // Members of two counted lists may be together only in this one.
+      (pool.members.length > 1 &&
+        addsMembers([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`])),
+  );
+  addsMembers(pools.flatMap(({ members }) => members.map(({ ip }) => ip)));
+  const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
+    addsMembers(members.map(({ ip, name }) => ip || name)),
+  );
+  return [...fromLists.map(withServersByName), ...others].map((pool) => {
+    const census = summarizeCensus(pool, evidence.raft, lanes);
+    return { ...census, pool, caution: cautionFor(pool, census.question?.sides ?? [], evidence.raft) };
+  });
+}
+
+function cautionFor(pool: Pool, sides: readonly string[], raft: readonly RaftConfiguration[]): Message {
+  const [a = [], b = []] = sides
+    .map(parseLane)
+    .map((lane) => pool.members.filter((member) => lane.ok && isInLane(lane.value, member)));
+  if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
+  if (stateBetween(a, b, raft) !== "merged") return "";
+  return msg`One Raft cluster has servers of both groups. ${pool.product === "nomad" ? FIRST.saveNomadRaft : FIRST.saveRaft}`;
+}
+
+/** A catalog doesn't say which nodes are servers, so only their names can. */
+function withServersByName(pool: Pool): Pool {
+  const asServer = (member: SeenMember): SeenMember =>
+    member.agent.role === "unknown" && /srv|server|master/i.test(member.name)
+      ? { ...member, agent: { ...member.agent, role: "server" } }
+      : member;
+  return pool.product === "consul" ? toPool({ ...pool, members: pool.members.map(asServer) }) : pool;
+}
+
+function poolOfRaft(raft: RaftConfiguration): Pool {
+  const agent = { ...NO_FACTS, product: isOfNomad(raft) ? "nomad" : "consul", role: "server" } as const;
+  const members = raft.peers.map(peerPlace).map(({ name, ip }) => toMember(name || ip, ip, "alive", agent));
+  return toPartialPool(raft.from, members);
+}
+
+/** Each member in the state that the log last gives it. */
+function poolOfLog(log: AgentLog): Pool {
+  const product = log.product === "ring" ? "serf" : log.product;
+  const events = [...memberEvents(log), ...factsOf(log, "serverSeen")].sort((a, b) => a.line - b.line);
+  const latest = [...new Map(events.map((event) => [event.name, event])).values()];
+  const servers = new Set(product === "serf" ? [] : serversAmong(log, latest));
+  const members = latest.map((event) => {
+    const state = event.kind === "memberFailed" ? "failed" : event.kind === "memberLeft" ? "left" : "alive";
+    const agent = { ...NO_FACTS, product, role: servers.has(event) ? "server" : "unknown" } as const;
+    return toMember(event.name, parseIp(event.ip).ok ? event.ip : "", state, agent);
+  });
+  return toPartialPool(log.from, members);
+}
+
+function toMember(name: string, ip: string, state: SeenMember["state"], agent: AgentFacts): SeenMember {
+  return { name, ip, port: 0, state, agent, known: "type", firstSeenMs: undefined, id: undefined };
+}
+
+function toPartialPool(from: string, members: readonly SeenMember[]): Pool {
+  const unknown = { reporter: "", poolType: undefined, beganAs: "", isLoose: false };
+  return toPool({ ...unknown, from, members, isPartial: true, coverage: ALL_READ });
+}

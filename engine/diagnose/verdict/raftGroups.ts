@@ -1,0 +1,46 @@
+/** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
+import { environmentOf } from "../census/names.ts";
+import type { SeenMember } from "../evidence/evidence.ts";
+import { distinctRafts, ipOf, isPeer } from "../evidence/raft.ts";
+import { isInLane } from "./lane.ts";
+import { byDatacenter, byRegion, grouped, isLanSelf, isServer, type Pool, type Pools } from "./pools.ts";
+
+export interface RaftGroup {
+  /** Name of the datacenter, or of the Nomad region. */
+  readonly name: string;
+  readonly servers: readonly SeenMember[];
+}
+
+export function raftGroups({ product, poolType }: Pool, members: readonly SeenMember[]): RaftGroup[] {
+  if (product === "serf" || (product === "consul" && poolType === "wan")) return [];
+  const servers = members.filter(product === "nomad" ? isServer : isLanSelf);
+  const groups = product === "nomad" ? byRegion(servers) : byDatacenter(servers);
+  // Consul before 0.5.1 lists no datacenters.
+  return groups.size === 0
+    ? [{ name: "", servers }]
+    : [...groups].map(([name, own]) => ({ name, servers: own }));
+}
+
+/** The servers whose Raft consists of themselves, while the others of their cluster have another one. */
+export function selfElected(
+  servers: readonly SeenMember[],
+  { evidence, lanes }: Pools,
+): readonly SeenMember[] {
+  if (grouped(servers, ({ name }) => environmentOf(name)).size > 1) return [];
+  if (lanes.filter((lane) => servers.some((server) => isInLane(lane, server))).length > 1) return [];
+  const rafts = distinctRafts(evidence.raft)
+    .map((raft) => ({ peers: raft.peers, members: servers.filter((server) => isPeer(server, raft)) }))
+    .filter(({ members }) => members.length > 0);
+  const [kept, ...others] = rafts.filter(({ peers }) => peers.length > 1);
+  const alone = rafts
+    // A single peer may be an older reading of a Raft that has grown since.
+    .filter(({ peers }) => peers.length === 1 && kept?.peers.some(({ id }) => id === peers[0]?.id) !== true)
+    .flatMap(({ members }) => members);
+  // Two such servers may just as well be two clusters of one server each.
+  if (kept === undefined) return alone.length > 2 ? alone : [];
+  const withoutNumbers = ({ name }: SeenMember): string => name.replace(/\b\d\w*|\d+/g, "");
+  const isOwn = (server: SeenMember): boolean =>
+    kept.peers.some(({ address }) => ipOf(address) === server.ip) ||
+    kept.members.map(withoutNumbers).includes(withoutNumbers(server));
+  return others.length === 0 && alone.every(isOwn) ? alone : [];
+}

@@ -1,0 +1,26 @@
+/** The groups that a pool's members fall into, in a few lines. `diagnose/census` makes it. */
+import type { Message } from "../base/message.ts";
+
+export interface CensusView {
+  /** What tells the groups apart, such as `name` and `network`; empty if there is one group. */
+  readonly by: readonly string[];
+  readonly groups: readonly CensusGroup[];
+  /** Present if several groups could each be a cluster, and the user hasn't said that they are one pool. */
+  readonly question?: CensusQuestion;
+}
+
+export interface CensusGroup {
+  /** Selects the group as `--lane`, `--a` or `--b`; "" for all members that are in no other group. */
+  readonly selector: string;
+  readonly label: Message;
+  readonly members: number;
+  /** Such as `3 servers, 2 clients; 10.1.0.0/24; 1.17.2`. */
+  readonly description: Message;
+}
+
+export interface CensusQuestion {
+  readonly id: string;
+  readonly sentence: Message;
+  /** The selectors of the groups that could each be a cluster. */
+  readonly sides: readonly string[];
+}
