@@ -18,7 +18,7 @@ const LAYERS = [
 /** The same order within a folder. */
 const INNER_LAYERS = {
   protocol: ["wire", "swim", "serf", "products"],
-  diagnose: ["evidence", "catalog", "input", "verdict|detectors", "explain"],
+  diagnose: ["evidence", "health", "catalog", "input", "verdict|detectors", "explain"],
   observe: ["client", "recording", "metrics"],
   remediate: ["firewall", "runbook"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],

@@ -1,0 +1,88 @@
+/** Tells the member that is at fault from those that only complain, and a pattern from chance. */
+import type { Probe } from "./signals.ts";
+import { groupBy, sendersOf, targetsOf, type Complaint } from "./tally.ts";
+
+export interface Culprit {
+  readonly member: string;
+  /** The members that complain about it, and those that it complains about. */
+  readonly accusers: readonly string[];
+  readonly accused: readonly string[];
+}
+
+export interface Blame {
+  readonly culprits: readonly Culprit[];
+  /** Complaints that involve no culprit. Either end may be at fault. */
+  readonly rest: readonly Complaint[];
+  /** So many members are involved that the network is at fault. There are no culprits then. */
+  readonly isWidespread: boolean;
+}
+
+const CULPRITS_MAX = 5;
+
+/**
+ * Finds the members that the complaints have in common. A member with a bad network complains about all
+ * others, while they complain only about that member.
+ */
+export function assignBlame(complaints: readonly Complaint[], poolSize: number): Blame {
+  const culprits: Culprit[] = [];
+  let rest = complaints;
+  for (let next = mostInvolved(rest, poolSize); next !== undefined; next = mostInvolved(rest, poolSize)) {
+    const { member } = next;
+    culprits.push(next);
+    if (culprits.length > Math.min(CULPRITS_MAX, Math.max(1, poolSize / 3)))
+      return { culprits: [], rest: [], isWidespread: true };
+    rest = rest.filter(({ from, to }) => from !== member && to !== member);
+  }
+  return { culprits, rest, isWidespread: false };
+}
+
+function mostInvolved(complaints: readonly Complaint[], poolSize: number): Culprit | undefined {
+  const sent = groupBy(complaints, ({ from }) => from);
+  const received = groupBy(complaints, ({ to }) => to);
+  const peers = ({ accusers, accused }: Culprit): number => new Set([...accusers, ...accused]).size;
+  const accusesMost = ({ accused }: Culprit): boolean =>
+    accused.length >= 3 && (2 * accused.length >= poolSize || accused.length >= 8);
+  return [...new Set([...received.keys(), ...sent.keys()])]
+    .filter((member) => member !== "")
+    .map((member) => ({
+      member,
+      accusers: sendersOf(received.get(member) ?? []),
+      accused: targetsOf(sent.get(member) ?? []),
+    }))
+    .filter((each) => (each.accusers.length > 0 && peers(each) >= 2) || accusesMost(each))
+    .sort((a, b) => peers(b) - peers(a))[0];
+}
+
+/** The share of round trips that a healthy network may lose. */
+const ORDINARY_LOSS = 0.03;
+/** A pool is judged every few seconds for months, so a coincidence must be very unlikely. */
+const CHANCE_MAX = 1e-5;
+
+/**
+ * Whether `isBad` holds for more probes than chance explains, given how often it holds for those of `others`.
+ * The longest run of bad probes counts as one, because a restart causes such a run too.
+ */
+export function isRecurring(
+  probes: readonly Probe[],
+  others: readonly Probe[],
+  isBad: (probe: Probe) => boolean,
+): boolean {
+  let [run, longestRun] = [0, 1];
+  for (const probe of probes) {
+    run = isBad(probe) ? run + 1 : 0;
+    longestRun = Math.max(longestRun, run);
+  }
+  const bad = probes.filter(isBad).length - longestRun + 1;
+  const rate = Math.max(ORDINARY_LOSS, others.filter(isBad).length / Math.max(1, others.length));
+  return bad >= 4 && binomialTail(bad, probes.length - longestRun + 1, rate) < CHANCE_MAX;
+}
+
+/** The probability of at least `hits` in `trials`, each with the probability `rate`. */
+function binomialTail(hits: number, trials: number, rate: number): number {
+  let [sum, ways] = [0, 1];
+  for (let k = 0; k <= trials; k += 1) {
+    if (k >= hits) sum += ways * rate ** k * (1 - rate) ** (trials - k);
+    ways *= (trials - k) / (k + 1);
+  }
+  return sum;
+}

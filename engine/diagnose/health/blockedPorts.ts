@@ -1,0 +1,220 @@
+/** Members that answer one kind of request and never another, and those that only this machine misses. */
+import { msg, type Message } from "../../base/message.ts";
+import { assignBlame } from "./blame.ts";
+import { doubtsAbout, type Found } from "./cause.ts";
+import type { Probe } from "./signals.ts";
+import { groupBy, isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+
+type Transport = Probe["over"];
+
+/** This machine's probes of a member since the last answer over `over`. */
+function sinceLastAnswer(tally: Tally, member: string, over: Transport): Probe[] {
+  const probes = tally.ownProbes(member);
+  return probes.slice(
+    probes.map((probe) => probe.over === over && !isUnanswered(probe)).lastIndexOf(true) + 1,
+  );
+}
+
+/**
+ * The members that missed `misses` probes over `blocked`, then answered over `open`, and then missed as many
+ * again. A member that stops or starts can't cause this order.
+ */
+function answeringOnly(tally: Tally, open: Transport, blocked: Transport, misses: number): string[] {
+  return tally.subjects.filter((member) => {
+    const probes = sinceLastAnswer(tally, member, blocked);
+    const missed = probes.flatMap(({ over }, at) => (over === blocked ? [at] : []));
+    const between = probes.slice(missed[misses - 1] ?? Infinity, missed.at(-misses) ?? 0);
+    const answers = between.filter(({ over }) => over === open);
+    return answers.some(isAnswered) && answers.filter(isUnanswered).length <= answers.length / 4;
+  });
+}
+
+function missedHere(tally: Tally, member: string, over: Transport): number {
+  return sinceLastAnswer(tally, member, over).filter((probe) => probe.over === over).length;
+}
+
+/** Whether this machine misses so many members that its own network is the likelier cause. */
+function isMostOfPool(tally: Tally, members: readonly string[], over: Transport): boolean {
+  return members.length > 0 && 2 * members.length > tally.othersAnswering(members, over);
+}
+
+function thisMachine(affected: readonly string[], sentence: Message, evidence: Message): Found {
+  return {
+    kind: "thisMachine",
+    certainty: "likely",
+    members: [],
+    affected,
+    sentence,
+    evidence: [evidence],
+    toBeCertain: msg`Run \`lanekeeper check-pool\` on the host of a member.`,
+    firstStep: msg`Check the firewall, VPN and routes between this machine and the pool.`,
+  };
+}
+
+export function udpBlocked(tally: Tally): Found[] {
+  const silent = answeringOnly(tally, "tcp", "udp", 3);
+  const isReachedByPeers = (member: string): boolean => tally.peerProbes(member, "udp").some(isAnswered);
+  const isMissedByPeers = (member: string): boolean =>
+    !isReachedByPeers(member) && sendersOf(tally.peerProbes(member, "udp")).length >= 2;
+  const isMost = isMostOfPool(tally, silent, "udp");
+  const onlyHere = silent.filter((each) => isReachedByPeers(each) || (isMost && !isMissedByPeers(each)));
+  const found = silent
+    .filter((member) => !onlyHere.includes(member))
+    .map((member): Found => {
+      const evidence = [
+        msg`It answered this machine over TCP, but none of the last ${missedHere(tally, member, "udp")}
+          pings over UDP. Other members answer both.`,
+      ];
+      if (!isMissedByPeers(member)) return noUdp(tally, member, evidence, onlyThisPath());
+      const peers = tally.names(sendersOf(tally.peerProbes(member, "udp")));
+      return noUdp(tally, member, [...evidence, msg`${peers} can't reach it over UDP either.`], "");
+    });
+  if (onlyHere.length > 0) {
+    const sentence = msg`UDP doesn't get through between this machine and ${tally.names(onlyHere)}.`;
+    found.push(thisMachine(onlyHere, sentence, msg`Requests over TCP are answered.`));
+  }
+  return [...found, ...udpBlockedInLogs(tally)];
+}
+
+function onlyThisPath(): Message {
+  return msg`Only the path from this machine may be blocked. \`lanekeeper check-pool\` asks other members
+    to try.`;
+}
+
+function noUdp(tally: Tally, member: string, evidence: readonly Message[], toBeCertain: Message): Found {
+  return {
+    kind: "udpBlocked",
+    certainty: toBeCertain === "" ? "certain" : "likely",
+    members: [member],
+    sentence: msg`UDP is blocked at ${tally.described([member])}: it answers over TCP, but not over UDP.`,
+    evidence: [...evidence, ...doubtsAbout(tally, member)],
+    toBeCertain,
+    firstStep: msg`Open ${tally.port(member)} for UDP to and from ${tally.names([member])}: in its firewall,
+      security group, network ACL, and Docker's published ports. If this began with a container restart,
+      clear the host's conntrack entries.`,
+  };
+}
+
+function udpBlockedInLogs(tally: Tally): Found[] {
+  // With packet loss, only a small share of the failed pings ends with this warning.
+  const complaints = [...groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
+    (warnings) => {
+      const { from = "", to = "" } = warnings[0] ?? {};
+      const missed = tally.peerProbes(to, "udp").filter((probe) => probe.from === from).length;
+      return warnings.length >= 2 && 2 * warnings.length > missed ? warnings : [];
+    },
+  );
+  const { culprits, rest, isWidespread } = assignBlame(complaints, tally.members.size);
+  if (isWidespread) {
+    const members = targetsOf(complaints);
+    return [
+      {
+        kind: "udpBlocked",
+        certainty: "likely",
+        members: [],
+        affected: members,
+        sentence: msg`UDP is blocked between many members of the pool.`,
+        evidence: [msg`${tally.names(sendersOf(complaints))} reached ${tally.names(members)} over TCP only.`],
+        firstStep: msg`Open ${tally.port()} for UDP between all members, in both directions.`,
+      },
+    ];
+  }
+  const tcpOnly = (from: readonly string[], to: readonly string[]): Message[] =>
+    from.length * to.length === 0
+      ? []
+      : [msg`${tally.names(from)} reached ${tally.names(to)} over TCP only.`];
+  return [
+    ...culprits.map(({ member, accusers, accused }) =>
+      noUdp(
+        tally,
+        member,
+        [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)],
+        accusers.length > 0
+          ? ""
+          : msg`A wrong advertise address looks the same in an agent's own log, and so does UDP that is
+              blocked in the whole pool. Add the log of another member.`,
+      ),
+    ),
+    ...[...groupBy(rest, ({ to }) => to)]
+      .filter(([, warnings]) => warnings.length >= 3)
+      .map(([member, warnings]): Found => {
+        const reporters = sendersOf(warnings);
+        const otherEnd = msg`UDP may be blocked at the other end instead, ${tally.names(reporters)}. The log
+          of a third member shows which.`;
+        const certainty = tally.count("failed", member) > 0 ? "likely" : "possible";
+        return { ...noUdp(tally, member, tcpOnly(reporters, [member]), otherEnd), certainty };
+      }),
+  ];
+}
+
+export function tcpBlocked(tally: Tally): Found[] {
+  const noTcp = (member: string, evidence: Message, toBeCertain: Message): Found => ({
+    kind: "tcpBlocked",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`TCP is blocked at ${tally.described([member])}: it answers over UDP, but not over TCP.`,
+    evidence: [evidence],
+    toBeCertain,
+    firstStep: msg`Open ${tally.port(member)} for TCP to ${tally.names([member])}. Until then, no member can
+      join through it or start a state exchange with it.`,
+  });
+  const tryIt = (member: string): Message =>
+    msg`Try to connect to ${tally.address(member)} from another member's host.`;
+  const silent = answeringOnly(tally, "udp", "tcp", 1);
+  if (isMostOfPool(tally, silent, "tcp")) {
+    const sentence = msg`TCP doesn't get through from this machine to ${tally.names(silent)}.`;
+    return [thisMachine(silent, sentence, msg`Pings over UDP are answered.`)];
+  }
+  const fromHere = silent.map((member) =>
+    noTcp(
+      member,
+      msg`It answers pings, but the last ${missedHere(tally, member, "tcp")} connections from this machine
+        failed. Other members accept them.`,
+      msg`Only the path from this machine may be blocked. ${tryIt(member)}`,
+    ),
+  );
+  const fromPeers = tally.subjects.flatMap((member) => {
+    const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
+    const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
+    if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
+    const evidence = msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`;
+    return [noTcp(member, evidence, tryIt(member))];
+  });
+  return [...fromHere, ...fromPeers];
+}
+
+export function largePacketsDropped(tally: Tally): Found[] {
+  const members = answeringOnly(tally, "udp", "paddedUdp", 2);
+  const evidence = msg`Small pings are answered, and pings of the size of a full gossip packet aren't.`;
+  if (isMostOfPool(tally, members, "paddedUdp")) {
+    const sentence = msg`Large UDP packets don't get through from this machine to ${tally.names(members)}.`;
+    return [thisMachine(members, sentence, evidence)];
+  }
+  return members.map((member) => ({
+    kind: "largePacketsDropped",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`Large UDP packets are dropped on the way to ${tally.described([member])}.`,
+    evidence: [evidence, msg`Other members answer both.`],
+    toBeCertain: msg`Only the path from this machine was tested. Run \`lanekeeper check-pool\` on the host of
+      another member.`,
+    firstStep: msg`Check the MTU of the interfaces and tunnels of ${tally.names([member])}, and that its
+      firewall lets fragments pass. Gossip packets have up to 1,400 bytes.`,
+  }));
+}
+
+/** After this many requests, the pool would have suspected a member that is down. */
+const UNNOTICED_MISSES = 12;
+
+export function unreachableFromHere(tally: Tally): Found[] {
+  const members = tally.subjects.filter((member) => {
+    const probes = tally.ownProbes(member);
+    if (probes.length < 3 || !probes.every(isUnanswered)) return false;
+    if (tally.peerProbes(member).some(isAnswered)) return true;
+    const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
+    return isAlive && probes.length >= UNNOTICED_MISSES && tally.ownProbes(member, "tcp").length >= 2;
+  });
+  if (members.length === 0) return [];
+  const sentence = msg`This machine can't reach ${tally.described(members)}, but the pool can.`;
+  return [thisMachine(members, sentence, msg`No request from here was answered, over TCP or UDP.`)];
+}

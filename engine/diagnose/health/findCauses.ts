@@ -1,0 +1,44 @@
+/**
+ * The table from signals to causes, for all sources. Its order matters: once a row has explained a member,
+ * the rows below see nothing by or about that member. So a member gets one finding, and the healthy members
+ * that it accuses get none.
+ */
+import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
+import type { Cause } from "./cause.ts";
+import { missingKey } from "./missingKey.ts";
+import { linkCut, notJoined, split } from "./partitions.ts";
+import type { HealthFinding, PoolSignals } from "./signals.ts";
+import { Tally } from "./tally.ts";
+import { datacenterUnreachable, unreachableAddress } from "./unreachable.ts";
+import { flapping, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
+
+const CAUSES: readonly Cause[] = [
+  missingKey, //            can't decrypt its peers, or is failed and uses another key than they do
+  unreachableAddress, //    shows signs of life, but nothing answers at its address
+  split, //                 running members list each other as failed
+  datacenterUnreachable, // all servers of a datacenter are failed in the WAN pool
+  notJoined, //             lists that should agree have no member in common
+  slowMember, //            answers, but late
+  lossSeenFromHere, //      answers some pings and not others
+  udpBlocked, //            answers over TCP only
+  lossSeenByPeers, //       misses pings of several members, and they miss its pings
+  linkCut, //               two members miss only each other's pings
+  tcpBlocked, //            answers over UDP only
+  largePacketsDropped, //   answers small pings only
+  flapping, //              fails or is suspected again and again, for none of the reasons above
+  unreachableFromHere, //   answers the pool, but not this machine
+];
+
+export function findCauses(pool: PoolSignals): HealthFinding[] {
+  const findings: HealthFinding[] = [];
+  let tally = new Tally(pool, new Set());
+  for (const cause of CAUSES) {
+    const explained = new Set(tally.explained);
+    for (const { affected = [], toBeCertain = "", ...found } of cause(tally)) {
+      findings.push({ ...found, toBeCertain, id: `${found.kind}:${[...found.members].sort().join(",")}` });
+      for (const member of [...found.members, ...affected]) explained.add(member);
+    }
+    if (explained.size > tally.explained.size) tally = new Tally(pool, explained);
+  }
+  return findings.filter(({ id }, at) => findings.findIndex((other) => other.id === id) === at);
+}

@@ -1,0 +1,118 @@
+/** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
+import { msg } from "../../base/message.ts";
+import type { Found } from "./cause.ts";
+import { THIS_MACHINE, type Listing } from "./signals.ts";
+import { groupBy, isAnswered, isUnanswered, type Tally } from "./tally.ts";
+
+/** Lists are compared in pairs, so only this many different ones are. */
+const LISTS_MAX = 50;
+
+function distinctLists(tally: Tally): Listing[] {
+  const latest = new Map(tally.all("list").map((list, at) => [list.reporter || at, list]));
+  const byMembers = new Map([...latest.values()].map((list) => [[...list.alive].sort().join("\n"), list]));
+  return [...byMembers.values()]
+    .map((list) => ({ ...list, alive: list.alive.filter((name) => !tally.explained.has(name)).sort() }))
+    .filter(({ alive }) => alive.length > 0)
+    .sort((a, b) => b.alive.length - a.alive.length)
+    .slice(0, LISTS_MAX);
+}
+
+function overlaps(names: readonly string[], others: readonly string[]): boolean {
+  const set = new Set(names);
+  return others.some((name) => set.has(name));
+}
+
+/** Two lists without an alive member in common for which `fits` holds; the larger one first. */
+function findSides(tally: Tally, fits: (a: Listing, b: Listing) => boolean): readonly Listing[] {
+  const lists = distinctLists(tally);
+  for (const [at, a] of lists.entries()) {
+    const b = lists.slice(at + 1).find((other) => !overlaps(a.alive, other.alive) && fits(a, other));
+    if (b !== undefined) return [a, b];
+  }
+  return [];
+}
+
+export function split(tally: Tally): Found[] {
+  const [a, b] = findSides(tally, (a, b) => overlaps(a.failed, b.alive) && overlaps(b.failed, a.alive));
+  if (a === undefined || b === undefined) return [];
+  const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
+  return [
+    {
+      kind: "split",
+      certainty: "likely",
+      members: [],
+      affected: [...a.alive, ...b.alive],
+      sentence: msg`The pool is split in two: ${larger} on one side, ${smaller} on the other.`,
+      evidence: [msg`Both sides are running, and each lists members of the other as failed.`],
+      toBeCertain: msg`A network partition and different gossip keys look the same. With different keys,
+        the agents log that they can't decrypt messages.`,
+      firstStep: msg`Check routes and firewalls between the two sides, for TCP and UDP on
+        ${tally.port(b.alive[0])}. Don't force-leave the failed members: they are running.`,
+    },
+  ];
+}
+
+export function notJoined(tally: Tally): Found[] {
+  const [expected] = tally.all("onePool");
+  if (expected === undefined) return [];
+  const [a, b] = findSides(tally, (a, b) => !overlaps(a.failed, b.alive) || !overlaps(b.failed, a.alive));
+  if (a === undefined || b === undefined) return [];
+  const { hint } = expected;
+  const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
+  const { kind } = tally.pool;
+  const join = { consul: "consul join", nomad: "nomad server join", serf: "serf join" };
+  const hasRaft = kind === "consul" || kind === "nomad";
+  return [
+    {
+      kind: "notJoined",
+      certainty: hint === undefined ? "certain" : "possible",
+      members: [],
+      sentence: msg`The pool is split into two separate pools: ${larger} in one, ${smaller} in the other.`,
+      evidence: [msg`Their lists have no alive member in common.`, ...(hint === undefined ? [] : [hint])],
+      toBeCertain: hint === undefined ? "" : msg`If they are meant to be two pools, nothing is wrong.`,
+      firstStep: hasRaft
+        ? msg`Compare the Raft peers of both sides first. If each side has its own leader, don't join them:
+            one side would lose its data. Otherwise, join them with \`${join[kind]}\` and set
+            \`retry_join\`.`
+        : kind === "serf"
+          ? msg`If they should be one pool, join them with \`${join[kind]}\` and set \`retry_join\`.`
+          : msg`If they should be one pool, give both sides the same join addresses, and restart one side.`,
+    },
+  ];
+}
+
+export function linkCut(tally: Tally): Found[] {
+  const pings = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
+  const links = [...groupBy(pings, ({ from, to }) => [from, to].sort().join("\n"))].map(([key, probes]) => ({
+    ends: key.split("\n"),
+    probes,
+    isDown: probes.every(isUnanswered),
+  }));
+  const linksOf = groupBy(
+    links.flatMap((link) => link.ends.map((end) => ({ end, link }))),
+    ({ end }) => end,
+  );
+  return links.flatMap((link): Found[] => {
+    const { ends, probes, isDown } = link;
+    if (!isDown) return [];
+    const othersOf = (end: string) =>
+      (linksOf.get(end) ?? []).flatMap((each) => (each.link === link ? [] : each.link.probes));
+    const isProven = probes.length >= 3 && ends.every((end) => othersOf(end).some(isAnswered));
+    // Logs have only the pings that failed. A member that nobody suspects has answered indirect ones.
+    const isAlone = ends.every((end) => 4 * othersOf(end).length < probes.length && !tally.isDoubted(end));
+    if (!isProven && !(isAlone && probes.length >= 6)) return [];
+    const [a = "", b = ""] = ends.map((end) => tally.described([end]));
+    return [
+      {
+        kind: "linkCut",
+        certainty: "likely",
+        members: ends,
+        sentence: msg`The link between ${a} and ${b} is cut. Both reach other members.`,
+        evidence: [msg`${probes.length} pings between the two got no answer.`],
+        toBeCertain: msg`Try to connect from each of the two hosts to the other.`,
+        firstStep: msg`Check routes and firewall rules between the two hosts, in both directions, for
+          ${tally.port(ends[0])}.`,
+      },
+    ];
+  });
+}

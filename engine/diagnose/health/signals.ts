@@ -1,0 +1,84 @@
+/**
+ * What goes into the table of causes, and what comes out. A signal is one observation, in the same form
+ * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
+ */
+import type { Message } from "../../base/message.ts";
+import type { HealthKind } from "../../view/health.ts";
+import type { FindingRow, MemberState, PoolKind, PoolType } from "../../view/view.ts";
+
+/** The sender of the probes that Lanekeeper sent itself. No member has this name. */
+export const THIS_MACHINE = "";
+
+export interface Probe {
+  readonly kind: "probe";
+  /** `THIS_MACHINE`, the helper of an indirect ping, or the agent that logged the result. */
+  readonly from: string;
+  readonly to: string;
+  /** A push/pull counts as `tcp`. `paddedUdp` is a ping that is as large as a full gossip packet. */
+  readonly over: "udp" | "tcp" | "paddedUdp";
+  /**
+   * `late`: answered after the pool's probe timeout, or connected but not answered in time. `refused`: the
+   * host answered that nothing listens. An indirect ping whose helper doesn't reply is no signal at all.
+   */
+  readonly outcome: "answered" | "late" | "silent" | "refused";
+}
+
+/** One member's list. Members that left are in neither array. */
+export interface Listing {
+  readonly kind: "list";
+  /** "" if unknown. */
+  readonly reporter: string;
+  readonly alive: readonly string[];
+  readonly failed: readonly string[];
+}
+
+export type Signal =
+  | Probe
+  | Listing
+  /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
+  | { readonly kind: "tcpOnly"; readonly from: string; readonly to: string }
+  /** `from` suspected `to`; `from` is "" if the accuser is unknown. */
+  | { readonly kind: "suspected"; readonly from: string; readonly to: string }
+  /** `from` couldn't decrypt a message of `to`. */
+  | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
+  /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
+  | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
+  /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
+  | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
+  /** Connections came from this address, which no member advertises. */
+  | { readonly kind: "unlistedSource"; readonly ip: string }
+  /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */
+  | { readonly kind: "onePool"; readonly hint?: Message };
+
+export interface HealthMember {
+  readonly name: string;
+  /** What to call an agent whose name is unknown, such as "the agent that wrote consul.log". */
+  readonly label?: Message;
+  /** The advertised address; "" and 0 if unknown. */
+  readonly ip: string;
+  readonly port: number;
+  /** As most of the pool lists it. */
+  readonly state: MemberState;
+  readonly datacenter: string;
+}
+
+/** The signals of one pool. */
+export interface PoolSignals {
+  readonly kind: PoolKind;
+  readonly poolType: PoolType;
+  readonly members: readonly HealthMember[];
+  /** Oldest first. The order tells a blocked port from a member that was down for a moment. */
+  readonly signals: readonly Signal[];
+}
+
+export interface HealthFinding extends Pick<
+  FindingRow,
+  "id" | "certainty" | "sentence" | "evidence" | "toBeCertain" | "firstStep"
+> {
+  readonly kind: HealthKind;
+  /**
+   * The sick members, or both ends of a link. Empty if no member is at fault, as in a split, or if the
+   * signals don't show which one is.
+   */
+  readonly members: readonly string[];
+}

@@ -1,0 +1,139 @@
+/** A pool's signals, indexed for the questions that the table of causes asks. */
+import { formatAddress } from "../../base/address.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { THIS_MACHINE, type HealthMember, type PoolSignals, type Probe, type Signal } from "./signals.ts";
+
+type SignalOf<Kind> = Signal & { readonly kind: Kind };
+
+/** What one member reports about another. */
+export interface Complaint {
+  readonly from: string;
+  readonly to: string;
+}
+
+export class Tally {
+  readonly members: ReadonlyMap<string, HealthMember>;
+  private readonly byKind: ReadonlyMap<Signal["kind"], Signal[]>;
+  private readonly bySubject: ReadonlyMap<string, Signal[]>;
+
+  /** Signals by or about the `explained` members are left out, because a sick member accuses healthy ones. */
+  constructor(
+    readonly pool: PoolSignals,
+    readonly explained: ReadonlySet<string>,
+  ) {
+    const signals = pool.signals.filter(
+      (signal) => !explained.has(subjectOf(signal)) && !("from" in signal && explained.has(signal.from)),
+    );
+    this.members = new Map(pool.members.map((member) => [member.name, member]));
+    this.byKind = groupBy(signals, ({ kind }) => kind);
+    this.bySubject = groupBy(signals, subjectOf);
+  }
+
+  all<Kind extends Signal["kind"]>(kind: Kind): readonly SignalOf<Kind>[] {
+    return (this.byKind.get(kind) ?? []) as SignalOf<Kind>[];
+  }
+
+  /** The members that any signal is about. */
+  get subjects(): string[] {
+    return [...this.bySubject.keys()].filter((name) => name !== "");
+  }
+
+  /** The signals about a member, oldest first. */
+  about(member: string): readonly Signal[] {
+    return this.bySubject.get(member) ?? [];
+  }
+
+  count(kind: Signal["kind"], member: string): number {
+    return this.about(member).filter((signal) => signal.kind === kind).length;
+  }
+
+  /** This machine's probes of a member, oldest first. */
+  ownProbes(member: string, over?: Probe["over"]): Probe[] {
+    return this.probesOf(member, over).filter(({ from }) => from === THIS_MACHINE);
+  }
+
+  /** Other members' probes of a member, oldest first. */
+  peerProbes(member: string, over?: Probe["over"]): Probe[] {
+    return this.probesOf(member, over).filter(({ from }) => from !== THIS_MACHINE);
+  }
+
+  /** How many members other than these have answered this machine. */
+  othersAnswering(members: readonly string[], over: Probe["over"]): number {
+    return this.subjects.filter(
+      (other) => !members.includes(other) && this.ownProbes(other, over).some(isAnswered),
+    ).length;
+  }
+
+  /** Whether the pool had doubts about the member. */
+  isDoubted(member: string): boolean {
+    const state = this.members.get(member)?.state;
+    const doubts = this.count("suspected", member) + this.count("failed", member);
+    return doubts + this.count("refuted", member) > 0 || state === "suspect" || state === "failed";
+  }
+
+  names(members: readonly string[]): Message {
+    return listed(members.map((name) => this.members.get(name)?.label ?? name));
+  }
+
+  /** Like `names`, with addresses: `web-3 (10.1.0.3)`. */
+  described(members: readonly string[]): Message {
+    return listed(
+      members.map((name) => {
+        const { ip = "", label = name } = this.members.get(name) ?? {};
+        return ip === "" ? label : msg`${label} (${ip})`;
+      }),
+    );
+  }
+
+  address(member: string): Message {
+    const { ip = "", port = 0 } = this.members.get(member) ?? {};
+    return ip === "" ? msg`its advertised address` : port === 0 ? ip : formatAddress({ ip, port });
+  }
+
+  /** `port 8301`, or "the gossip port" if its number is unknown. */
+  port(member = ""): Message {
+    const { port = 0 } = this.members.get(member) ?? this.pool.members[0] ?? {};
+    return port === 0 ? msg`the gossip port` : msg`port ${port}`;
+  }
+
+  private probesOf(member: string, over: Probe["over"] | undefined): Probe[] {
+    return this.about(member).filter(
+      (signal): signal is Probe => signal.kind === "probe" && (over === undefined || signal.over === over),
+    );
+  }
+}
+
+function subjectOf(signal: Signal): string {
+  return "to" in signal ? signal.to : "member" in signal ? signal.member : "";
+}
+
+export function isAnswered({ outcome }: Probe): boolean {
+  return outcome === "answered";
+}
+
+export function isLate({ outcome }: Probe): boolean {
+  return outcome === "late";
+}
+
+export function isUnanswered({ outcome }: Probe): boolean {
+  return outcome === "silent" || outcome === "refused";
+}
+
+export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+/** The members that made these complaints, as far as they are known. */
+export function sendersOf(complaints: readonly Complaint[]): string[] {
+  return [...new Set(complaints.map(({ from }) => from))].filter((name) => name !== "");
+}
+
+export function targetsOf(complaints: readonly Complaint[]): string[] {
+  return [...new Set(complaints.map(({ to }) => to))];
+}

@@ -1,0 +1,146 @@
+/** Members that are running but can't be reached at the address that they advertise. */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { doubtsAbout, type Found } from "./cause.ts";
+import { groupBy, isUnanswered, targetsOf, type Tally } from "./tally.ts";
+
+/** Addresses that usually work only on their own host. */
+const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
+  [/^172\.17\./, () => msg`Docker's default bridge network`],
+  [/^10\.0\.2\.15$/, () => msg`VirtualBox's NAT network`],
+  [/^(127\.|::1$)/, () => msg`the loopback network`],
+  [/^(0\.0\.0\.0|::)$/, () => msg`no network`],
+];
+
+export function unreachableAddress(tally: Tally): Found[] {
+  const local = tally.pool.members.filter(({ name }) => isHostLocal(tally, name)).map(({ name }) => name);
+  const others = tally.subjects.filter((name) => !local.includes(name) && isRunningUnreached(tally, name));
+  return [
+    ...(local.length > 0 ? [hostLocalAddress(tally, local)] : []),
+    ...others.map((member) => deadAddress(tally, member)),
+  ];
+}
+
+function hostLocalNetwork(tally: Tally, member: string): (typeof HOST_LOCAL)[number] | undefined {
+  const { ip = "" } = tally.members.get(member) ?? {};
+  return HOST_LOCAL.find(([pattern]) => pattern.test(ip));
+}
+
+/** A pool that runs on one host may use such addresses, so most reachable members must have other ones. */
+function isHostLocal(tally: Tally, member: string): boolean {
+  const [pattern] = hostLocalNetwork(tally, member) ?? [];
+  if (pattern === undefined || tally.explained.has(member) || isReached(tally, member)) return false;
+  if (!tally.isDoubted(member) && !tally.peerProbes(member).some(isUnanswered)) return false;
+  const healthy = tally.pool.members.filter(({ name, ip }) => ip !== "" && !tally.isDoubted(name));
+  const outside = healthy.filter(({ ip }) => !pattern.test(ip)).length;
+  return healthy.length === 0 ? isTimingOutAlive(tally, member) : 2 * outside > healthy.length;
+}
+
+function isReached(tally: Tally, member: string): boolean {
+  return tally
+    .about(member)
+    .some((signal) => signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal)));
+}
+
+/** The member came back by itself, although connections to it time out. */
+function isTimingOutAlive(tally: Tally, member: string): boolean {
+  const isTimeout = tally.peerProbes(member, "tcp").some(({ outcome }) => outcome === "silent");
+  return isTimeout && tally.count("returned", member) > 0;
+}
+
+/** The members that this one reaches over TCP only, because their UDP answers go to its advertised address. */
+function reachedOverTcpBy(tally: Tally, member: string): string[] {
+  return targetsOf(tally.all("tcpOnly").filter(({ from }) => from === member));
+}
+
+function isRunningUnreached(tally: Tally, member: string): boolean {
+  const signals = tally.about(member);
+  const aliveAt = signals.findIndex(({ kind }) => kind === "returned" || kind === "refuted");
+  if (aliveAt < 0 || isReached(tally, member)) return false;
+  // A host that refuses connections is reachable, and its agent is down.
+  if (signals.some((signal) => signal.kind === "probe" && signal.outcome === "refused")) return false;
+  const since = signals.slice(aliveAt);
+  if (tally.ownProbes(member).length > 0) {
+    const isDoubtedAgain = since.some(({ kind }) => kind === "failed" || kind === "suspected");
+    const missed = since.filter(({ kind }) => kind === "probe").length;
+    return isDoubtedAgain && missed >= 3 && tally.othersAnswering([member], "udp") > 0;
+  }
+  const failures = tally.count("failed", member);
+  return (
+    (failures > 0 && reachedOverTcpBy(tally, member).length >= 2) ||
+    (failures >= 3 && isTimingOutAlive(tally, member))
+  );
+}
+
+function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
+  return {
+    kind: "unreachableAddress",
+    certainty: "likely",
+    members,
+    sentence: msg`${tally.described(members)} ${members.length}{advertises an address|advertise addresses}
+      that other hosts can't reach.`,
+    evidence: members
+      .slice(0, 3)
+      .flatMap((member) => [
+        msg`${tally.address(member)} belongs to ${hostLocalNetwork(tally, member)?.[1]() ?? ""}.`,
+        ...doubtsAbout(tally, member),
+      ]),
+    toBeCertain: msg`Try to connect to ${tally.address(members[0] ?? "")} from another member's host.`,
+    firstStep: msg`Set the advertise address (\`-advertise\`) to the host's address and publish
+      ${tally.port(members[0])} for TCP and UDP, or use host networking.`,
+  };
+}
+
+function deadAddress(tally: Tally, member: string): Found {
+  const [name, address, port] = [tally.names([member]), tally.address(member), tally.port(member)];
+  const sources = [...new Set(tally.all("unlistedSource").map(({ ip }) => ip))];
+  const probes = tally.ownProbes(member).length;
+  const peers = reachedOverTcpBy(tally, member);
+  const isWan = tally.pool.poolType === "wan";
+  return {
+    kind: isWan ? "wanUnreachable" : "unreachableAddress",
+    certainty: "likely",
+    members: [member],
+    sentence: isWan
+      ? msg`${name} is running, but can't be reached over the WAN at ${address}.`
+      : msg`${name} is running, but can't be reached at the address that it advertises, ${address}.`,
+    evidence: [
+      ...doubtsAbout(tally, member),
+      ...(probes > 0 ? [msg`It answered none of ${probes} requests from this machine.`] : []),
+      ...(peers.length > 0 ? [msg`Its own connections to ${tally.names(peers)} work.`] : []),
+      ...(sources.length > 0
+        ? [msg`Connections came from ${listed(sources)}, which no member advertises.`]
+        : []),
+    ],
+    toBeCertain: msg`A wrong advertise address and a firewall that drops all inbound traffic look the same.
+      If the address belongs to the host of ${name}, it is the firewall.`,
+    firstStep: isWan
+      ? msg`Open ${port} for TCP and UDP to ${name} from all servers. If it is open, correct the WAN
+          advertise address of ${name}.`
+      : msg`Correct the advertise address of ${name} (\`-advertise\`). If it is right, open ${port} for TCP
+          and UDP.`,
+  };
+}
+
+export function datacenterUnreachable(tally: Tally): Found[] {
+  if (tally.pool.poolType !== "wan") return [];
+  const listedServers = tally.pool.members.filter(
+    ({ name, state, datacenter }) =>
+      datacenter !== "" && (state === "alive" || state === "failed") && !tally.explained.has(name),
+  );
+  if (!listedServers.some(({ state }) => state === "alive")) return [];
+  return [...groupBy(listedServers, ({ datacenter }) => datacenter)]
+    .filter(([, servers]) => servers.length >= 2 && servers.every(({ state }) => state === "failed"))
+    .map(([datacenter, servers]) => {
+      const members = servers.map(({ name }) => name);
+      return {
+        kind: "wanUnreachable",
+        certainty: "likely",
+        members,
+        sentence: msg`The datacenter ${datacenter} is out of reach over the WAN.`,
+        evidence: [msg`All its servers are listed as failed: ${tally.described(members)}.`],
+        toBeCertain: msg`Its servers may also be down. List the members on one of them.`,
+        firstStep: msg`Check the route to ${datacenter}, and that ${tally.port(members[0])} is open for TCP
+          and UDP between all servers.`,
+      };
+    });
+}

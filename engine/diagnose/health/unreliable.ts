@@ -1,0 +1,160 @@
+/** Members that answer only some of the time: slow ones, those that lose packets, and those that flap. */
+import { msg, type Message } from "../../base/message.ts";
+import { assignBlame, isRecurring } from "./blame.ts";
+import { doubtsAbout, type Found } from "./cause.ts";
+import { THIS_MACHINE, type Probe } from "./signals.ts";
+import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+
+function ownPings(tally: Tally): Probe[] {
+  return tally.all("probe").filter(({ from, over }) => from === THIS_MACHINE && over === "udp");
+}
+
+/** The members whose pings from this machine are bad far more often than those of the others. */
+function standingOut(tally: Tally, isBad: (probe: Probe) => boolean): string[] {
+  const pings = ownPings(tally);
+  return targetsOf(pings.filter(isBad)).filter((member) => {
+    const others = pings.filter(({ to }) => to !== member);
+    return others.length >= 4 && isRecurring(tally.ownProbes(member, "udp"), others, isBad);
+  });
+}
+
+/** What this machine measured may be due to its own path, unless the pool has doubts too. */
+function certaintyFromHere(tally: Tally, member: string): Pick<Found, "certainty" | "toBeCertain"> {
+  const isConfirmed = tally.isDoubted(member) || tally.peerProbes(member, "udp").some(isUnanswered);
+  return isConfirmed
+    ? { certainty: "likely" }
+    : {
+        certainty: "possible",
+        toBeCertain: msg`No member has suspected it, so only the path from this machine may be affected.
+          \`lanekeeper check-pool\` asks other members to try.`,
+      };
+}
+
+export function slowMember(tally: Tally): Found[] {
+  const slow = (member: string, evidence: Message): Found => ({
+    kind: "slowMember",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`${tally.described([member])} is slow or keeps pausing: it answers, but too late.`,
+    evidence: [evidence, ...doubtsAbout(tally, member)],
+    firstStep: msg`Check the host of ${tally.names([member])} for CPU starvation, CPU limits, swapping, and
+      pauses of its VM.`,
+  });
+  const recurring = standingOut(tally, isLate);
+  const fromHere = tally.subjects.flatMap((member) => {
+    const pings = tally.ownProbes(member, "udp");
+    const late = pings.filter(isLate).length;
+    const isAlwaysLate = late >= 6 && tally.count("refuted", member) >= 2;
+    if (!recurring.includes(member) && !isAlwaysLate) return [];
+    const evidence = msg`It answered ${late} of ${pings.length} pings after the pool's probe timeout.`;
+    return [{ ...slow(member, evidence), ...certaintyFromHere(tally, member) }];
+  });
+  // The kernel of a paused process still accepts connections. With packet loss, its own pings would fail too.
+  const fromPeers = tally.subjects.flatMap((member) => {
+    const stalled = tally.peerProbes(member, "tcp").filter(isLate);
+    const isRunning = tally.count("refuted", member) + tally.count("returned", member) >= 2;
+    const missed = tally.peerProbes(member, "udp").length;
+    if (stalled.length < 3 || 2 * stalled.length < missed) return [];
+    if (!isRunning && (tally.count("failed", member) > 0 || sendersOf(stalled).length < 2)) return [];
+    const evidence = msg`It accepted ${stalled.length} connections from ${tally.names(sendersOf(stalled))},
+      but didn't answer in time.`;
+    return [slow(member, evidence)];
+  });
+  return [...fromHere, ...fromPeers];
+}
+
+function losing(tally: Tally, member: string, evidence: readonly Message[]): Found {
+  return {
+    kind: "packetLoss",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`Packets to or from ${tally.described([member])} get lost.`,
+    evidence: [...evidence, ...doubtsAbout(tally, member)],
+    firstStep: msg`Check the network of ${tally.names([member])} for drops: interface errors, full UDP
+      buffers (\`netstat -su\`), a full conntrack table, a saturated link.`,
+  };
+}
+
+export function lossSeenFromHere(tally: Tally): Found[] {
+  // A member that crashes again and again misses pings too.
+  const isUp = (member: string): boolean =>
+    tally.count("returned", member) < 2 &&
+    tally.ownProbes(member, "tcp").every(({ outcome }) => outcome !== "refused");
+  return standingOut(tally, isUnanswered)
+    .filter(isUp)
+    .map((member) => {
+      const pings = tally.ownProbes(member, "udp");
+      const evidence = msg`${pings.filter(isUnanswered).length} of ${pings.length} pings from this machine
+        got no answer, far more than with other members.`;
+      return { ...losing(tally, member, [evidence]), ...certaintyFromHere(tally, member) };
+    });
+}
+
+export function lossSeenByPeers(tally: Tally): Found[] {
+  // A member that is down misses pings too. Only logs count: indirect pings have their own cause, `linkCut`.
+  const isUp = (member: string): boolean =>
+    tally.ownProbes(member).length === 0 &&
+    tally.count("failed", member) <= tally.count("returned", member) &&
+    !["failed", "left"].includes(tally.members.get(member)?.state ?? "");
+  const missed = tally
+    .all("probe")
+    .filter((probe) => probe.from !== THIS_MACHINE && probe.over === "udp" && isUnanswered(probe))
+    .filter(({ to }) => isUp(to));
+  return assignBlame(missed, tally.members.size).culprits.flatMap(({ member, accusers, accused }) => {
+    const count = missed.filter(({ from, to }) => from === member || to === member).length;
+    if (accused.length < 2 || count < 10 || 4 * count < 3 * missed.length) return [];
+    const found = losing(tally, member, [
+      msg`Its pings to ${tally.names(accused)} timed out.`,
+      ...(accusers.length > 0 ? [msg`Pings from ${tally.names(accusers)} to it timed out.`] : []),
+    ]);
+    if (tally.isDoubted(member)) return [found];
+    const toBeCertain = msg`If only large packets are dropped, the cause is the MTU. \`lanekeeper check-pool\`
+      tests both.`;
+    return [{ ...found, certainty: "possible" as const, toBeCertain }];
+  });
+}
+
+/** A member may be restarted twice in a row, and refutes a suspicion or two each time. */
+const RETURNS_MIN = 3;
+const REFUTATIONS_MIN = 5;
+
+export function flapping(tally: Tally): Found[] {
+  const refutations = tally.all("refuted").length;
+  // A sick member makes the healthy ones refute, so only a member with most of the refutations counts.
+  const isRefuting = (member: string): boolean => {
+    const count = tally.count("refuted", member);
+    const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
+    const isAlone = tally.explained.size === 0 && accusers.length !== 1;
+    return count >= REFUTATIONS_MIN && 2 * count > refutations && (isAlone || accusers.length >= 2);
+  };
+  const returning = tally.subjects.filter((member) => tally.count("returned", member) >= RETURNS_MIN);
+  const refuting = tally.subjects.filter(isRefuting);
+  const firstStep = msg`Run \`lanekeeper check-pool\`, which tells blocked ports, packet loss and slow members
+    apart. Don't force-leave a member that keeps coming back.`;
+  if (returning.length >= 3 && refuting.length === 0) {
+    return [
+      {
+        kind: "flapping",
+        certainty: "likely",
+        members: [],
+        affected: returning,
+        sentence: msg`Many members keep failing and coming back: ${tally.names(returning)}.`,
+        evidence: returning.slice(0, 3).flatMap((member) => doubtsAbout(tally, member)),
+        toBeCertain: msg`The cause is probably the network, or one sick member that accuses the others.`,
+        firstStep,
+      },
+    ];
+  }
+  const members = returning.length >= 3 ? refuting : [...new Set([...returning, ...refuting])];
+  return members.map((member) => ({
+    kind: "flapping",
+    certainty: "likely",
+    members: [member],
+    sentence: refuting.includes(member)
+      ? msg`${tally.described([member])} is flapping: other members keep suspecting it.`
+      : msg`${tally.described([member])} is flapping: it keeps failing and coming back.`,
+    evidence: doubtsAbout(tally, member),
+    toBeCertain: msg`It may be restarting, overloaded, or losing packets. Its uptime and its log show which.`,
+    firstStep,
+  }));
+}

@@ -1,0 +1,105 @@
+import { describe, expect, it } from "vitest";
+import { findCauses } from "../../../../engine/diagnose/health/findCauses.ts";
+import { THIS_MACHINE, type Probe, type Signal } from "../../../../engine/diagnose/health/signals.ts";
+
+const NAMES = ["a", "b", "c", "d", "e", "f"];
+const OUTCOMES = { "+": "answered", "-": "silent", "~": "late", x: "refused" } as const;
+const TRANSPORTS = { u: "udp", t: "tcp", p: "paddedUdp" } as const;
+
+/** `u+ t-` is an answered ping over UDP, then a silent one over TCP; `p` is a padded ping. */
+function probes(to: string, script: string, from = THIS_MACHINE): Probe[] {
+  return script.split(" ").map(([over, outcome]) => ({
+    kind: "probe",
+    from,
+    to,
+    over: TRANSPORTS[over as keyof typeof TRANSPORTS],
+    outcome: OUTCOMES[outcome as keyof typeof OUTCOMES],
+  }));
+}
+
+function list(reporter: string, alive: string, failed = ""): Signal {
+  return { kind: "list", reporter, alive: alive.split(""), failed: failed.split("") };
+}
+
+/** The ids of the findings. Members that the signals don't probe from here answer everything. */
+function causes(...signals: (Signal | Signal[])[]): string[] {
+  const given = signals.flat();
+  const healthy = NAMES.filter(
+    (name) => !given.some((each) => each.kind === "probe" && each.from === THIS_MACHINE && each.to === name),
+  );
+  return findCauses({
+    kind: "serf",
+    poolType: "lan",
+    members: NAMES.map((name, at) => ({
+      name,
+      ip: `10.1.0.${at + 1}`,
+      port: 7946,
+      state: "alive",
+      datacenter: "",
+    })),
+    signals: [...healthy.flatMap((name) => probes(name, "u+ t+ p+ u+")), ...given],
+  }).map(({ id }) => id);
+}
+
+const NO_UDP = "u- u- u- t+ u- u- u-";
+
+describe("the table of causes", () => {
+  it.each([
+    ["udpBlocked:c", NO_UDP],
+    ["tcpBlocked:c", "t- u+ u+ t-"],
+    ["largePacketsDropped:c", "p- p- u+ p- p-"],
+    ["packetLoss:c", "u- u+ u- u- u+ u- u+ u- u- u+ u- u+ u-"],
+    ["slowMember:c", "u~ u+ u~ u~ u+ u~ u+ u~ u~ u+ u~"],
+    ["thisMachine:", "u- u- u- u- u- t- u- u- u- u- u- t-"],
+  ])("finds %s in %s", (id, script) => {
+    expect(causes(probes("c", script))).toEqual([id]);
+  });
+
+  it.each([
+    ["restarts", "u+ u- u- tx u- u- u- u- u- t+ u+ u+"],
+    ["stops", "u+ u- t+ u- u- u- u- u- tx u- tx"],
+    ["loses a ping now and then", "u+ u- u+ u+ u+ u+ u- u+ u+ u+ u+ u+ u-"],
+    ["pauses once", "u+ u~ u~ u~ u~ u+ u+"],
+    ["has recovered", `${NO_UDP} u+`],
+  ])("finds nothing about a member that %s", (_, script) => {
+    expect(causes(probes("c", script))).toEqual([]);
+  });
+
+  it("blames this machine if it misses most members, or one that others reach", () => {
+    expect(causes(NAMES.flatMap((name) => probes(name, NO_UDP)))).toEqual(["thisMachine:"]);
+    expect(causes(probes("c", NO_UDP), probes("c", "u+", "a"))).toEqual(["thisMachine:"]);
+  });
+
+  it("names the member that accuses all others, and none of them", () => {
+    const warnings = ["a", "b", "d", "e"].map((to): Signal => ({ kind: "tcpOnly", from: "c", to }));
+    expect(causes(warnings, warnings, warnings)).toEqual(["udpBlocked:c"]);
+  });
+
+  it("finds a link whose ends reach other members", () => {
+    const open = [...probes("c", "u+", "a"), ...probes("e", "u+", "a")];
+    expect(causes(open, probes("e", "u- u-", "c"), probes("c", "u-", "e"))).toEqual(["linkCut:c,e"]);
+  });
+
+  it("blames no member for a split, unless one has another key", () => {
+    const lists = [list("a", "abdef", "c"), list("c", "c", "abdef")];
+    const keys = NAMES.map((member): Signal => ({ kind: "primaryKey", member, key: Number(member === "c") }));
+    expect(causes(lists)).toEqual(["split:"]);
+    expect(causes(lists, keys)).toEqual(["missingKey:c"]);
+    expect(causes(keys)).toEqual([]);
+  });
+
+  it("reports separate pools only if they should be one", () => {
+    const lists = [list("a", "abc"), list("d", "def")];
+    expect(causes(lists)).toEqual([]);
+    expect(causes(lists, { kind: "onePool" })).toEqual(["notJoined:"]);
+  });
+
+  it("finds a member that comes back although its address never answers", () => {
+    const [returned, failed] = [
+      { kind: "returned", member: "c" },
+      { kind: "failed", member: "c" },
+    ] as const;
+    expect(causes(returned, probes("c", "u- u- u-"), failed)).toEqual(["unreachableAddress:c"]);
+    expect(causes(returned, probes("c", "u+ u- u-"), failed)).toEqual([]);
+  });
+});
