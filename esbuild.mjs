@@ -94,6 +94,7 @@ const ENGINE = {
   lintWorker: "engine/workers/lintWorker.ts",
   recordingWorker: "engine/workers/recordingWorker.ts",
   experimentWorker: "engine/workers/experimentWorker.ts",
+  progressWorker: "engine/workers/progressWorker.ts",
 };
 
 /** A Node that is too old for the engine must still parse the file that says so. */

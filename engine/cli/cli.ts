@@ -3,6 +3,7 @@ import { Command, Help, Option } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { exitWith } from "./terminal.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
+import { startProgress } from "./progress.ts";
 import { addExamples } from "./examples.ts";
 import { VERSION } from "../base/version.ts";
 
@@ -37,6 +38,7 @@ export async function lanekeeper(): Promise<void> {
     .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
+    .hook("preAction", () => startProgress(process.argv[2] ?? ""))
     .showHelpAfterError("(--help lists all options)")
     .configureHelp({ optionTerm, optionDescription });
   for (const load of neededCommands(process.argv[2] ?? "")) (await load()).addCommand(command);

@@ -3,7 +3,6 @@
  * nothing. Exit codes: 0 a proved all-clear, 1 a merge or another problem, 2 can't tell, or wrong use.
  */
 import { jsonText } from "../../base/json.ts";
-import { reasonOf } from "../../io/files/fileReason.ts";
 import type { Readable, Writable } from "node:stream";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -20,9 +19,9 @@ import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
 import { parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
 import { firstStepText } from "../../diagnose/verdict/finding.ts";
 import { checksText, checkText, inWords } from "../../diagnose/verdict/steps.ts";
-import { readDebugFolders, readGiven } from "../../io/files/debugArchive.ts";
+import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
-import { openText, UnreadableText } from "../../io/files/readText.ts";
+import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { censusJson } from "../poolOutput.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
@@ -73,8 +72,10 @@ export async function runDiagnose(
   const { stdout } = streams;
   const lanes = lanesOf(lane);
   const folders = await readDebugFolders(files);
-  const starts = readStartFiles(files.filter((file) => !folders.some(({ name }) => name === file)));
-  const given = starts.ok ? await readAll(starts.value.others, streams) : starts;
+  const starts = readStartFiles(
+    expandLogFolders(files.filter((file) => !folders.some(({ name }) => name === file))),
+  );
+  const given = starts.ok ? await readTexts(starts.value.others, streams) : starts;
   const texts = given.ok ? ok([...folders, ...given.value]) : given;
   const problem = !lanes.ok ? lanes.error : !texts.ok ? texts.error : undefined;
   if (!lanes.ok || !starts.ok || !texts.ok) {
@@ -137,25 +138,6 @@ function lanesOf(texts: readonly string[]): Result<Lane[], string> {
     lanes.push(lane.value);
   }
   return ok(lanes);
-}
-
-async function readAll(
-  files: readonly string[],
-  streams: DiagnoseStreams,
-): Promise<Result<ReadText[], string>> {
-  const texts: ReadText[] = [];
-  for (const file of files) {
-    const name = file === "-" ? "standard input" : file;
-    try {
-      const given = file === "-" ? streams.stdin : openText(file);
-      texts.push({ name, argument: file, ...(await readGiven(name, given)) });
-    } catch (cause) {
-      return fail(
-        `cannot read ${name}: ${cause instanceof UnreadableText ? cause.message : reasonOf(cause)}`,
-      );
-    }
-  }
-  return ok(texts);
 }
 
 /** The published shape; `version` grows when it changes. */

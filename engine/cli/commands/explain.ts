@@ -1,12 +1,16 @@
 /**
- * `lanekeeper explain [TEXT|FILE|-]`: says what a log line, an error or a whole log means. Uses no network. Exit codes:
+ * `lanekeeper explain [TEXT|FILE…|-]`: says what a log line, an error or a whole log means. Uses no network. Exit codes:
  * 0 all known, 1 something is not known, 2 wrong use.
  */
 import { jsonText } from "../../base/json.ts";
-import { stat } from "node:fs/promises";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { ok, type Result } from "../../base/result.ts";
+import { statSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
-import { openText, readText, UnreadableText, type Bytes } from "../../io/files/readText.ts";
-import { reasonOf } from "../../io/files/fileReason.ts";
+import { readDebugFolders } from "../../io/files/debugArchive.ts";
+import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
+import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
+import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { explainMessages, type ExplainedText } from "../../diagnose/explain/explain.ts";
 import { explainText } from "../../diagnose/explain/explainText.ts";
 import { speakerOf } from "../../diagnose/catalog/entry.ts";
@@ -35,7 +39,7 @@ export function addCommand(program: Command): void {
     .command("explain")
     .argument(
       "[text...]",
-      "a log line, an error message, or a log file of up to 8 GB (default: standard input)",
+      "a log line, an error message, or log files of up to 8 GB each, or their folder (default: standard input)",
     )
     .description("explain log lines of Consul, Serf, Nomad or memberlist, and what to do")
     .addOption(formatOption())
@@ -49,26 +53,26 @@ export function addCommand(program: Command): void {
     });
 }
 
-/** Runs the command and returns its exit code. `words` are a text or the name of a file; none or `-`: standard input. */
+/** Runs the command and returns its exit code. `words` are a text or the names of files; none or `-`: standard input. */
 export async function runExplain(
   words: readonly string[],
   { output, all = false }: ExplainOptions,
-  { stdin, stdout, stderr }: ExplainStreams = process,
+  streams: ExplainStreams = process,
 ): Promise<number> {
-  const given = await explainGiven(words.join(" "), { stdin, stderr }).catch((cause: unknown) =>
-    cause instanceof UnreadableText ? cause.message : reasonOf(cause),
-  );
-  if (typeof given === "string") {
-    stderr.write(`lanekeeper explain: cannot read the log: ${given}\n`);
+  const { stdout, stderr } = streams;
+  const read = await readArguments(words, streams);
+  if (!read.ok) {
+    stderr.write(`lanekeeper explain: ${escapeControlChars(read.error)}\n`);
     return 2;
   }
-  const explained = explainMessages(given.messages);
-  const { lists, raft, stores } = given.evidence;
+  const texts = read.value;
+  const explained = explainMessages(joinSummaries(texts.map(({ messages }) => messages)));
+  const { lists, raft, stores } = joinEvidence(texts.map(({ evidence }) => evidence));
   if (explained.messages + lists.length + raft.length + stores.length === 0) {
     stderr.write("lanekeeper explain: give a log line or an error, or pipe a log in\n");
     return 2;
   }
-  const together = diagnoseRead([given]);
+  const together = diagnoseRead(texts);
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
     explained.unknown === explained.messages &&
@@ -87,25 +91,35 @@ export async function runExplain(
 }
 
 /** What is more likely a mistyped file than a log line. */
-const FILE_NAME = /^[\w./~-]+\.(log|txt|json)$/;
+const FILE_NAME = /^[\w./~*-]+\.(?:log|txt|json)(?:\.\w+|\*)?$/;
 
-async function explainGiven(
-  given: string,
-  { stdin, stderr }: Pick<ExplainStreams, "stdin" | "stderr">,
-): Promise<ReadText> {
-  if (given === "" || given === "-") return explainStream(stdin, "standard input");
-  const found = await stat(given).catch(() => undefined);
-  // A pipe of the shell, such as `<(journalctl -u consul)`, is no regular file.
-  const isReadable = found !== undefined && !found.isDirectory();
-  if (isReadable) return explainStream(openText(given), given);
-  if (FILE_NAME.test(given)) stderr.write(`lanekeeper explain: no file ${given}; treated as a log line\n`);
+/** The words are files if all of them are, or if some are and the others look like files. Else they are one line. */
+async function readArguments(
+  words: readonly string[],
+  streams: ExplainStreams,
+): Promise<Result<ReadText[], string>> {
+  const isFiles = words.some(isFile) && words.every((word) => isFile(word) || FILE_NAME.test(word));
+  const text = words.join(" ");
+  if (isFiles || text === "" || isFile(text)) {
+    const places = isFiles ? words : [text || "-"];
+    const folders = await readDebugFolders(places);
+    const others = places.filter((place) => !folders.some(({ name }) => name === place));
+    const files = await readTexts(expandLogFolders(others), streams);
+    return files.ok ? ok([...folders, ...files.value]) : files;
+  }
+  if (words.every((word) => FILE_NAME.test(word)))
+    streams.stderr.write(`lanekeeper explain: no file ${text}; treated as a log line\n`);
   const name = "the text";
-  return { name, ...readPaste(given, name) };
+  return ok([{ name, ...readPaste(text, name) }]);
 }
 
-/** Reads the log in pieces, because a journal may be larger than memory. */
-async function explainStream(log: Bytes, name: string): Promise<ReadText> {
-  return { name, ...(await readText(name, log)) };
+/** A path that we may not look at counts as a file, so that the missing permission is reported. */
+function isFile(word: string): boolean {
+  try {
+    return word === "-" || statSync(word, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EACCES";
+  }
 }
 
 /** The published shape; `version` grows when it changes. */
@@ -125,7 +139,8 @@ function explainJson(
     messages,
     unknown,
     cutOff: isCutOff,
-    explained: explained.map(({ first, count, others, answer, causes }) => ({
+    explained: explained.map(({ first, from, count, others, answer, causes }) => ({
+      from,
       line: first.line,
       count,
       others,

@@ -3,7 +3,7 @@ import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
-import { fillIn, type Filled } from "../verdict/fillIn.ts";
+import { adviceFor, type Filled } from "../verdict/fillIn.ts";
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
 export type Answer =
@@ -39,17 +39,19 @@ export function explainMessages({ groups, count, unknown, isCutOff }: MessageSum
   return { explained: groups.map(explainGroup), messages: count, unknown, isCutOff };
 }
 
-function explainGroup({ first, lines, count, members, match, causes }: MessageGroup): Explained {
+function explainGroup(group: MessageGroup): Explained {
+  const { first, lines, count, members, match } = group;
+  const { entry, causes } = adviceFor(group);
   return {
     first,
     from: lines[0]?.from ?? "",
     count,
-    others: members.slice(match?.names["member"] === "" ? 0 : 1),
+    others: members.slice(match?.names["member"] ? 1 : 0),
     answer:
-      match === undefined
+      entry === undefined
         ? { kind: "unknown", nearest: nearestTo(first.text) }
-        : { kind: "known", explanation: fillIn(match, first) },
-    causes: causes.map((cause) => fillIn(cause, first)),
+        : { kind: "known", explanation: entry },
+    causes,
   };
 }
 

@@ -94,12 +94,14 @@ function report(text: ExplainedText, marks: Marks, all: boolean): string {
     kinds: explained.filter((one) => GROUPS.find(({ holds }) => holds(one)) === group),
   })).filter(({ kinds }) => kinds.length > 0);
   const parts = messages > 1 ? [summary(text, groups.map(countText))] : [];
+  const hasSeveralTexts = new Set(explained.map(({ from }) => from)).size > 1;
+  const options = { all, isAlone: messages === 1, hasSeveralTexts };
   const left: Message[] = [];
   for (const { heading, counted, listedMax, kinds } of groups) {
     const listed = all || explained.length <= FEW_KINDS ? kinds : kinds.slice(0, listedMax);
     const rest = kinds.slice(listed.length);
     if (listed.length > 0) parts.push(marks.heading(textOf(heading)));
-    parts.push(...listed.map((one) => section(one, marks, { all, isAlone: messages === 1 }).join("\n")));
+    parts.push(...listed.map((one) => section(one, marks, options).join("\n")));
     if (rest.length > 0) left.push(countText({ counted, kinds: rest }));
   }
   if (left.length > 0) parts.push(t`Not listed: ${series(left)}. To list them, add --all.`);
@@ -124,21 +126,25 @@ function weightOf({ answer }: Explained): CatalogEntry["weight"] | undefined {
 }
 
 function section(
-  { first, count, others, answer, causes }: Explained,
+  { first, from, count, others, answer, causes }: Explained,
   { foreign, item, line }: Marks,
-  { all, isAlone }: { readonly all: boolean; readonly isAlone: boolean },
+  { all, isAlone, hasSeveralTexts }: Readonly<Record<"all" | "isAlone" | "hasSeveralTexts", boolean>>,
 ): string[] {
+  const where = hasSeveralTexts ? t`${foreign(from)}, line ${first.line}` : t`line ${first.line}`;
   const more =
     others.length === 0
-      ? t`line ${first.line} and ${count - 1} more like it`
-      : t`line ${first.line} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
-  const place = isAlone ? "" : ` (${count > 1 ? more : t`line ${first.line}`})`;
-  const title = line(`${foreign(shown(first.text))}${place}`);
+      ? t`${where} and ${count - 1} more like it`
+      : t`${where} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
+  const place = isAlone ? "" : ` (${count > 1 ? more : where})`;
+  // An unknown message may say little without its error, as `module failed` does.
+  const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
+  const title = line(`${foreign(shown(text))}${place}`);
+  const mainTodo = answer.kind === "known" ? answer.explanation.todo : undefined;
   const reasons = causes.map(({ means, todo }) =>
-    item(t`Reason`, `${foreign(means)} ${foreign(todo)}`.trim()),
+    item(t`Reason`, `${foreign(means)} ${todo === mainTodo ? "" : foreign(todo)}`.trim()),
   );
   if (answer.kind === "unknown") {
-    const similar = answer.nearest.map(({ example }) => foreign(shown(example)));
+    const similar = (causes.length > 0 ? [] : answer.nearest).map(({ example }) => foreign(shown(example)));
     // Not their meaning, because they may mean the contrary.
     return [title, ...reasons, ...similar.map((example) => item(t`Similar`, example))];
   }

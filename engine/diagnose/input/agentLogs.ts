@@ -1,5 +1,5 @@
 /** Sorts log messages into the logs of their agents, whose lines may alternate, and bounds what is kept of them. */
-import { copyText } from "../../base/collections.ts";
+import { copyText, memoize } from "../../base/collections.ts";
 import type { BareFact } from "../catalog/entry.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
@@ -11,13 +11,19 @@ import type { Reading } from "./logMessage.ts";
 /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
 type Program = AgentLog["program"] | "serf";
 
+/** A fact at one line. Repeats of a message share their `fact`, and only those that are kept need their time parsed. */
+interface Sighting extends Pick<LogLine, "time" | "poolType"> {
+  readonly fact: BareFact;
+  readonly line: number;
+}
+
 /** What we have read of one agent's log so far. */
 interface OpenLog {
   reporter: string;
   ip: string;
   product: AgentLog["product"];
   program: Program;
-  facts: LogFact[];
+  facts: Sighting[];
   readonly unread: TextLine[];
   /** Each name at its first line. */
   readonly mentioned: Map<string, number>;
@@ -40,7 +46,9 @@ function newLog(reporter: string): OpenLog {
   };
 }
 
-/** Facts and logs of one text that are kept as they are. */
+/** After each so many facts, a member event that repeats is kept only the first and the last time. */
+const COMPACT_EVERY = 10_000;
+/** Most facts and logs of one text. */
 const FACTS_MAX = 100_000;
 const LOGS_MAX = 2_000;
 /** Most unread lines of one log, and most names that it mentions. */
@@ -52,6 +60,7 @@ export class AgentLogs {
   private readonly byHost = new Map<string, OpenLog>();
   /** Facts and unread lines of all logs. */
   private size = 0;
+  private compactAt = COMPACT_EVERY;
   private isShortened = false;
 
   /** `agent` is the one that the text named before, "" if none. `isPartial`: a command picked the lines. */
@@ -73,14 +82,14 @@ export class AgentLogs {
     for (const fact of reading.facts) {
       if (fact.kind === "serverSeen" && log.product === "serf") log.product = "consul";
       if (!message.text.startsWith("memberlist: ") && repeatsFailedJoin(log.facts, fact, number)) continue;
-      log.facts.push({ line: number, atMs: timeIn(message.time), poolType, ...fact });
+      log.facts.push({ fact, line: number, time: copyText(message.time), poolType });
       this.size += 1;
     }
     if (reading.isUnread && log.unread.length < LINES_MAX) {
       log.unread.push(cursor.quote());
       this.size += 1;
     }
-    if (this.size > FACTS_MAX || this.logs.length > LOGS_MAX) this.shorten();
+    if (this.size > this.compactAt || this.logs.length > LOGS_MAX) this.shorten();
   }
 
   addBanner({ name, ip, started }: Block & { readonly kind: "banner" }, agent: string): void {
@@ -110,7 +119,9 @@ export class AgentLogs {
       ip: log.ip,
       product: log.product,
       program: writerOf(log),
-      facts: oldestFirst(log.facts),
+      facts: oldestFirst(
+        log.facts.map(({ fact, line, time, poolType }) => ({ line, atMs: timeIn(time), poolType, ...fact })),
+      ),
       coverage: { unread: log.unread, cut: [] },
       ...(this.isShortened ? { isShortened: true } : {}),
     }));
@@ -126,7 +137,7 @@ export class AgentLogs {
     return this.last;
   }
 
-  /** Keeps the first and the last of each fact that repeats. If that is not enough, drops what is in the middle. */
+  /** Drops repeats: of member events, or of all facts if there are too many. If need be, the middle goes too. */
   private shorten(): void {
     if (this.logs.length > LOGS_MAX) {
       const dropped = new Set(removeMiddle(this.logs, LOGS_MAX / 2));
@@ -135,8 +146,11 @@ export class AgentLogs {
       this.isShortened ||= [...dropped].some(isInformative);
     }
     const size = (): number => this.logs.reduce((sum, log) => sum + log.facts.length + log.unread.length, 0);
+    if (size() > this.compactAt)
+      for (const log of this.logs)
+        log.facts = dropRepeats(log.facts, ({ kind }) => kind.startsWith("member"));
     if (size() > FACTS_MAX) {
-      for (const log of this.logs) log.facts = firstAndLast(log.facts);
+      for (const log of this.logs) log.facts = dropRepeats(log.facts, () => true);
       for (let each = FACTS_MAX / 2; size() > FACTS_MAX / 2; each = Math.floor(each / 2)) {
         for (const { facts, unread } of this.logs)
           for (const kept of [facts, unread]) removeMiddle<unknown>(kept, each);
@@ -144,21 +158,23 @@ export class AgentLogs {
       }
     }
     this.size = size();
+    this.compactAt = Math.min(FACTS_MAX, Math.max(2 * this.size, this.size + COMPACT_EVERY));
   }
 }
 
 /** An agent repeats memberlist's line about a failed join, or its own, within this many lines. */
 const REPEAT_LINES = 20;
 
-function repeatsFailedJoin(facts: readonly LogFact[], fact: BareFact, line: number): boolean {
+function repeatsFailedJoin(facts: readonly Sighting[], fact: BareFact, line: number): boolean {
   if (fact.kind !== "joinFailed") return false;
   const earlier = facts
     .slice(-REPEAT_LINES)
     .reverse()
     .find(
-      (one) => one.kind !== "joinFailed" || (one.address === fact.address && one.refusal === fact.refusal),
+      ({ fact: one }) =>
+        one.kind !== "joinFailed" || (one.address === fact.address && one.refusal === fact.refusal),
     );
-  return earlier?.kind === "joinFailed" && line - earlier.line <= REPEAT_LINES;
+  return earlier?.fact.kind === "joinFailed" && line - earlier.line <= REPEAT_LINES;
 }
 
 /** What only these programs write. Docker's name alone says nothing, since it also passes on its containers' lines. */
@@ -186,7 +202,7 @@ function joinPrograms(before: Program, next: Program): Program {
 /** Docker's lines may stand beside those of a ring's member too. Unless a node of Swarm joins, it is the member's log. */
 function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
   const isOfRing =
-    program === "swarm" && product === "ring" && !facts.some(({ kind }) => kind === "memberJoined");
+    program === "swarm" && product === "ring" && !facts.some(({ fact }) => fact.kind === "memberJoined");
   return program === "serf" || isOfRing ? undefined : program;
 }
 
@@ -223,15 +239,22 @@ function oldestFirst(facts: readonly LogFact[]): readonly LogFact[] {
   return [...facts].reverse().sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
-function firstAndLast(facts: readonly LogFact[]): LogFact[] {
-  const [first, last] = [new Map<string, LogFact>(), new Map<string, LogFact>()];
-  for (const fact of facts) {
-    const key = JSON.stringify({ ...fact, line: 0, atMs: 0 });
-    if (!first.has(key)) first.set(key, fact);
-    last.set(key, fact);
-  }
-  const kept = new Set([...first.values(), ...last.values()]);
-  return facts.filter((fact) => kept.has(fact));
+const keyOf = memoize((fact: BareFact) => JSON.stringify(fact));
+
+/** Keeps the first and the last sighting of each fact that `mayDrop`, in each pool. */
+function dropRepeats(facts: readonly Sighting[], mayDrop: (fact: BareFact) => boolean): Sighting[] {
+  const ends = new Map<string, { readonly first: number; last: number }>();
+  const endsAt = facts.map(({ fact, poolType }, at) => {
+    if (!mayDrop(fact)) return undefined;
+    const key = poolType === "wan" ? `wan${keyOf(fact)}` : keyOf(fact);
+    let known = ends.get(key);
+    if (known === undefined) ends.set(key, (known = { first: at, last: at }));
+    known.last = at;
+    return known;
+  });
+  return facts.filter(
+    (_, at) => endsAt[at] === undefined || endsAt[at].first === at || endsAt[at].last === at,
+  );
 }
 
 /** Leaves `count` items in the list, and returns the others. */

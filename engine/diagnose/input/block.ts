@@ -84,7 +84,7 @@ export type Block = {
   | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
   | { readonly kind: "self"; readonly name: string }
   | { readonly kind: "command"; readonly command: Command }
-  /** A shell's prompt with another command. */
+  /** A shell's prompt with another command, or an output that says nothing about a pool. */
   | { readonly kind: "prompt" }
   /** `isInside`: it stands right between two rows, or two lines of a log. */
   | { readonly kind: "heading"; readonly name: string; readonly isInside: boolean }

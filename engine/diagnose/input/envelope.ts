@@ -42,8 +42,12 @@ const DEPTH_MAX = 6;
 const DATED_WITHIN = new RegExp(String.raw`^\s*${DATED.source} *(?:[\w.@-]+: )?(?=${DATED.source})`);
 /** What a frame, a table, a pane beside it, a page or a person puts behind a message. */
 const SUFFIX = /(?:(?<!\s)(?:\s*│.*|\s+\|(?: .*)?|\s+<-{1,4} .*)|\^M|(?<=\w)\$|\*\*|<br ?\/?>|<\/\w+>)$/;
+/** Much quicker to test than `SUFFIX`. */
+const MAY_HAVE_SUFFIX = /[│|]|<-|[M$*>]$/;
 /** A message with none of these has no markup, no suffix, and no second message in it. */
-const MAY_BE_WRAPPED = new RegExp(String.raw`&(?:quot|#\w+|lt|gt|amp);|\\_|[│|]|<-|${LEVEL}|#012|[M$*>]$`);
+const MAY_BE_WRAPPED = new RegExp(
+  String.raw`&(?:quot|#\w+|lt|gt|amp);|\\_|${LEVEL}|#012|${MAY_HAVE_SUFFIX.source}`,
+);
 
 /** Whether nothing has to be opened in the text that follows a line's date and level. */
 export function isPlainMessage(text: string): boolean {
@@ -72,7 +76,9 @@ function openOne(outer: Opened, hostColumn: number, depth: number): readonly Ope
     const within = DATED_WITHIN.exec(inner)?.[0];
     if (within !== undefined)
       return open({ ...outer, host, text: inner.slice(within.length) }, -1, depth + 1);
-    return [{ host, time: outer.time, text: inner.replace(SUFFIX, "") }];
+    return [
+      { host, time: outer.time, text: MAY_HAVE_SUFFIX.test(inner) ? inner.replace(SUFFIX, "") : inner },
+    ];
   }
   const bare = stripPrefixes(outer);
   let inner = openJson(bare);

@@ -170,7 +170,7 @@ const KEY_VALUE = /(?:^|\s)(\w+)=(?:"((?:[^"\\]|\\.)*)"|(\S+))/g;
 const UNQUOTED_MESSAGE = /(?:^|\s)msg=([^"\s]+ (?!\w+=).*?)(?=\s(?:ts|level|caller|err|error|component)=|$)/;
 
 function readLogfmt(line: string): LogLine | undefined {
-  if (!/(?:msg|received|memberlist)=/.test(line)) return undefined;
+  if (!/(?:msg|received|memberlist|caller)=/.test(line)) return undefined;
   const values = new Map<string, string>();
   const unquoted = line.includes('msg="') ? undefined : UNQUOTED_MESSAGE.exec(line)?.[1];
   if (unquoted !== undefined) values.set("msg", unquoted);
@@ -200,10 +200,12 @@ function fieldsAfter(message: string): readonly string[] {
 
 function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLine | undefined {
   // Alertmanager writes an event of a member, and in older versions a line of memberlist, without `msg`.
-  const written = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
-  if (written === undefined) return undefined;
-  const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
+  const own = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
   const caller = values.get("caller") ?? values.get("source") ?? "";
+  if (own === undefined && !(values.has("level") && caller.includes(".go:"))) return undefined;
+  // Loki's lines about its queries have only fields.
+  const written = own ?? `caller=${caller}`;
+  const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
   const lostPrefix =
     (caller.includes("memberlist_logger") && /^[A-Z]/.test(message)) ||
     (MEMBERLIST_CALLER.test(caller) && findEntry(`memberlist: ${message}`)?.of.saidBy === "memberlist");

@@ -150,7 +150,8 @@ function factsOfTruncated(text: string): readonly BareFact[] {
 
 /** Whether the line has more member events than messages were found: an unknown envelope may hold a whole log. */
 function hasMoreEvents(line: string, found: number): boolean {
-  if (line.indexOf("EventMember") === line.lastIndexOf("EventMember")) return false;
+  const first = line.indexOf("EventMember");
+  if (first < 0 || !line.includes("EventMember", first + 1)) return false;
   // An export may have a message twice, raw and parsed.
   return new Set(line.match(/EventMember\w+: [\w.-]+/g)).size > found;
 }
@@ -179,6 +180,7 @@ export function readUnknownLine(line: string): { message: LogLine; reading: Read
 }
 
 const CONTINUATION_LINES_MAX = 200;
+const NO_LINES: readonly string[] = [];
 /** A tab and text, a single quote character, `  error=`, `  | text`. */
 const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
 /** The same where a prefix took the spaces with it. */
@@ -189,6 +191,7 @@ const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$
  * error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog intlogger.go, logPlain.
  */
 export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
+  if (lines[at + 1]?.messages[0]?.level) return NO_LINES;
   const above = lines[at]?.text ?? "";
   const below: string[] = [];
   let count = 0;

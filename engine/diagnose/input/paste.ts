@@ -32,8 +32,10 @@ export function readPaste(text: string, from: string): Paste {
   return stream.end();
 }
 
-/** Characters of a log that are read at once. A paste is shorter, so the stages see all of it together. */
-const PART_CHARS = 1_000_000;
+/** A text is split into parts only if it is longer than any paste, so the stages see all of a paste together. */
+const FIRST_PART_CHARS = 2_000_000;
+/** The lines of a small part are garbage before the collector has to move them. */
+const PART_CHARS = 128_000;
 /** Most characters of a text that is no log, which is read as a whole. */
 const WHOLE_CHARS_MAX = 256_000_000;
 
@@ -45,7 +47,7 @@ export class PasteStream {
   /** What has come and is not read yet. */
   private pending = "";
   /** Doubles while no part can end, so that a long text that is no log isn't searched again and again. */
-  private partChars = PART_CHARS;
+  private partChars = FIRST_PART_CHARS;
   private lineCount = 0;
   private isCutOff = false;
 

@@ -119,10 +119,13 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
 
 /** Messages of one kind often have one length. This many different kinds don't, unless something truncated them. */
 const TRUNCATED_KINDS_MIN = 3;
+/** Among thousands of lines, a few share the greatest length by chance. */
+const TRUNCATED_SHARE_MIN = 0.01;
 
 function markTruncated(lines: readonly Line[], longest: readonly Line[]): readonly Line[] {
   const logged = new Set(longest.filter(({ text }) => isDated(text)));
   const kinds = [...logged].map(({ text }) => text.replace(/\w+/g, (word) => (/\d/.test(word) ? "0" : word)));
-  if (new Set(kinds).size < TRUNCATED_KINDS_MIN) return lines;
+  if (new Set(kinds).size < TRUNCATED_KINDS_MIN || logged.size < TRUNCATED_SHARE_MIN * lines.length)
+    return lines;
   return lines.map((line) => (logged.has(line) ? { ...line, isTruncated: true } : line));
 }

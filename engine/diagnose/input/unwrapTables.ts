@@ -14,7 +14,8 @@ const HEADER_WORDS = new Set(
   ).split(" "),
 );
 
-export function unwrapTables(lines: readonly Line[]): readonly Line[] {
+export function unwrapTables(given: readonly Line[]): readonly Line[] {
+  const lines = joinRaftConfigurations(given);
   const parts: (readonly Line[])[] = [];
   for (let at = 0; at < lines.length;) {
     const head = lines[at]?.text.slice(0, HEAD_CHARS) ?? "";
@@ -26,6 +27,23 @@ export function unwrapTables(lines: readonly Line[]): readonly Line[] {
     at = next;
   }
   return parts.flat();
+}
+
+/** `consul info` prints Raft's configuration in one long line, which ends with its bracket. */
+function joinRaftConfigurations(lines: readonly Line[]): readonly Line[] {
+  const joined: Line[] = [];
+  for (const line of lines) {
+    const above = joined.at(-1);
+    const isOpen = above !== undefined && /^\s*latest_configuration = \[.{0,4000}[^\]]$/.test(above.text);
+    if (!isOpen || !/^[^=]*(?:\}|\]$|:\d)[^=]*$/.test(line.text.slice(0, HEAD_CHARS))) joined.push(line);
+    // A space at the break is lost, and only a field's name needs it back.
+    else
+      joined[joined.length - 1] = joinLines(
+        [above, line],
+        above.text + line.text.replace(/^(?=ID:|Address:)/, " "),
+      );
+  }
+  return joined;
 }
 
 function endsTable(text = ""): boolean {

@@ -124,6 +124,7 @@ class ValueReader {
 
   private lines(lines: readonly string[], at: number, command: Command): Block | undefined {
     const table = readHeadedTable(lines, at);
+    if (table?.isOfNomadClients === true) return { kind: "prompt", next: table.next };
     if (table !== undefined) return blockOf(findRecords(table.records, command), table.next, table.unread);
     if (at < this.untried) return undefined;
     const chosen = command.columns && readChosenColumns(lines, at, command.columns);
@@ -322,6 +323,8 @@ export interface HeadedTable {
   readonly records: readonly Readonly<Record<string, unknown>>[];
   /** Indexes of lines that may be rows. */
   readonly unread: readonly number[];
+  /** `nomad node status`: clients don't gossip, so they are in no pool. */
+  readonly isOfNomadClients?: boolean;
   readonly next: number;
 }
 
@@ -421,7 +424,8 @@ function readHeadedTable(lines: readonly string[], at: number): HeadedTable | un
     else unread.push(index);
     next = index + 1;
   }
-  return { records, unread, next };
+  const isOfNomadClients = columns.includes("Drain") || columns.includes("Eligibility");
+  return { records, unread, next, isOfNomadClients };
 }
 
 function splitAtTabs(line: string): string[] {

@@ -2,13 +2,24 @@
 import { msg, type Message, type Sentence } from "../../base/message.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
-import type { LogMessage } from "../input/messageGroups.ts";
+import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
 import { FIRST } from "./steps.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
   readonly of: Of;
   readonly means: Message;
   readonly todo: Message;
+}
+
+/** What a group of messages means and what to do. A cause that the message names beats an entry's guess. */
+export function adviceFor({ match, causes, first }: MessageGroup): {
+  readonly entry: Filled<CatalogEntry> | undefined;
+  readonly causes: readonly Filled<Cause>[];
+} {
+  const filled = causes.map((cause) => fillIn(cause, first));
+  const entry = match && fillIn(match, first);
+  const todo = entry?.of.isTodoFallback === true ? filled[0]?.todo : undefined;
+  return { entry: entry && { ...entry, todo: todo ?? entry.todo }, causes: filled };
 }
 
 export function fillIn<Of extends CatalogEntry | Cause>(

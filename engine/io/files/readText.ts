@@ -1,14 +1,15 @@
 /** Reads texts of any size piece by piece, in whatever encoding, also compressed with gzip. */
 import { createReadStream, readFileSync, statSync } from "node:fs";
 import { pipeline } from "node:stream";
+import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
-import { decoderFor } from "./decodeText.ts";
+import { decoderFor, encodingOf, type Encoding } from "./decodeText.ts";
 
 /** What can be read of a file or of standard input, and of an archive when it is unpacked. */
 export const TEXT_BYTES_MAX = 8 * 1024 ** 3;
 const TOO_LARGE = `it has more than ${TEXT_BYTES_MAX / 1024 ** 3} GB. Give the part from the time of the merge`;
-/** The encoding is told by this many bytes, so the first part has as many. */
+/** The encoding is recognized by this many bytes, so the first part has as many. */
 const PART_BYTES = 1_048_576;
 
 export type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -28,11 +29,47 @@ export function openText(file: string): Bytes {
 }
 
 export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
-  let decoder: ReturnType<typeof decoderFor> | undefined;
+  let decode: ((part: Uint8Array) => string) | undefined;
   for await (const part of plainBytes(bytes)) {
-    decoder ??= decoderFor(part);
-    yield decoder.decode(part, { stream: true });
+    decode ??= textDecoderFor(part);
+    yield decode(part);
   }
+}
+
+function textDecoderFor(beginning: Uint8Array): (part: Uint8Array) => string {
+  const encoding = encodingOf(beginning);
+  refuseBinary(beginning, encoding);
+  // Its strings take one byte a character where they can. Those of `TextDecoder` take two, and are searched slower.
+  const utf8 = new StringDecoder("utf8");
+  if (encoding === "utf-8") return (part) => utf8.write(part as Buffer);
+  const other = decoderFor(beginning);
+  return (part) => other.decode(part, { stream: true });
+}
+
+/** Files that are taken for logs, by their first bytes, and how to get the text out of them. */
+const SIGNATURES: readonly (readonly [RegExp, string])[] = [
+  [/^PK\x03\x04/, "a zip archive. Unpack it first, with `unzip`"],
+  [/^7z\xbc\xaf/, "a 7-Zip archive. Unpack it first, with `7z x`"],
+  [/^\xfd7zXZ/, "packed with xz. Pipe it in: `xzcat FILE | lanekeeper … -`"],
+  [/^BZh\d1AY/, "packed with bzip2. Pipe it in: `bzcat FILE | lanekeeper … -`"],
+  [/^\x28\xb5\x2f\xfd/, "packed with zstd. Pipe it in: `zstdcat FILE | lanekeeper … -`"],
+  [/^\x04\x22\x4d\x18/, "packed with lz4. Pipe it in: `lz4cat FILE | lanekeeper … -`"],
+  [/^LPKSHHRH/, "a journal of systemd. Pipe it in: `journalctl --file FILE | lanekeeper … -`"],
+  [/^%PDF-/, "a PDF document. Copy its text into a file"],
+];
+const SAMPLE_BYTES = 8_192;
+/** Random bytes have twice this share of control characters, and programs more. A damaged log has a few. */
+const CONTROL_SHARE_MAX = 0.05;
+
+function refuseBinary(beginning: Uint8Array, encoding: Encoding): void {
+  const bytes = Buffer.from(beginning.subarray(0, SAMPLE_BYTES)).toString("latin1");
+  const known = SIGNATURES.find(([signature]) => signature.test(bytes));
+  if (known !== undefined) throw new UnreadableText(`it is ${known[1]}`);
+  // A crash, or logrotate's copytruncate, leaves a run of zeros in a log.
+  const sample = bytes.replace(/\0+/g, "\0");
+  const controls = sample.match(/[\0-\x06\x0e-\x1a\x1c-\x1f]/g)?.length ?? 0;
+  if (!encoding.startsWith("utf-16") && controls > 1 + CONTROL_SHARE_MAX * sample.length)
+    throw new UnreadableText("it isn't text. Give a log, or the output of a command");
 }
 
 /** `name` is the text's name for people. */
@@ -79,7 +116,7 @@ async function* inParts(bytes: Bytes): AsyncGenerator<Uint8Array> {
     held.push(part);
     size += part.length;
     if (size < PART_BYTES) continue;
-    yield Buffer.concat(held);
+    yield held.length === 1 ? part : Buffer.concat(held);
     [held, size] = [[], 0];
   }
   if (size > 0) yield Buffer.concat(held);

@@ -1,5 +1,5 @@
 /** Picks from a command's arguments the files that make an agent rejoin: Serf snapshots and `peers.json`. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
 import {
@@ -32,7 +32,7 @@ export function readStartFiles(paths: readonly string[]): Result<StartFiles, str
         .filter((name) => existsSync(name));
       if (inside.length === 0)
         return fail(
-          `${file} has no Serf snapshot. Name the agent's data folder (data_dir), and run this as a user who may read it`,
+          `${file} has no Serf snapshot and no *.log files. Name the agent's data folder (data_dir) or its logs, and run this as a user who may read it`,
         );
       for (const name of inside) {
         const read = readOne(name);
@@ -54,10 +54,20 @@ function readOne(file: string): Result<StartFile | undefined, string> {
   try {
     const isPeers = path.basename(file) === "peers.json";
     if (isPeers && !existsSync(path.join(path.dirname(file), PEERS_INFO))) return ok(undefined);
-    const text = decodeText(readFileSync(file));
-    return isPeers || isSnapshot(text) || hasSnapshotName(file) ? readStartFile(file, text) : ok(undefined);
+    if (!isPeers && !hasSnapshotName(file) && !isSnapshot(readBeginning(file))) return ok(undefined);
+    return readStartFile(file, decodeText(readFileSync(file)));
   } catch (cause) {
     return fail(`cannot read ${file}: ${reasonOf(cause)}`);
+  }
+}
+
+/** Enough for the first line of a snapshot. The file may be a long log. */
+function readBeginning(file: string): string {
+  const [handle, bytes] = [openSync(file, "r"), Buffer.alloc(4_096)];
+  try {
+    return decodeText(bytes.subarray(0, readSync(handle, bytes)));
+  } finally {
+    closeSync(handle);
   }
 }
 

@@ -1,6 +1,7 @@
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { runExplain } from "../../../../engine/cli/commands/explain.ts";
+import { ShellFolder } from "../../../support/shell.ts";
 
 async function run(
   words: readonly string[],
@@ -84,4 +85,54 @@ it("prints a versioned shape that says of each message whether it is known", asy
       { known: false, message: "what is this" },
     ],
   });
+});
+
+describe("files", () => {
+  const SUSPECT = "2026/03/01 10:00:00 [INFO] memberlist: Suspect elm-2 has failed, no acks received\n";
+  const FAILED = "2026/03/01 10:00:09 [INFO] serf: EventMemberFailed: elm-2 10.40.1.12\n";
+  const logs = (): string =>
+    new ShellFolder({ "a.log": SUSPECT + FAILED, "a.log.1": SUSPECT, "tls.key": "no log", "empty/x.db": "" })
+      .path;
+
+  it("reads all that are named, and says in which a line is", async () => {
+    const folder = logs();
+    const { code, out } = await run([`${folder}/a.log.1`, `${folder}/a.log`]);
+    expect(code).toBe(0);
+    expect(out).toContain("3 messages");
+    expect(out).toContain("a.log.1, line 1 and 1 more like it");
+    expect(out).toContain("a.log, line 2");
+  });
+
+  it("reads the logs of a folder, and nothing else in it", async () => {
+    const { code, out } = await run([logs()]);
+    expect([code, out.includes("3 messages")]).toEqual([0, true]);
+  });
+
+  it("names the one that is missing, and a folder without logs", async () => {
+    const folder = logs();
+    const missing = await run([`${folder}/a.log`, `${folder}/b.log`]);
+    expect(missing).toMatchObject({
+      code: 2,
+      out: "",
+      err: expect.stringContaining("b.log: there is no such"),
+    });
+    expect(await run([`${folder}/empty`])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining("Name the files"),
+    });
+  });
+});
+
+it("gives the advice for a line's own reason, and not the usual one", async () => {
+  const { code, out } = await run([
+    "memberlist: Push/Pull with elm-2 failed: Remote node state is larger than limit (22000000)",
+  ]);
+  expect(code).toBe(0);
+  expect(out).toContain("at most 20 MiB");
+  expect(out).not.toContain("blocked");
+});
+
+it("shows an unknown line with its error", async () => {
+  const { out } = await run(['level=error caller=loki.go:5 msg="module failed" error="the kettle is empty"']);
+  expect(out).toContain("> module failed: the kettle is empty");
 });

@@ -36,3 +36,23 @@ it("keeps the logs of hosts apart whose lines alternate", () => {
     ["oak-1", 1],
   ]);
 });
+
+describe("a line of memberlist in a ring's log is explained, with its names", () => {
+  const PING = "Got ping for unexpected node 'elm-2' from=10.40.1.12:7946";
+  const inCluster = `level=debug caller=cluster.go:306 component=cluster memberlist=${JSON.stringify(`2026/04/02 08:11:09 [WARN] memberlist: ${PING}\n`)}`;
+  it.each([
+    ["behind go-kit's adapter", `ts=2026-04-02T08:11:09Z caller=log.go:245 level=warn msg="${PING}"`],
+    ["as JSON", JSON.stringify({ caller: "log.go:245", level: "warn", msg: PING })],
+    ["without quotes", `2026-04-02 08:11:09.204\tmsg=${PING}`],
+    ["without quotes, before other fields", `level=warn msg=${PING} component=cluster`],
+    ["in Alertmanager's field", inCluster],
+    ["in Docker's file", JSON.stringify({ log: `${inCluster}\n`, stream: "stderr" })],
+  ])("%s", (_, line) => {
+    expect(readPaste(line, "x").messages.groups).toMatchObject([
+      {
+        match: { of: { id: "unexpected-ping" }, names: { member: "elm-2", from: "10.40.1.12:7946" } },
+        first: { product: "ring" },
+      },
+    ]);
+  });
+});

@@ -96,3 +96,20 @@ it("reads a pipe of the shell, which can be read only once", () => {
   // A crash ends with 1 too.
   expect(stdout).toContain("/dev/fd/");
 });
+
+it.each([
+  ["a zip archive", "PK\x03\x04\x14\0"],
+  ["xzcat", "\xfd7zXZ\0\0"],
+  ["bzcat", "BZh91AY&SY"],
+  ["zstdcat", "\x28\xb5\x2f\xfd\x04"],
+  ["journalctl --file", "LPKSHHRH\0\0"],
+  ["isn't text", "\x7fELF\x02\x01\x01\0\0\0\x03\0\x3e\0\x01\0\0\0"],
+])("says what to do with a file that is no text: %s", async (words, bytes) => {
+  await expect(readText("x", [Buffer.from(bytes, "latin1")])).rejects.toThrow(words);
+});
+
+it("reads a log that begins with the zeros that logrotate leaves", async () => {
+  const log = `${"\0".repeat(20_000)}\n2026/03/01 10:00:00 [INFO] serf: EventMemberJoin: elm-2 10.40.1.12\n`;
+  const { evidence } = await readText("x", [Buffer.from(log)]);
+  expect(evidence.logs[0]?.facts).toMatchObject([{ name: "elm-2" }]);
+});

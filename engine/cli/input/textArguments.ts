@@ -1,0 +1,71 @@
+/** Reads the texts that `diagnose` and `explain` are given: files, archives, folders of logs, and standard input. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import path from "node:path";
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
+import { readGiven } from "../../io/files/debugArchive.ts";
+import { reasonOf } from "../../io/files/fileReason.ts";
+import { openText, UnreadableText, type Bytes } from "../../io/files/readText.ts";
+import { START_FILES } from "../../protocol/products/dataFolder.ts";
+import { showProgress } from "../progress.ts";
+
+/** `consul.log`, `consul.log.2.gz`, `consul.log-20260301`, `syslog.1`, `members.txt` */
+const TEXT_FILE = /(?:\.log|\.txt|^syslog|^messages)(?:[.-][\d-]+)?(?:\.gz)?$/;
+
+/** Puts the logs in a folder in place of the folder. A folder without any stays, and so does an agent's data folder. */
+export function expandLogFolders(places: readonly string[]): string[] {
+  return places.flatMap((place) => {
+    const isDataFolder = Object.keys(START_FILES).some((name) => existsSync(path.join(place, name)));
+    const logs = isDataFolder ? [] : listFolder(place).filter((name) => TEXT_FILE.test(name));
+    return logs.length === 0 ? [place] : logs.sort().map((name) => path.join(place, name));
+  });
+}
+
+/** What can't be listed is reported when it is read. */
+function listFolder(place: string): string[] {
+  try {
+    const entries = place === "-" ? [] : readdirSync(place, { withFileTypes: true });
+    return entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name);
+  } catch {
+    return [];
+  }
+}
+
+/** `-` is standard input. Node opens that only when `streams` is asked for it. */
+export async function readTexts(
+  files: readonly string[],
+  streams: { readonly stdin: Bytes },
+): Promise<Result<ReadText[], string>> {
+  const texts: ReadText[] = [];
+  for (const file of files) {
+    const name = file === "-" ? "standard input" : file;
+    try {
+      const bytes = file === "-" ? withProgress(streams.stdin, name, 0) : openFile(file);
+      texts.push({ name, argument: file, ...(await readGiven(name, bytes)) });
+    } catch (cause) {
+      return fail(
+        `cannot read ${name}: ${cause instanceof UnreadableText ? cause.message : reasonOf(cause)}`,
+      );
+    }
+  }
+  return ok(texts);
+}
+
+function openFile(file: string): Bytes {
+  const found = statSync(file);
+  if (!found.isDirectory()) return withProgress(openText(file), file, found.size);
+  // This throws if it is the permission that is missing.
+  readdirSync(file);
+  throw new UnreadableText("it is a folder without *.log files. Name the files to read");
+}
+
+/** `sizeBytes` is 0 for a pipe. */
+async function* withProgress(bytes: Bytes, name: string, sizeBytes: number): AsyncGenerator<Uint8Array> {
+  const inMb = (count: number): number => Math.round(count / 1e6);
+  let readBytes = 0;
+  for await (const part of bytes) {
+    readBytes += part.length;
+    showProgress(`${inMb(readBytes)}${sizeBytes > 0 ? ` of ${inMb(sizeBytes)}` : ""} MB read of ${name}`);
+    yield part;
+  }
+}

@@ -1,0 +1,42 @@
+/** Shows on a terminal that a command is working, or that it waits for typed input, until it prints something. */
+import { escapeControlChars } from "../base/controlChars.ts";
+import type { ProgressLine } from "../workers/progressLine.ts";
+
+let line: ProgressLine | undefined;
+
+/** Called once, before any command. Does nothing unless standard error is a terminal. */
+export async function startProgress(command: string): Promise<void> {
+  const { stdin, stdout, stderr } = process;
+  if (!stderr.isTTY || process.env["TERM"] === "dumb") return;
+  const { ProgressLine } = await import("../workers/progressLine.ts");
+  const program = new URL("progressWorker.mjs", import.meta.url);
+  line = new ProgressLine(program, `lanekeeper ${command} is working`, stderr.columns || 80);
+  process.once("exit", endProgress);
+  for (const stream of [stdout, stderr]) {
+    const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
+    stream.write = (...args: unknown[]) => {
+      endProgress();
+      return write(...args);
+    };
+  }
+  if (stdin.isTTY) stdin.on("newListener", noteTypedInput);
+}
+
+/** Says how far the work is, in place of the command's name. */
+export function showProgress(text: string): void {
+  line?.update(escapeControlChars(text));
+}
+
+function endProgress(): void {
+  line?.end();
+  line = undefined;
+}
+
+/** A command that asks a question prints it right after it begins to listen, and needs no note. */
+function noteTypedInput(event: string): void {
+  if (event !== "data" && event !== "readable") return;
+  setImmediate(() => {
+    if (line !== undefined)
+      process.stderr.write("Reading standard input. Paste the text, then press Ctrl-D.\n");
+  });
+}
