@@ -152,10 +152,9 @@ function readOptions(command: Command): Command {
     ({ long }) => long === "--http" || long === "--rpc",
   )) {
     option.description += "; may be repeated";
-    option.argParser((address: string, before: unknown) => [
-      ...(Array.isArray(before) ? before : []),
-      address,
-    ]);
+    option.argParser((address, before: string[] | true | undefined) =>
+      Array.isArray(before) ? [...before, address] : [address],
+    );
   }
   return command
     .argument("<folder>", "folder of the runbook")

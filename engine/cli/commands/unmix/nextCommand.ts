@@ -1,9 +1,5 @@
 /** The command that continues a runbook, ready to be copied, and what to do before it. */
 import path from "node:path";
-import { formatCidr } from "../../../base/address.ts";
-import { coverAddresses } from "../../../remediate/firewall/cidrs.ts";
-import type { SideKey } from "../../../remediate/firewall/sides.ts";
-import { isMerged, ownPeersOnly } from "../../../remediate/runbook/raftChecks.ts";
 import { t, textOf, type Message } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { wrapped, type Terminal } from "../../../base/terminal.ts";
@@ -31,6 +27,7 @@ import {
 } from "../../../remediate/runbook/runbook.ts";
 import type { ActionCommands, Context } from "../../../remediate/runbook/step.ts";
 import { confirmedAccess } from "./access.ts";
+import { replanAdvice } from "./replan.ts";
 
 interface ShownStep extends Context {
   readonly status: RunbookStatus;
@@ -52,9 +49,9 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
   if (shown.status.current === undefined) return "";
   // `unmix next unmix` would read like a slip.
   const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
-  const paragraphs =
-    otherRunbook(folder, shown) ??
-    continuation(dir, quoteIfNeeded(path.join(folder, "lists")), shown, options.live);
+  const replan = replanAdvice(folder, shown);
+  const lists = quoteIfNeeded(path.join(folder, "lists"));
+  const paragraphs = replan === undefined ? continuation(dir, lists, shown, options.live) : [replan];
   const others = alternatives(dir, shown, options);
   return [
     "",
@@ -65,40 +62,6 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
     ...(others.length === 0 ? [] : ["", ...others]),
     "",
   ].join("\n");
-}
-
-/** The `unmix plan` to start over with, if Raft turns out to be merged or separate against the runbook's assumption. */
-function otherRunbook(folder: string, context: ShownStep): Paragraph[] | undefined {
-  const kind = correctedKind(context);
-  if (kind === undefined) return undefined;
-  const { members, poolType, firewallFormat } = context.journal.case;
-  const { gossip = [], http = [], cidr: _, ...access } = confirmedAccess(context.journal);
-  const source = gossip.length > 0 ? { gossip: gossip.slice(0, 1) } : { http: http.slice(0, 1) };
-  const side = (key: SideKey): string =>
-    coverAddresses(members.flatMap((member) => (member.side === key && member.ip !== "" ? [member.ip] : [])))
-      .map(formatCidr)
-      .join(",");
-  const command = joinWords(
-    "lanekeeper unmix plan",
-    hasAddress(source) ? accessArguments({ ...access, ...source }) : "--from FILE",
-    `--a ${quoteIfNeeded(side("a"))} --b ${quoteIfNeeded(side("b"))}`,
-    ...members.flatMap(({ name, side: key }) =>
-      key === "apart" ? `--assign ${quoteIfNeeded(`${name}=apart`)}` : [],
-    ),
-    poolType === "wan" ? "--plane wan" : "",
-    `--firewall ${firewallFormat} --kind ${kind} -o ${quoteIfNeeded(`${path.join(folder, ".").replace(/\/$/, "")}-${kind}`)}`,
-  );
-  const finding = kind === "raft" ? t`Raft has servers of both sides.` : t`Each side has a Raft of its own.`;
-  return [[t`${finding} Continue with the runbook for that case:`, command]];
-}
-
-/** Undefined if the readings agree with the runbook's kind, or if its rules are in place already. */
-function correctedKind(context: Context): "raft" | "pools" | undefined {
-  const { case: runbookCase, verified, stepSinceMs } = context.journal;
-  if (verified.isolate !== undefined) return undefined;
-  if (runbookCase.kind === "pools") return isMerged(context, 0) ? "raft" : undefined;
-  const isSeparate = (["a", "b"] as const).every((side) => ownPeersOnly(context, side, stepSinceMs).isDone);
-  return runbookCase.kind === "raft" && verified.survivor === undefined && isSeparate ? "pools" : undefined;
 }
 
 function continuation(
@@ -115,7 +78,7 @@ function continuation(
     `lanekeeper unmix next ${dir}`,
     confirmation === undefined ? "" : `--done ${stepNumber(journal)}`,
   );
-  const lead = confirmation ?? (commands.length > 0 ? t`When you have run that, continue.` : t`Continue.`);
+  const lead = confirmation ?? (commands.length > 0 ? t`When you have run that, continue:` : t`To continue:`);
 
   const remembered = rememberedAccess(journal);
   const isConfirmed = hasAddress(confirmedAccess(journal));
@@ -193,7 +156,7 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
   return [
     ...(mayVerify
       ? [
-          t`To test the rules with pings first: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
+          t`To test the rules with pings, once they are confirmed: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
         ]
       : []),
     ...(wordsThatCount(journal, seen, nowMs).includes("kept")

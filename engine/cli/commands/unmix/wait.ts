@@ -14,6 +14,7 @@ import { actionKey, type Action, type Context, type Step } from "../../../remedi
 import { progressText } from "../../../remediate/runbook/runbookText.ts";
 import { freshMs } from "../../../remediate/runbook/windows.ts";
 import { warn } from "../../terminal.ts";
+import { correctedKind } from "./replan.ts";
 import type { Screen } from "./screen.ts";
 
 /** Time for commands that were just run to show their effect, beyond the step's own estimate. */
@@ -37,6 +38,7 @@ export class Wait {
     const { journal, nowMs } = context;
     const step = currentStep(journal);
     if (step === undefined || this.longestMs === 0 || this.isUsersTurn(context, step)) return "ready";
+    if (correctedKind(context) !== undefined) return "ready";
     if (live === undefined) return giveUp(t`not waiting, because there is no address to read`);
     if (nowMs - this.startedMs >= this.longestMs) return giveUp(t`the time to wait is over`);
 
