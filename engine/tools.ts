@@ -45,15 +45,22 @@ export {
   openJournal,
   toStoredJournal,
 } from "./remediate/runbook/journal.ts";
-export { listsSay } from "./remediate/runbook/isolationReport.ts";
-export { combined, NOTHING_SEEN, observeEvidence } from "./remediate/runbook/observation.ts";
-export { isCutStep, needsPerson, wordsThatCount } from "./remediate/runbook/runbook.ts";
+export { judgeLists } from "./remediate/runbook/isolationReport.ts";
+export { combineObservations, NOTHING_SEEN, observeEvidence } from "./remediate/runbook/observation.ts";
+export { isIsolationStep, needsPerson, usefulStatements } from "./remediate/runbook/runbook.ts";
 export { runIsolation } from "./remediate/runbook/isolation.ts";
-export { runbookStatus, isolated, observe, offer, resume, stated } from "./remediate/runbook/runbook.ts";
+export {
+  runbookStatus,
+  recordVerification,
+  observe,
+  offer,
+  resume,
+  recordStatement,
+} from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { casePlan, runbookView } from "./remediate/runbook/runbookView.ts";
-export { inTime } from "./remediate/runbook/clockSetback.ts";
+export { correctClockSetback } from "./remediate/runbook/clockSetback.ts";
 export { defaultStyle, forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";

@@ -95,16 +95,16 @@ export class RunbookActions {
 
   /** Records what the user confirmed about `step`, if that is still the current step. */
   async confirm(id: string, step: string, what: "done" | "kept"): Promise<void> {
-    const { stated } = await loadTools();
+    const { recordStatement } = await loadTools();
     const { status, statements } = await this.find(id);
     const current = status.current?.id;
     if (current === undefined || current !== step || !statements.includes(what))
       throw new Error(outdatedText());
-    await this.runbooks.change(id, (now) => stated(now, { step: current, what }, Date.now()));
+    await this.runbooks.change(id, (now) => recordStatement(now, { step: current, what }, Date.now()));
   }
 
   async markStopped(id: string): Promise<void> {
-    const { stated } = await loadTools();
+    const { recordStatement } = await loadTools();
     const { journal, status } = await this.find(id);
     const step = status.current?.id;
     const items = journal.case.members.map(({ name, ip, id: member }) => ({
@@ -115,7 +115,7 @@ export class RunbookActions {
     const placeHolder = t`Which agent is stopped for good?`;
     const member = (await pickOne(items, { placeHolder, matchOnDescription: true }))?.member;
     if (member === undefined || step === undefined) return;
-    await this.runbooks.change(id, (now) => stated(now, { step, what: "down", member }, Date.now()));
+    await this.runbooks.change(id, (now) => recordStatement(now, { step, what: "down", member }, Date.now()));
   }
 
   /**
@@ -123,7 +123,7 @@ export class RunbookActions {
    * journal. `isOnPage`: the runbook's page asked, and shows that result itself.
    */
   async verify(id: string, isOnPage = false): Promise<void> {
-    const { casePlan, hasRollbackTimer, isolated, rowsOf, rowsSoFar } = await loadTools();
+    const { casePlan, hasRollbackTimer, recordVerification, rowsOf, rowsSoFar } = await loadTools();
     const { journal, poolId } = await this.find(id);
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`This pool is no longer observed.`);
@@ -143,7 +143,7 @@ export class RunbookActions {
       const { results, isConfirmed } = verified;
       const rows = rowsOf(journal, results);
       if (!rows.ok) throw new Error(rows.error);
-      await this.runbooks.change(id, (now) => isolated(now, rows.value, isConfirmed, Date.now()));
+      await this.runbooks.change(id, (now) => recordVerification(now, rows.value, isConfirmed, Date.now()));
     } finally {
       await this.runbooks.setRunning(id, undefined);
     }

@@ -145,7 +145,7 @@ export class Runbooks implements vscode.Disposable {
     const tools = await loadTools();
     await this.update(id, (entry) => {
       const seen = this.read(tools, entry).seen ?? tools.NOTHING_SEEN;
-      return { ...entry, journal: change(tools.inTime(entry.journal, Date.now()), seen) };
+      return { ...entry, journal: change(tools.correctClockSetback(entry.journal, Date.now()), seen) };
     });
   }
 
@@ -212,7 +212,7 @@ export class Runbooks implements vscode.Disposable {
       const journal = tools.fromStoredJournal(stored.journal);
       if (journal.version !== tools.JOURNAL_VERSION) return undefined;
       const nowMs = Date.now();
-      const entry = { ...stored, journal: tools.resume(tools.inTime(journal, nowMs), nowMs) };
+      const entry = { ...stored, journal: tools.resume(tools.correctClockSetback(journal, nowMs), nowMs) };
       // A damaged journal throws here, and not later in every check of all runbooks.
       this.evaluate(tools, entry);
       return entry;
@@ -233,7 +233,7 @@ export class Runbooks implements vscode.Disposable {
     const before = this.entries;
     this.entries = before.map((entry) => {
       const { seen } = this.read(tools, entry);
-      const journal = tools.inTime(entry.journal, nowMs);
+      const journal = tools.correctClockSetback(entry.journal, nowMs);
       return { ...entry, journal: seen === undefined ? journal : tools.observe(journal, seen, nowMs) };
     });
     this.publish(tools);
@@ -296,9 +296,9 @@ export class Runbooks implements vscode.Disposable {
       seen,
       through,
       status,
-      statements: tools.wordsThatCount(journal, seen, nowMs),
+      statements: tools.usefulStatements(journal, seen, nowMs),
       needsPerson: tools.needsPerson(journal, status, seen, nowMs),
-      canVerify: read !== undefined && tools.isCutStep(status),
+      canVerify: read !== undefined && tools.isIsolationStep(status),
       commands: shown !== undefined && shown.step === status.current?.id ? shown.commands : [],
       running,
       missingAccess: access,
@@ -315,7 +315,7 @@ export class Runbooks implements vscode.Disposable {
     );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
     const { seen, through } = tools.observePools(watched, own, journal.case, Date.now());
-    return { through, seen: seen && tools.combined([seen, ...pasted], Date.now()) };
+    return { through, seen: seen && tools.combineObservations([seen, ...pasted], Date.now()) };
   }
 
   private async store(entries: readonly Entry[]): Promise<void> {

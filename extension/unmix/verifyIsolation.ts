@@ -45,10 +45,10 @@ export async function verifyIsolation(
   const startedMs = Date.now();
   const results = await runRounds(session, question);
   if (results.length === 0) return undefined;
-  const { isolationMarkdown, listsSay, readLists } = await loadTools();
+  const { isolationMarkdown, judgeLists, readLists } = await loadTools();
   const { view } = session;
   const lists =
-    view && question.split && listsSay(readLists(view), question.split, view.info.poolType, startedMs);
+    view && question.split && judgeLists(readLists(view), question.split, view.info.poolType, startedMs);
   const isWhole = results.length === plan.rounds.length;
   await show(isolationMarkdown(results, lists), isWhole);
   return isWhole ? { results, isConfirmed } : undefined;
@@ -78,7 +78,7 @@ async function runRounds(session: PoolSession, { plan, onRound }: VerifyQuestion
     runIsolation(plan, {
       ask: (probe) => session.probe(probe),
       isCancelled: () => cancel.isCancellationRequested,
-      told: (done, result) => {
+      onRound: (done, result) => {
         const { round, verdict } = result;
         const message = `${done}/${plan.rounds.length}: ${round.helper.name} → ${round.target.name}: ${verdict.kind}`;
         progress.report({ increment: 100 / plan.rounds.length, message });

@@ -9,17 +9,22 @@ import type { Roster } from "../../engine/remediate/firewall/roster.ts";
 import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
 import { openCase, type CaseOptions } from "../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
-import { openJournal, type Journal, type Said, type StepId } from "../../engine/remediate/runbook/journal.ts";
+import {
+  openJournal,
+  type Journal,
+  type Statement,
+  type StepId,
+} from "../../engine/remediate/runbook/journal.ts";
 import {
   observeEvidence,
   type Observation,
-  type ToldEvidence,
+  type ReportedEvidence,
 } from "../../engine/remediate/runbook/observation.ts";
 import {
   runbookStatus,
   observe,
   offer,
-  stated,
+  recordStatement,
   type RunbookStatus,
 } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
@@ -43,7 +48,7 @@ export interface DriveOptions extends Omit<CaseOptions, "nowMs"> {
   readonly isLeftOut?: (action: Action) => boolean;
 }
 
-const NOTHING: Observation = { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] };
+const NOTHING: Observation = { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] };
 
 export class Drive {
   journal: Journal;
@@ -73,7 +78,7 @@ export class Drive {
     const { hosts, print, member } = this.driven;
     const atMs = Date.now();
     const told = await Promise.all(
-      hosts.map(async (host): Promise<ToldEvidence[]> => {
+      hosts.map(async (host): Promise<ReportedEvidence[]> => {
         const texts = await print(host);
         return texts.map((text) => ({ evidence: readPaste(text, host).evidence, reporter: member(host) }));
       }),
@@ -85,12 +90,12 @@ export class Drive {
     return this.board;
   }
 
-  say(what: Said["what"], member?: string): void {
+  say(what: Statement["what"], member?: string): void {
     const step = this.board.current?.id;
     if (step === undefined) throw new Error("all steps are done");
     const found = this.journal.case.members.find(({ name }) => name === member);
     const who = found === undefined ? {} : { member: found.id };
-    this.journal = stated(this.journal, { step, what, ...who }, Date.now());
+    this.journal = recordStatement(this.journal, { step, what, ...who }, Date.now());
   }
 
   /** Does what the board asks for until the step `until` is open, or all steps are done. Throws on an alarm. */

@@ -78,8 +78,12 @@ export class Operator {
     const { lab, env } = this.driven;
     const [, where = "", ...rest] = section.split("\n");
     const files = /^ {2}Files: (.*)$/m.exec(section)?.[1]?.split(" ") ?? [];
-    // A sentence between two groups of lines ends the first group.
-    const groups = rest.join("\n").match(/(?:^ {4}.*\n?)+/gm) ?? [];
+    // A sentence between two groups of lines ends the first group. Lines for emergencies are left out.
+    const groups =
+      rest
+        .join("\n")
+        .replace(/^ {2}Only if .*(?:\n {4}.*)+/m, "")
+        .match(/(?:^ {4}.*\n?)+/gm) ?? [];
     for (const { hosts, lines } of groups.flatMap((group) =>
       blocksOf(linesOf(group), where.trim(), this.driven),
     )) {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../engine/remediate/runbook/case.ts";
-import { foreign } from "../../engine/remediate/runbook/checks.ts";
+import { otherSideSightings } from "../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../engine/remediate/runbook/observation.ts";
 import { skip } from "../support/agents/agents.ts";
@@ -103,7 +103,7 @@ describe.skipIf(isSkipped)("on agents of memberlist before 0.3.0", () => {
     const nowMs = Date.now();
     const seen = observeEvidence(told, opened.value, nowMs);
     const context = { journal: openJournal(opened.value, nowMs), seen, nowMs };
-    const failed = foreign(context, nowMs - 1, (state) => state === "failed");
+    const failed = otherSideSightings(context, nowMs - 1, (state) => state === "failed");
     return [...new Set(failed.map(({ agent }) => agent.name))];
   }
 });

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { NOTHING_SEEN, type IsolationRow } from "../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, isolated } from "../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, recordVerification } from "../../engine/remediate/runbook/runbook.ts";
 import { casePlan, runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import type { IsolationView, NowView } from "../../engine/view/remediation.ts";
 import {
@@ -48,7 +48,7 @@ it("shows before anything is asked who would be asked, and how much that sends",
 });
 
 it("has one row a helper and one column a target, in both directions", () => {
-  const matrices = matricesOf(isolationOf(isolated(sampleJournal(), rows, true, later)));
+  const matrices = matricesOf(isolationOf(recordVerification(sampleJournal(), rows, true, later)));
   expect(matrices.map(({ from, to }) => `${from} ${to}`)).toEqual(["dc1 dc2", "dc2 dc1"]);
   const helpers = new Set(rows.map(({ helper }) => helper));
   expect(matrices.flatMap((matrix) => matrix.rows)).toHaveLength(helpers.size);
@@ -73,7 +73,7 @@ it("draws no table that would be too large", () => {
 });
 
 it("tells open pairs before unknown ones, each with its reason", () => {
-  const isolation = isolationOf(isolated(sampleJournal(), rows, true, later));
+  const isolation = isolationOf(recordVerification(sampleJournal(), rows, true, later));
   const sentences = troubles(isolation).map((pair) => pairSentence(isolation, pair));
   expect(sentences).toHaveLength(2);
   expect(sentences[0]).toContain(": reachable");
@@ -81,8 +81,10 @@ it("tells open pairs before unknown ones, each with its reason", () => {
 });
 
 it("is void while a rollback timer may run, and says how to mend that", () => {
-  expect(isolationOf(isolated(sampleJournal(), rows, false, later)).voidReason).toContain("Confirm");
-  expect(isolationOf(isolated(sampleJournal(), rows, true, later)).voidReason).toBe("");
+  expect(isolationOf(recordVerification(sampleJournal(), rows, false, later)).voidReason).toContain(
+    "Confirm",
+  );
+  expect(isolationOf(recordVerification(sampleJournal(), rows, true, later)).voidReason).toBe("");
 });
 
 it("fills while a verification runs", () => {

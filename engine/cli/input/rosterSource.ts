@@ -29,7 +29,7 @@ import { parseLane } from "../../diagnose/verdict/lane.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital, wouldMatch } from "../../diagnose/verdict/words.ts";
-import { openCase, refusedKind, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
+import { openCase, kindRefusal, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
 import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 
@@ -249,7 +249,7 @@ export async function readCase(
   const sides = readSides(source.value.roster, options);
   if (!sides.ok) return sides;
   const { firewallFormat, kind } = options;
-  const refused = refusedKind(source.value.roster, sides.value, kind);
+  const refused = kindRefusal(source.value.roster, sides.value, kind);
   if (refused !== undefined) return fail({ code: 1, text: refused });
   const opened = openCase(source.value.roster, sides.value, {
     firewallFormat,

@@ -10,7 +10,7 @@ import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
 import { writeFiles, type OutputFile } from "./writeFiles.ts";
-import { inTime } from "../../remediate/runbook/clockSetback.ts";
+import { correctClockSetback } from "../../remediate/runbook/clockSetback.ts";
 import {
   fromStoredJournal,
   toStoredJournal,
@@ -80,7 +80,7 @@ function readStored(folder: string): Result<{ readonly journal: Journal; readonl
   }
   const journal = parseJournal(bytes.toString());
   return journal.ok
-    ? ok({ journal: inTime(journal.value, Date.now()), bytes })
+    ? ok({ journal: correctClockSetback(journal.value, Date.now()), bytes })
     : fail(`${file}: ${journal.error}`);
 }
 

@@ -73,17 +73,17 @@ const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", 
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   const split = splitMembers(roster.members, rule);
   const isLanWanMerged = lanWanMerge(roster) !== undefined;
-  const refused = refusedKind(roster, rule, options.kind);
+  const refused = kindRefusal(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
   const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "lan-wan";
-  const told = isLanWanMerged
+  const detected = isLanWanMerged
     ? { kind: "lan-wan" as const, certainty: "certain" as const }
     : isShared
       ? { kind: "raft" as const, certainty: "certain" as const }
-      : kindOf(roster, split, options);
+      : chooseKind(roster, split, options);
   const unread = unreadRows(roster);
   if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
-  if (told.kind !== "lan-wan") {
+  if (detected.kind !== "lan-wan") {
     const undecided = [...split.unassigned, ...split.contested];
     if (undecided.length > 0)
       return fail(
@@ -95,12 +95,12 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   return ok({
     id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
     edition: 2,
-    ...told,
+    ...detected,
     pool: lineText(roster.name),
     poolKind: roster.kind,
     poolType: roster.poolType,
     names: { a: lineText(rule.a.name, 40), b: lineText(rule.b.name, 40) },
-    members: caseMembers(roster, split, told.kind),
+    members: caseMembers(roster, split, detected.kind),
     firewallFormat: options.firewallFormat,
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
     openedAtMs: options.nowMs,
@@ -110,7 +110,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
 /**
  * Why a runbook of this kind is refused: its rules would split a Raft cluster that has servers of both sides.
  */
-export function refusedKind(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
+export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
   const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
   if (shared === undefined || kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined)
     return undefined;
@@ -153,7 +153,7 @@ export interface SizedSide {
  * Kind `lan-wan`: ids of the WAN names whose server is also in the case under its LAN name. These aren't
  * separate agents.
  */
-export function secondNames(runbookCase: RunbookCase): ReadonlySet<number> {
+export function wanAliases(runbookCase: RunbookCase): ReadonlySet<number> {
   return new Set(lanWanMerge(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
 
@@ -163,7 +163,7 @@ export function hasSharedRaft(runbookCase: RunbookCase): boolean {
 }
 
 /** Ids of the members that share their name with another member. */
-export function unaddressable(runbookCase: RunbookCase): ReadonlySet<number> {
+export function ambiguousMembers(runbookCase: RunbookCase): ReadonlySet<number> {
   const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
   return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
 }
@@ -177,7 +177,7 @@ function idPrefix({ a, b }: SidesRule): string {
   return a.ranges.length + b.ranges.length > 0 ? "unmix" : slug(`${a.name}_${b.name}`, 16);
 }
 
-function kindOf(
+function chooseKind(
   roster: Roster,
   split: Split,
   { findings, kind }: CaseOptions,
@@ -210,12 +210,12 @@ function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[
     const key = `${side} ${member.name}`;
     const known = agents.get(key);
     const line = { ...member, id: known?.id ?? agents.size, side };
-    agents.set(key, known === undefined ? line : oneAgent(known, line));
+    agents.set(key, known === undefined ? line : mergeRows(known, line));
   }
   return [...agents.values()];
 }
 
-function oneAgent(known: CaseMember, line: CaseMember): CaseMember {
+function mergeRows(known: CaseMember, line: CaseMember): CaseMember {
   const [main, other] = known.state !== "alive" && line.state === "alive" ? [line, known] : [known, line];
   return { ...main, alsoAt: [...(known.alsoAt ?? []), { ip: other.ip, port: other.port }] };
 }

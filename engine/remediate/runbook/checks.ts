@@ -4,7 +4,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { mayRun, type SideKey } from "../firewall/sides.ts";
 import type { MemberState } from "../../view/view.ts";
-import { otherSide, secondNames, type CaseMember } from "./case.ts";
+import { otherSide, wanAliases, type CaseMember } from "./case.ts";
 import { downMembers, type Journal } from "./journal.ts";
 import type { ListReading, Observation } from "./observation.ts";
 import type { Check, Context, SideCount } from "./step.ts";
@@ -15,7 +15,7 @@ import type { Check, Context, SideCount } from "./step.ts";
 export function agentsToRead(journal: Journal): CaseMember[] {
   const { members } = journal.case;
   const down = downMembers(journal);
-  const second = secondNames(journal.case);
+  const second = wanAliases(journal.case);
   const running = new Set(
     (["a", "b"] as const).flatMap((key) => mayRun(members.filter(({ side }) => side === key))),
   );
@@ -25,7 +25,7 @@ export function agentsToRead(journal: Journal): CaseMember[] {
 /** Members that had left when the runbook was opened, and that a list shows as active again. */
 export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
   return members.filter(
-    ({ id, state }) => state === "left" && lists.some((list) => isHeard(list.stateOf(id))),
+    ({ id, state }) => state === "left" && lists.some((list) => isActive(list.stateOf(id))),
   );
 }
 
@@ -48,7 +48,7 @@ export interface Sighting {
 }
 
 /** Members of the other side whose state is `wanted`, in lists that were read after `sinceMs`. */
-export function foreign(
+export function otherSideSightings(
   context: Context,
   sinceMs: number,
   wanted: (state: MemberState | undefined) => boolean,
@@ -58,7 +58,7 @@ export function foreign(
 }
 
 /** The same for members of the agent's own side. */
-export function own(
+export function ownSideSightings(
   context: Context,
   sinceMs: number,
   wanted: (state: MemberState | undefined) => boolean,
@@ -115,12 +115,12 @@ function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[
       ];
 }
 
-export function isHeard(state: MemberState | undefined): boolean {
+export function isActive(state: MemberState | undefined): boolean {
   return state === "alive" || state === "suspect" || state === "leaving";
 }
 
 /** Whether no agent tries to reconnect to a member in this state. */
-export function isOut(state: MemberState | undefined): boolean {
+export function isGone(state: MemberState | undefined): boolean {
   return state === undefined || state === "left" || state === "reaped";
 }
 
@@ -147,7 +147,7 @@ export function everyAgentShows(
   const agents = agentsToRead(context.journal).filter(({ side }) => on === undefined || side === on);
   const read = readingsSince(context, sinceMs);
   const unread = agents.filter(({ id }) => !read.has(id));
-  const offending = foreign(context, sinceMs, (state) => !wanted(state), on);
+  const offending = otherSideSightings(context, sinceMs, (state) => !wanted(state), on);
   const culprits = new Set(offending.map(({ agent }) => agent.id));
   const good = agents.filter(({ id }) => read.has(id) && !culprits.has(id)).length;
   const bySide = (["a", "b"] as const).flatMap((side): SideCount[] => {
@@ -187,8 +187,10 @@ function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMemb
  */
 export function missingAgents(context: Context): CaseMember[] {
   const answering = new Set(context.seen.lists.map(({ agent }) => agent));
-  const unheard = new Set(own(context, 0, (state) => !isHeard(state)).map(({ member }) => member.id));
-  return agentsToRead(context.journal).filter(({ id }) => unheard.has(id) || !answering.has(id));
+  const inactive = new Set(
+    ownSideSightings(context, 0, (state) => !isActive(state)).map(({ member }) => member.id),
+  );
+  return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
 }
 
 export function unreadText(unread: readonly CaseMember[]): Message[] {

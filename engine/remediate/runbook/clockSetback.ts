@@ -3,7 +3,7 @@
  * step until the clock had caught up.
  */
 import { t } from "../../base/message.ts";
-import { logged, type Journal } from "./journal.ts";
+import { addToLog, type Journal } from "./journal.ts";
 import { waitText } from "./windows.ts";
 
 /** A smaller setback is over before the next reading. */
@@ -14,7 +14,7 @@ const SET_BACK_MS_MIN = 2_000;
  * now. Their order and distances stay, and only new readings count. The log keeps the times that the clock
  * showed.
  */
-export function inTime(journal: Journal, nowMs: number): Journal {
+export function correctClockSetback(journal: Journal, nowMs: number): Journal {
   const { case: runbookCase, verified, said, offered, isolation, readings } = journal;
   const times = [
     ...[journal.stepSinceMs, journal.resumedAtMs, runbookCase.openedAtMs],
@@ -44,20 +44,25 @@ export function inTime(journal: Journal, nowMs: number): Journal {
     readings: undefined,
   };
   const text = t`The computer's clock was set back, by ${waitText(aheadMs)} or more. Only what is read from now on counts.`;
-  return logged(moved, nowMs, text);
+  return addToLog(moved, nowMs, text);
 }
 
 /**
  * Whether a file's modification time can be compared with the steps. After the clock was set back, a file
  * counts only once it was saved again.
  */
-export function hasTrueTime({ oldFiles }: Journal, file: string, changedMs: number, nowMs: number): boolean {
+export function isFileTimeReliable(
+  { oldFiles }: Journal,
+  file: string,
+  changedMs: number,
+  nowMs: number,
+): boolean {
   if (changedMs >= nowMs + SET_BACK_MS_MIN) return false;
   return oldFiles === undefined || (oldFiles[file] ?? changedMs) !== changedMs;
 }
 
 /** After the clock was set back, remembers a file's modification time when the file is first read. */
-export function withFile(journal: Journal, file: string, changedMs: number): Journal {
+export function recordFileTime(journal: Journal, file: string, changedMs: number): Journal {
   const { oldFiles } = journal;
   return oldFiles === undefined || oldFiles[file] !== undefined
     ? journal

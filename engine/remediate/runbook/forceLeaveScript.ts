@@ -9,7 +9,7 @@ import { shellWord } from "../../base/shell.ts";
 import { comments, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
 import { styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
-import { failureLimitMs, failureWindow, stillMs, waitText } from "./windows.ts";
+import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "./windows.ts";
 import type { PoolType } from "../../view/view.ts";
 
 export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string {
@@ -119,7 +119,7 @@ function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string
   const { toMs } = failureWindow(ownCount, otherCount, poolType);
   const [limitMs, quietMs] = [
     failureLimitMs(ownCount, otherCount, poolType),
-    stillMs(ownCount + otherCount, poolType),
+    quietLimitMs(ownCount + otherCount, poolType),
   ];
   const hole = "still answers here; gossip between the sides is not blocked everywhere";
   return [

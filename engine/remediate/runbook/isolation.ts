@@ -24,9 +24,9 @@ export interface Round {
   readonly helper: RosterMember;
   readonly target: RosterMember;
   /** Another member of the helper's side; undefined when the helper is alone there. */
-  readonly helperFriend: RosterMember | undefined;
+  readonly helperPeer: RosterMember | undefined;
   /** Another member of the target's side. */
-  readonly targetFriend: RosterMember | undefined;
+  readonly targetPeer: RosterMember | undefined;
 }
 
 export interface IsolationPlan {
@@ -67,25 +67,25 @@ export function planIsolation(split: Split): IsolationPlan {
  * The probes of a round, in order; none if an end has no peer. Between the tries, both ends must show that
  * they are healthy, because a busy machine can lose three pings in a row.
  */
-export function probesOf({ helper, target, helperFriend, targetFriend }: Round): MemberProbe[] {
-  if (helperFriend === undefined || targetFriend === undefined) return [];
+export function probesOf({ helper, target, helperPeer, targetPeer }: Round): MemberProbe[] {
+  if (helperPeer === undefined || targetPeer === undefined) return [];
   const crossing = pingFrom(helper, target);
-  return [crossing, pingFrom(helper, helperFriend), crossing, pingFrom(targetFriend, target), crossing];
+  return [crossing, pingFrom(helper, helperPeer), crossing, pingFrom(targetPeer, target), crossing];
 }
 
 /** Judges a pair by the answers of its round, which are in the order of `probesOf`. */
 export function judgeRound(round: Round, answers: readonly ProbeAnswer[]): PairVerdict {
-  const { helper, target, helperFriend, targetFriend } = round;
-  if (helperFriend === undefined)
+  const { helper, target, helperPeer, targetPeer } = round;
+  if (helperPeer === undefined)
     return unknown(t`${named(helper)} is alone on its side: nothing shows that it can reach any member`);
-  if (targetFriend === undefined)
+  if (targetPeer === undefined)
     return unknown(t`${named(target)} is alone on its side: no other member shows that it is healthy`);
   const [first, own, second, back, third] = answers;
   const crossing = [first, second, third].filter((answer) => answer !== undefined);
   if (crossing.some((answer) => answer.kind === "reached")) return { kind: "open" };
   const obstacle =
-    missing(own, t`${named(helper)} did not show that it reaches ${named(helperFriend)} of its own side`) ??
-    missing(back, t`${named(targetFriend)} did not show that ${named(target)} is healthy`);
+    missing(own, t`${named(helper)} did not show that it reaches ${named(helperPeer)} of its own side`) ??
+    missing(back, t`${named(targetPeer)} did not show that ${named(target)} is healthy`);
   if (obstacle !== undefined) return unknown(obstacle);
   const silent = crossing.find((answer) => answer.kind !== "notReached");
   if (crossing.length < TRIES || silent !== undefined) {
@@ -108,11 +108,11 @@ function oneWay(
     const helper = helpers[index % helpers.length];
     const at = (index + shift) % targets.length;
     const target = targets[at];
-    const friend = (all: readonly RosterMember[], of: number): RosterMember | undefined =>
+    const peerOf = (all: readonly RosterMember[], of: number): RosterMember | undefined =>
       all.length < 2 ? undefined : all[(of + 1) % all.length];
     return helper === undefined || target === undefined
       ? []
-      : [{ side, helper, target, helperFriend: friend(helpers, index), targetFriend: friend(targets, at) }];
+      : [{ side, helper, target, helperPeer: peerOf(helpers, index), targetPeer: peerOf(targets, at) }];
   }).flat();
 }
 
@@ -148,28 +148,31 @@ function named({ name }: RosterMember): string {
   return lineText(name, 40);
 }
 
-export interface IsolationAsker {
+export interface IsolationProber {
   ask(probe: MemberProbe): Promise<ProbeAnswer>;
   isCancelled(): boolean;
   /** Called after each round. */
-  told(done: number, result: RoundResult): void;
+  onRound(done: number, result: RoundResult): void;
 }
 
 /**
  * Runs the rounds one after the other, and returns the results so far if it is cancelled. The caller must
  * have the user's consent.
  */
-export async function runIsolation({ rounds }: IsolationPlan, asker: IsolationAsker): Promise<RoundResult[]> {
+export async function runIsolation(
+  { rounds }: IsolationPlan,
+  prober: IsolationProber,
+): Promise<RoundResult[]> {
   const results: RoundResult[] = [];
   for (const round of rounds) {
     const answers: ProbeAnswer[] = [];
     for (const probe of probesOf(round)) {
-      if (asker.isCancelled()) return results;
-      answers.push(await asker.ask(probe));
+      if (prober.isCancelled()) return results;
+      answers.push(await prober.ask(probe));
     }
     const result = { round, verdict: judgeRound(round, answers) };
     results.push(result);
-    asker.told(results.length, result);
+    prober.onRound(results.length, result);
   }
   return results;
 }

@@ -13,7 +13,7 @@ import type { PoolType } from "../../view/view.ts";
 import type { IsolationRow, SidedList } from "./observation.ts";
 import { brokenCuts, forgottenMembers, type BrokenCut, type ListsSay, type SideSays } from "./brokenCuts.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
-import { agentsToRead, isHeard } from "./checks.ts";
+import { agentsToRead, isActive } from "./checks.ts";
 import type { PairResult } from "./isolation.ts";
 import type { Journal } from "./journal.ts";
 import { failureWindow } from "./windows.ts";
@@ -51,7 +51,7 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
     unknown,
     holds,
     summary: t`${blocked} of ${results.length} pairs are blocked, ${open} open, ${unknown} unknown.`,
-    holes: open === 0 && isHeard ? [stillHeardText(cuts)] : holesOf(results, cuts),
+    holes: open === 0 && isHeard ? [stillActiveText(cuts)] : holesOf(results, cuts),
     unproven: unprovenOf(results),
     cuts,
   };
@@ -92,7 +92,7 @@ function section(title: string, lines: readonly string[]): string[] {
     : [`## ${title}`, "", ...lines.map((line) => `- ${markdownSentence(line)}`), ""];
 }
 
-function stillHeardText(cuts: readonly BrokenCut[]): string {
+function stillActiveText(cuts: readonly BrokenCut[]): string {
   return t`No ping passes, but members of the other side aren't marked as failed. This is one of: ${possibleNames(cuts)}.`;
 }
 
@@ -199,14 +199,14 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
 }
 
 /** When a side's lists should show the other side as failed, if the rules were in place at `blockedAtMs`. */
-export function tellsFromMs(
+export function conclusiveFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,
   poolType: PoolType,
-  cutAtMs: number,
+  blockedAtMs: number,
 ): number {
   const [own, others] = [agentCount(split[side]), agentCount(split[otherSide(side)])];
-  return cutAtMs + failureWindow(own, others, poolType).toMs;
+  return blockedAtMs + failureWindow(own, others, poolType).toMs;
 }
 
 /**
@@ -214,24 +214,26 @@ export function tellsFromMs(
  * were read since the rules, and none shows the other side as active. It is `heard` if one still does after
  * the time that a failure takes.
  */
-export function listsSay(
+export function judgeLists(
   lists: readonly SidedList[],
   split: Pick<Split, SideKey>,
   poolType: PoolType,
-  cutAtMs: number,
+  blockedAtMs: number,
 ): ListsSay {
   const side = (key: SideKey): SideSays => {
-    const tellsFrom = tellsFromMs(split, key, poolType, cutAtMs);
+    const conclusiveMs = conclusiveFromMs(split, key, poolType, blockedAtMs);
     const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
     const foreign = split[otherSide(key)];
-    const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > cutAtMs);
-    const hears = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => isHeard(stateOf(id)));
-    if (read.some((list) => list.atMs >= tellsFrom && hears(list))) return "heard";
-    const told = new Set(read.map(({ agent }) => agent));
-    const isWhole = [...own].every((id) => told.has(id));
+    const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > blockedAtMs);
+    const showsActive = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => isActive(stateOf(id)));
+    if (read.some((list) => list.atMs >= conclusiveMs && showsActive(list))) return "heard";
+    const answered = new Set(read.map(({ agent }) => agent));
+    const isWhole = [...own].every((id) => answered.has(id));
     // A member that ACLs hide may still be active.
     const hides = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => stateOf(id) === "unknown");
-    return own.size > 0 && isWhole && !read.some((list) => hears(list) || hides(list)) ? "failed" : undefined;
+    return own.size > 0 && isWhole && !read.some((list) => showsActive(list) || hides(list))
+      ? "failed"
+      : undefined;
   };
   return { a: side("a"), b: side("b") };
 }

@@ -53,7 +53,7 @@ export const STEP_IDS = [
 export type StepId = (typeof STEP_IDS)[number];
 
 /** What a person confirmed, because Lanekeeper can't observe it. */
-export interface Said {
+export interface Statement {
   readonly step: StepId;
   /**
    * `done`: the step is done. `kept`: the rules stay permanently. `down`: the member is stopped and stays
@@ -65,7 +65,7 @@ export interface Said {
 }
 
 /** Commands that were shown, so they may have been run. `action` is an `actionKey`. */
-export interface Offered {
+export interface Offer {
   readonly action: string;
   readonly atMs: number;
 }
@@ -77,7 +77,7 @@ export interface LogEntry {
   readonly reopenedFor?: string;
 }
 
-export interface KeptIsolation {
+export interface StoredVerification {
   readonly atMs: number;
   readonly rows: readonly IsolationRow[];
   /** Whether the rules had been confirmed on every host, so that no rollback timer was running. */
@@ -130,8 +130,8 @@ export interface Journal {
   readonly verified: Readonly<Partial<Record<StepId, number>>>;
   /** When the current step began. It counts only readings that are newer. */
   readonly stepSinceMs: number;
-  readonly said: readonly Said[];
-  readonly offered: readonly Offered[];
+  readonly said: readonly Statement[];
+  readonly offered: readonly Offer[];
   /** Since when every agent has shown every member of the other side as failed or gone, without a break. */
   readonly failedSinceMs?: number | undefined;
   /** When every agent was last seen to show every member of the other side as left or gone. */
@@ -146,7 +146,7 @@ export interface Journal {
   readonly raftIds: Readonly<Record<string, string>>;
   /** Rings: the names that members had after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
-  readonly isolation?: KeptIsolation | undefined;
+  readonly isolation?: StoredVerification | undefined;
   /** The problem that must be fixed or rolled back before the steps continue; "" if there is none. */
   readonly alarm: string;
   /** When the runbook was opened or resumed. Older readings no longer lead to offers. */
@@ -184,7 +184,7 @@ export function openJournal(runbookCase: RunbookCase, nowMs: number): Journal {
   };
 }
 
-export function logged(
+export function addToLog(
   journal: Journal,
   atMs: number,
   text: Message,
@@ -205,7 +205,11 @@ export function offeredAt({ offered }: Journal, action: string): number | undefi
 }
 
 /** Whether a person made this statement since the current step began. */
-export function isSaid({ said, stepSinceMs }: Journal, step: StepId, what: Said["what"] = "done"): boolean {
+export function hasStatement(
+  { said, stepSinceMs }: Journal,
+  step: StepId,
+  what: Statement["what"] = "done",
+): boolean {
   return said.some((each) => each.step === step && each.what === what && each.atMs >= stepSinceMs);
 }
 

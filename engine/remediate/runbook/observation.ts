@@ -10,7 +10,7 @@ import type { SideKey, Split } from "../firewall/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { reportedState } from "../../view/remediation.ts";
 import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
-import { addressesOf, secondNames, type CaseMember, type RunbookCase } from "./case.ts";
+import { addressesOf, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
 import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
 
@@ -61,13 +61,13 @@ export interface Observation {
    * Active members that aren't in the case, and unread rows that may be such members. Untrusted text: quote
    * it.
    */
-  readonly newcomers: readonly string[];
+  readonly unknownMembers: readonly string[];
   /** Sentences about members that returned after they had failed or left, and through which agent. */
   readonly returns: readonly Message[];
 }
 
 /** An observation without readings. It proves nothing. */
-export const NOTHING_SEEN: Observation = { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] };
+export const NOTHING_SEEN: Observation = { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] };
 
 /** Rounding may put a reading this far ahead of the system's clock. */
 const AHEAD_MS_MAX = 1_000;
@@ -76,14 +76,14 @@ const AHEAD_MS_MAX = 1_000;
  * Joins observations; each reading keeps its own time. Readings from the future are dropped: they were made
  * before the clock was set back, so their order against the steps is unknown.
  */
-export function combined(parts: readonly Observation[], nowMs: number): Observation {
+export function combineObservations(parts: readonly Observation[], nowMs: number): Observation {
   const isPast = ({ atMs }: { readonly atMs: number }): boolean => atMs <= nowMs + AHEAD_MS_MAX;
   return {
     atMs: nowMs,
     lists: parts.flatMap(({ lists }) => lists.filter(isPast)),
     raft: parts.flatMap(({ raft }) => raft.filter(isPast)),
     rings: parts.flatMap(({ rings = [] }) => rings.filter(isPast)),
-    newcomers: [...new Set(parts.flatMap(({ newcomers }) => newcomers))],
+    unknownMembers: [...new Set(parts.flatMap(({ unknownMembers }) => unknownMembers))],
     returns: parts.flatMap(({ returns }) => returns),
   };
 }
@@ -107,7 +107,7 @@ export function observeView(
   const isNamed = (id = 0): boolean => reporters.some(({ states }) => (states[id] ?? 0) !== 0);
   const reader = new ViewReader();
   const rows = reader.list(view).members;
-  const caseIds = idsOf(runbookCase);
+  const caseIds = memberIdLookup(runbookCase);
   const toCase = new Map<number, number>();
   const toRow = new Map<number, number>();
   for (const { id, name, ip } of rows) {
@@ -133,7 +133,7 @@ export function observeView(
       atMs: readAtMs - aheadMs,
       peers: raftMembers(runbookCase, peers),
     })),
-    newcomers: rows
+    unknownMembers: rows
       .filter((row) => isPresent(row) && isNamed(row.id) && caseIds(row.name, row.ip) === undefined)
       .map(({ name }) => name),
     returns: view.findings.filter(({ kind }) => kind === "deadNameReturns").map(({ sentence }) => sentence),
@@ -143,14 +143,14 @@ export function observeView(
 /**
  * Pasted output. `reporter` is the agent that printed it, for a text that doesn't name one; "" if unknown.
  */
-export interface ToldEvidence {
+export interface ReportedEvidence {
   readonly evidence: Evidence;
   readonly reporter: string;
 }
 
 /** The observation of pasted output, all of it read at `nowMs`. Lists of an unknown agent do not count. */
 export function observeEvidence(
-  parts: readonly ToldEvidence[],
+  parts: readonly ReportedEvidence[],
   runbookCase: RunbookCase,
   nowMs: number,
 ): Observation {
@@ -159,13 +159,17 @@ export function observeEvidence(
   return { ...NOTHING_SEEN, atMs: nowMs, rings };
 }
 
-function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase, nowMs: number): Observation {
-  const caseIds = idsOf(runbookCase);
+function observeAgents(
+  parts: readonly ReportedEvidence[],
+  runbookCase: RunbookCase,
+  nowMs: number,
+): Observation {
+  const caseIds = memberIdLookup(runbookCase);
   const agentOf = (reporter: string): number | undefined => {
     const found = runbookCase.members.filter(({ name }) => name === reporter);
     return found.length === 1 ? found[0]?.id : undefined;
   };
-  const second = secondNames(runbookCase);
+  const second = wanAliases(runbookCase);
   /**
    * When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is
    * unclear.
@@ -174,7 +178,7 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
     const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
     return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
   };
-  const told = parts.flatMap(({ evidence, reporter }) => {
+  const reported = parts.flatMap(({ evidence, reporter }) => {
     const { pools: all } = poolsOf(evidence, []);
     const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
     const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isLanWanMerged)).map((pool) => ({
@@ -188,15 +192,15 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
       pools.filter((pool) => pool.agent === agent).length === 1;
     return pools.map((pool) => ({ ...pool, agent: isWhole(pool.agent) ? pool.agent : undefined }));
   });
-  const lists = told.flatMap(({ agent, isPartial, ...list }) =>
-    agent === undefined || isPartial ? [] : readingOf(agent, list, runbookCase, caseIds, nowMs),
+  const lists = reported.flatMap(({ agent, isPartial, ...list }) =>
+    agent === undefined || isPartial ? [] : toListReading(agent, list, runbookCase, caseIds, nowMs),
   );
-  const newcomers = [
-    ...told
+  const unknownMembers = [
+    ...reported
       .flatMap(({ present }) => present)
       .filter(({ name, ip }) => caseIds(name, ip) === undefined)
       .map(({ name }) => name),
-    ...told.flatMap(({ coverage }) => coverage.unread.map(({ from, line }) => t`${from}, line ${line}`)),
+    ...reported.flatMap(({ coverage }) => coverage.unread.map(({ from, line }) => t`${from}, line ${line}`)),
   ];
   return {
     atMs: nowMs,
@@ -210,7 +214,7 @@ function observeAgents(parts: readonly ToldEvidence[], runbookCase: RunbookCase,
           peers: raftMembers(runbookCase, peers),
         })),
     ),
-    newcomers: [...new Set(newcomers)],
+    unknownMembers: [...new Set(unknownMembers)],
     returns: parts.flatMap(({ evidence }) =>
       evidence.returns.map(({ name, by }) => t`${name} came back by ${by}`),
     ),
@@ -227,7 +231,7 @@ function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boole
  * The list of one agent. With an unread row, or an unknown name at a member's address, a missing member
  * proves nothing. Such a list counts only if it shows a member of the other side as still active.
  */
-function readingOf(
+function toListReading(
   agent: number,
   {
     members,
@@ -236,46 +240,47 @@ function readingOf(
     isCounted,
   }: Pick<Pool, "members" | "coverage" | "product"> & { readonly isCounted: boolean },
   runbookCase: RunbookCase,
-  caseIds: CaseIds,
+  caseIds: MemberIdLookup,
   atMs: number,
 ): ListReading[] {
   const states = new Map<number, MemberState>();
   /** Addresses of the members that aren't in the case; "" for a row without an address. */
-  const strangers = new Set<string>();
+  const unknownIps = new Set<string>();
   for (const member of members) {
     const id = caseIds(member.name, member.ip);
     // If an agent has several rows, the one that shows it as active counts.
     if (id !== undefined && (!states.has(id) || isPresent(member))) states.set(id, member.state);
-    if (id === undefined && isPresent(member)) strangers.add(member.ip);
+    if (id === undefined && isPresent(member)) unknownIps.add(member.ip);
   }
   const isHidden = (member: CaseMember): boolean =>
-    !states.has(member.id) && (strangers.has("") || addressesOf(member).some(({ ip }) => strangers.has(ip)));
+    !states.has(member.id) &&
+    (unknownIps.has("") || addressesOf(member).some(({ ip }) => unknownIps.has(ip)));
   if (coverage.unread.length === 0 && !runbookCase.members.some(isHidden)) {
     if (isCounted || !mayHide({ members, product }))
       return [{ agent, atMs, stateOf: (id) => states.get(id) }];
     // A token that can read a server's LAN name can read its WAN name too.
-    const second = secondNames(runbookCase);
+    const second = wanAliases(runbookCase);
     const read = (id: number): MemberState | undefined =>
       states.get(id) ?? (second.has(id) ? undefined : "unknown");
     return [{ agent, atMs, stateOf: read, isPartial: true }];
   }
   const side = runbookCase.members[agent]?.side;
-  const isHeardAcross = runbookCase.members.some(
+  const isOtherSideActive = runbookCase.members.some(
     (member) =>
       member.side !== side &&
       member.side !== "apart" &&
       isPresent({ state: states.get(member.id) ?? "unknown" }),
   );
-  return isHeardAcross ? [{ agent, atMs, stateOf: (id) => states.get(id) ?? "unknown" }] : [];
+  return isOtherSideActive ? [{ agent, atMs, stateOf: (id) => states.get(id) ?? "unknown" }] : [];
 }
 
-type CaseIds = (name: string, ip: string) => number | undefined;
+type MemberIdLookup = (name: string, ip: string) => number | undefined;
 
 /**
  * Finds a member by name and address. The name alone is enough if the list has no address and the name is
  * unique.
  */
-export function idsOf({ members }: RunbookCase): CaseIds {
+export function memberIdLookup({ members }: RunbookCase): MemberIdLookup {
   const exact = new Map(
     members.flatMap((member) => addressesOf(member).map(({ ip }) => [`${member.name}\n${ip}`, member.id])),
   );
@@ -286,7 +291,7 @@ export function idsOf({ members }: RunbookCase): CaseIds {
 
 function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
   // Peers are matched by address, because Raft names a server "(unknown)" until it has rejoined gossip.
-  const second = secondNames(runbookCase);
+  const second = wanAliases(runbookCase);
   const members = runbookCase.members.filter(({ id }) => !second.has(id));
   return peers.map((peer) => {
     const host = peer.address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");

@@ -30,7 +30,7 @@ export function rememberReadings(journal: Journal, readings: readonly SourceRead
         source,
         states: states.map((state) => (state === undefined ? ABSENT : stateCode(state))).join(""),
         isPartial,
-        unknownMembers: seen.newcomers.slice(0, UNKNOWN_MEMBERS_MAX),
+        unknownMembers: seen.unknownMembers.slice(0, UNKNOWN_MEMBERS_MAX),
       };
     }),
   );
@@ -71,7 +71,7 @@ export function recallReadings(journal: Journal, nowMs: number): Observation {
       atMs,
       peers: peers.map((peer) => ({ ...peer, id: peer.id })),
     })),
-    newcomers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
+    unknownMembers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
     returns: [],
   };
 }

@@ -10,7 +10,7 @@ import { assert } from "../../base/assert.ts";
 import { msg, t, textOf } from "../../base/message.ts";
 import type { CaseMember } from "./case.ts";
 import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
-import { lastChangeMs, logged, withOffer, type Journal, type Said, type StepId } from "./journal.ts";
+import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type StepId } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
@@ -40,14 +40,14 @@ const FINISHED: Check = { isDone: true, progress: msg`all steps are done`, missi
 /** Closes the steps that the observation shows to be done, or reopens those that it disproves. */
 export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
   const { steps, relapse } = runbookOf(journal.case);
-  let next = timed(withReturned(journal, seen, nowMs), seen, nowMs);
-  const fallen = relapse({ journal: next, seen, nowMs });
-  if (fallen !== undefined) {
-    const alarm = textOf(fallen.reason);
-    if (fallen.backTo !== undefined) return reopened(next, fallen.backTo, alarm, nowMs);
-    return next.alarm === alarm ? next : logged({ ...next, alarm }, nowMs, alarm);
+  let next = updateTimers(markReturnedMembers(journal, seen, nowMs), seen, nowMs);
+  const problem = relapse({ journal: next, seen, nowMs });
+  if (problem !== undefined) {
+    const alarm = textOf(problem.reason);
+    if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
+    return next.alarm === alarm ? next : addToLog({ ...next, alarm }, nowMs, alarm);
   }
-  if (next.alarm !== "") next = logged({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
+  if (next.alarm !== "") next = addToLog({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
   // One observation may close several steps in a row.
   for (let turn = 0; turn < steps.length; turn += 1) {
     const step = currentStep(next);
@@ -56,7 +56,7 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     if (step === undefined || check?.isDone !== true) break;
     const done = { ...next, ...step.record?.(context), verified: { ...next.verified, [step.id]: nowMs } };
     const stepSinceMs = nextStepSinceMs(context);
-    next = logged({ ...done, stepSinceMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
+    next = addToLog({ ...done, stepSinceMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
   }
   return next;
 }
@@ -87,10 +87,10 @@ export function reconsider(journal: Journal, remembered: Observation, nowMs: num
 }
 
 /** Records a person's statement. `done` and `kept` count only for the step that is open now. */
-export function stated(journal: Journal, said: Omit<Said, "atMs">, nowMs: number): Journal {
-  const known: Said = { ...said, atMs: nowMs };
+export function recordStatement(journal: Journal, said: Omit<Statement, "atMs">, nowMs: number): Journal {
+  const known: Statement = { ...said, atMs: nowMs };
   const who = said.member === undefined ? "" : ` (${journal.case.members[said.member]?.name ?? "?"})`;
-  return logged(
+  return addToLog(
     { ...journal, said: [...journal.said, known].slice(-500) },
     nowMs,
     t`Recorded for ${said.step}: ${said.what}${who}.`,
@@ -101,14 +101,14 @@ export function stated(journal: Journal, said: Omit<Said, "atMs">, nowMs: number
  * Records a verification. Unless `isConfirmed`, a rollback timer may run, and then blocked pairs prove
  * nothing.
  */
-export function isolated(
+export function recordVerification(
   journal: Journal,
   rows: readonly IsolationRow[],
   isConfirmed: boolean,
   nowMs: number,
 ): Journal {
   const blocked = rows.filter(({ verdict }) => verdict === "blocked").length;
-  return logged(
+  return addToLog(
     { ...journal, isolation: { atMs: nowMs, rows: rows.slice(0, 20_000), isConfirmed } },
     nowMs,
     isConfirmed
@@ -125,10 +125,10 @@ export function offer(journal: Journal, seen: Observation, action: Action, nowMs
   const key = actionKey(action);
   assert(
     runbookStatus(journal, seen, nowMs).actions.some((each) => actionKey(each) === key),
-    "only what the board allows is offered",
+    "only what the status allows is offered",
   );
   const names = action.kind === "forceLeave" ? `: ${namesOf(journal, action.members)}` : "";
-  const noted = logged(withOffer(journal, key, nowMs), nowMs, t`Commands were shown: ${key}${names}.`);
+  const noted = addToLog(withOffer(journal, key, nowMs), nowMs, t`Commands were shown: ${key}${names}.`);
   return action.kind === "lift" ? { ...noted, liftedAtMs: nowMs } : noted;
 }
 
@@ -137,7 +137,7 @@ export function offer(journal: Journal, seen: Observation, action: Action, nowMs
  * timed again.
  */
 export function resume(journal: Journal, nowMs: number): Journal {
-  return logged(
+  return addToLog(
     { ...journal, failedSinceMs: undefined, presentSinceMs: undefined, resumedAtMs: nowMs },
     nowMs,
     t`Resumed.`,
@@ -148,8 +148,8 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   const { steps, relapse } = runbookOf(journal.case);
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
-  const fallen = relapse(context);
-  const alarm = textOf(fallen?.reason ?? journal.alarm);
+  const problem = relapse(context);
+  const alarm = textOf(problem?.reason ?? journal.alarm);
   return {
     steps: steps.map((step) => ({
       step,
@@ -159,7 +159,9 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
     current,
     check: current?.check(context) ?? FINISHED,
     actions:
-      alarm === "" ? (current?.actions?.(context) ?? []) : [...(fallen?.mend ?? []), ...mending(journal)],
+      alarm === ""
+        ? (current?.actions?.(context) ?? [])
+        : [...(problem?.mend ?? []), ...rollbackActions(journal)],
     alarm,
   };
 }
@@ -169,25 +171,25 @@ export function currentStep({ case: runbookCase, verified }: Journal): Step | un
 }
 
 /** The action that removes the rules during an alarm, if they may be in place. */
-function mending({ verified, liftedAtMs, offered }: Journal): Action[] {
-  const mayBeCut = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
+function rollbackActions({ verified, liftedAtMs, offered }: Journal): Action[] {
+  const mayBeBlocked = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
   // After Raft was recovered, an undo would open the RPC port of the recovered side. Only a person may decide
   // that.
-  return mayBeCut && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
+  return mayBeBlocked && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
 }
 
-function withReturned(journal: Journal, seen: Observation, nowMs: number): Journal {
+function markReturnedMembers(journal: Journal, seen: Observation, nowMs: number): Journal {
   const returned = returnedMembers(journal, seen);
   if (returned.length === 0) return journal;
   const members = journal.case.members.map((member) =>
     returned.includes(member) ? { ...member, state: "alive" as const } : member,
   );
   const text = t`Had left, and are back, so their lists are needed too: ${memberNames(returned)}.`;
-  return logged({ ...journal, case: { ...journal.case, members } }, nowMs, text);
+  return addToLog({ ...journal, case: { ...journal.case, members } }, nowMs, text);
 }
 
 /** Updates `presentSinceMs` and `failedSinceMs`. */
-function timed(journal: Journal, seen: Observation, nowMs: number): Journal {
+function updateTimers(journal: Journal, seen: Observation, nowMs: number): Journal {
   // An observation without lists doesn't show that an agent is missing.
   if (seen.lists.length === 0) return journal;
   const isWhole = missingAgents({ journal, seen, nowMs }).length === 0;
@@ -202,7 +204,7 @@ function timed(journal: Journal, seen: Observation, nowMs: number): Journal {
 }
 
 /** Opens a step and all later ones again, and forgets their results. */
-function reopened(journal: Journal, backTo: StepId, reason: string, nowMs: number): Journal {
+function reopenStep(journal: Journal, backTo: StepId, reason: string, nowMs: number): Journal {
   const ids = runbookOf(journal.case).steps.map(({ id }) => id);
   const from = ids.indexOf(backTo);
   const kept = ids.slice(0, from).flatMap((id) => {
@@ -222,7 +224,7 @@ function reopened(journal: Journal, backTo: StepId, reason: string, nowMs: numbe
     stepSinceMs: nowMs,
     alarm: "",
   };
-  return logged(open, nowMs, t`Open again from ${backTo} on. ${reason}`, { reopenedFor: reason });
+  return addToLog(open, nowMs, t`Open again from ${backTo} on. ${reason}`, { reopenedFor: reason });
 }
 
 function namesOf({ case: { members } }: Journal, ids: readonly number[]): string {
@@ -230,17 +232,21 @@ function namesOf({ case: { members } }: Journal, ids: readonly number[]): string
 }
 
 /** The statements that would finish the open step or bring it closer, found by trying each. */
-export function wordsThatCount(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
+export function usefulStatements(journal: Journal, seen: Observation, nowMs: number): ("done" | "kept")[] {
   const { current, check } = runbookStatus(journal, seen, nowMs);
   if (current === undefined) return [];
   return (["done", "kept"] as const).filter((what) => {
-    const after = runbookStatus(stated(journal, { step: current.id, what }, nowMs), seen, nowMs).check;
+    const after = runbookStatus(
+      recordStatement(journal, { step: current.id, what }, nowMs),
+      seen,
+      nowMs,
+    ).check;
     return (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
   });
 }
 
 /** Whether the open step applies firewall rules, which `unmix verify` can test. */
-export function isCutStep({ current }: RunbookStatus): boolean {
+export function isIsolationStep({ current }: RunbookStatus): boolean {
   return current?.id === "isolate" || current?.id === "cutRpc";
 }
 
@@ -252,11 +258,13 @@ export function isOptional(action: Action): boolean {
 /** Whether the runbook waits for a person, not for the pool. */
 export function needsPerson(
   journal: Journal,
-  board: RunbookStatus,
+  status: RunbookStatus,
   seen: Observation,
   nowMs: number,
 ): boolean {
-  return board.alarm !== "" || board.actions.length > 0 || wordsThatCount(journal, seen, nowMs).length > 0;
+  return (
+    status.alarm !== "" || status.actions.length > 0 || usefulStatements(journal, seen, nowMs).length > 0
+  );
 }
 
 /**

@@ -11,10 +11,10 @@ import { lineText } from "../firewall/plainText.ts";
 import { isRingView } from "../../view/ring.ts";
 import type { PoolView, Reporter } from "../../view/view.ts";
 import type { RunbookCase } from "./case.ts";
-import { combined, idsOf, observeView, type Observation } from "./observation.ts";
+import { combineObservations, memberIdLookup, observeView, type Observation } from "./observation.ts";
 import { sideFinder } from "./ringLists.ts";
 
-export interface WatchedPool {
+export interface ObservedPool {
   readonly view: PoolView;
   /** As for `observeView`. */
   readonly aheadMs: number;
@@ -36,7 +36,7 @@ export interface PoolsRead {
 
 /** Joins what the runbook's pool shows at all addresses where it is observed. */
 export function observePools(
-  pools: readonly WatchedPool[],
+  pools: readonly ObservedPool[],
   own: OwnPool,
   runbookCase: RunbookCase,
   nowMs: number,
@@ -46,7 +46,7 @@ export function observePools(
   const [read, alike]: [string[], string[]] = [[], []];
   for (const { view, aheadMs } of pools) {
     if (view.info.poolType !== runbookCase.poolType) continue;
-    const reporters = isSameWorld(view, own, ownView) ? knownReporters(view, own, runbookCase) : [];
+    const reporters = isSameNetwork(view, own, ownView) ? knownReporters(view, own, runbookCase) : [];
     const seen = observeView(view, runbookCase, aheadMs, reporters);
     const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;
     if (isRead || (view === ownView && reporters.length > 0)) parts.push(seen);
@@ -62,7 +62,10 @@ export function observePools(
           t`Not read through ${listed(alike)}: names and addresses are alike, but nothing shows that it is the same pool.`,
         ]),
   ];
-  return { seen: parts.length === 0 ? undefined : combined(parts, nowMs), through: through.join(" ") };
+  return {
+    seen: parts.length === 0 ? undefined : combineObservations(parts, nowMs),
+    through: through.join(" "),
+  };
 }
 
 /**
@@ -80,13 +83,13 @@ function clusterName(poolId: string): string {
 }
 
 /** A test cluster's addresses mean nothing in another test cluster or on a real network. */
-function isSameWorld(view: PoolView, own: OwnPool, ownView: PoolView | undefined): boolean {
+function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefined): boolean {
   if (view === ownView) return own.testCluster === undefined || own.testCluster === testClusterOf(view);
   if (testClusterOf(view) === undefined) return own.testCluster === undefined;
   return (
     ownView !== undefined &&
     testClusterOf(ownView) !== undefined &&
-    isSameWorld(ownView, own, ownView) &&
+    isSameNetwork(ownView, own, ownView) &&
     clusterName(view.info.id) === clusterName(own.id)
   );
 }
@@ -105,7 +108,7 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
         isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,
     );
   }
-  const idOf = idsOf(runbookCase);
+  const idOf = memberIdLookup(runbookCase);
   const agents = reader.list(view).members.flatMap(({ id, name, ip, port, agent: { nodeId } }) => {
     const known = runbookCase.members[idOf(name, ip) ?? -1];
     if (id === undefined || known === undefined) return [];

@@ -39,17 +39,17 @@ const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
 /** `commands` are those that were shown for the open step. `through` says which pools were read. */
 export function runbookMarkdown(
   journal: Journal,
-  board: RunbookStatus,
+  status: RunbookStatus,
   commands: readonly ActionCommands[],
   nowMs: number,
   through = "",
 ): string {
   return `${[
     ...header(journal),
-    ...nowSection(journal, board, commands, nowMs, through),
+    ...nowSection(journal, status, commands, nowMs, through),
     `## ${t`Steps`}`,
     "",
-    ...board.steps.flatMap((step, index) => stepLines(journal, board, step, index + 1)),
+    ...status.steps.flatMap((step, index) => stepLines(journal, status, step, index + 1)),
     ...evidenceSection(journal),
     `## ${t`Record`}`,
     "",
@@ -79,24 +79,24 @@ function header({ case: runbookCase }: Journal): string[] {
 
 function nowSection(
   journal: Journal,
-  board: RunbookStatus,
+  status: RunbookStatus,
   commands: readonly ActionCommands[],
   nowMs: number,
   through: string,
 ): string[] {
-  const { current, check, alarm } = board;
+  const { current, check, alarm } = status;
   if (current === undefined) return [`## ${t`Now`}`, "", t`All steps are done.`, ""];
   return [
     `## ${t`Now: ${current.title}`}`,
     "",
     ...(alarm === "" ? [] : [`> ${t`**Stop.** ${markdownSentence(lineText(alarm, 1_000))}`}`, ""]),
-    t`Seen: ${markdownSentence(progressText(board, nowMs))}.`,
+    t`Seen: ${markdownSentence(progressText(status, nowMs))}.`,
     ...(through === "" ? [] : [markdownSentence(through)]),
-    ...takesLines(journal, board).map((text) => t`It takes ${text}.`),
+    ...takesLines(journal, status).map((text) => t`It takes ${text}.`),
     "",
     ...check.missing.map((each) => `- ${t`missing: ${markdownSentence(lineText(each, 1_000))}`}`),
     ...(check.missing.length === 0 ? [] : [""]),
-    ...(commands.length === 0 ? [nothingShown(board), ""] : commands.flatMap(commandLines)),
+    ...(commands.length === 0 ? [nothingShown(status), ""] : commands.flatMap(commandLines)),
   ];
 }
 
@@ -124,7 +124,7 @@ function commandLines({ title, where, files, lines, afterwards, notes }: ActionC
 
 function stepLines(
   journal: Journal,
-  board: RunbookStatus,
+  status: RunbookStatus,
   { step, state, verifiedAtMs }: StepProgress,
   at: number,
 ): string[] {
@@ -139,7 +139,7 @@ function stepLines(
     t`Do: ${step.instruction}`,
     t`Done when: ${step.doneWhen}`,
     ...(takes === "" ? [] : [t`Takes: ${takes}`]),
-    ...(state === "current" ? [t`Seen: ${markdownSentence(board.check.progress)}`] : []),
+    ...(state === "current" ? [t`Seen: ${markdownSentence(status.check.progress)}`] : []),
     t`If not: ${step.otherwise}`,
     t`To go back: ${step.goBack}`,
   ];

@@ -17,8 +17,8 @@ import {
 import { caseSplit, type RunbookCase } from "./case.ts";
 import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
 import { planIsolation, type IsolationPlan } from "./isolation.ts";
-import { listsSay, pairsOf, reportIsolation } from "./isolationReport.ts";
-import { downMembers, type Journal, type Said } from "./journal.ts";
+import { judgeLists, pairsOf, reportIsolation } from "./isolationReport.ts";
+import { downMembers, type Journal, type Statement } from "./journal.ts";
 import type { IsolationRow, Observation } from "./observation.ts";
 import { readingsView } from "./readingsView.ts";
 import { runbookStatus, type RunbookStatus, type StepProgress } from "./runbook.ts";
@@ -39,7 +39,7 @@ export interface RunbookFacts {
   /** Commands that were shown for the open step. */
   readonly commands: readonly ShownCommands[];
   /** What the user can confirm now. */
-  readonly statements: readonly Exclude<Said["what"], "down">[];
+  readonly statements: readonly Exclude<Statement["what"], "down">[];
   /** Whether a verification may be asked for now. */
   readonly canVerify: boolean;
   /** Rows of the verification that is running; undefined if there is none. */
@@ -174,7 +174,7 @@ function isolationView({ journal, seen, running }: RunbookFacts): IsolationView 
   const lists =
     kept === undefined
       ? undefined
-      : listsSay(seen.lists, caseSplit(journal.case), journal.case.poolType, kept.atMs);
+      : judgeLists(seen.lists, caseSplit(journal.case), journal.case.poolType, kept.atMs);
   const report = reportIsolation(pairsOf(journal.case, rows), running === undefined ? lists : undefined);
   const pairs = shownPairs(plan, rows, running !== undefined);
   const isVoid = running === undefined && kept !== undefined && !kept.isConfirmed;

@@ -2,7 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import type { RuleFile } from "../firewall/format.ts";
 import type { SideKey } from "../firewall/sides.ts";
-import { isSaid, type Journal, type StepId } from "./journal.ts";
+import { hasStatement, type Journal, type StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";
 
@@ -169,6 +169,6 @@ export function manualStep(id: StepId, words: Omit<Step, "id" | "check" | "actio
     id,
     ...words,
     check: ({ journal }) =>
-      confirmationCheck(isSaid(journal, id), msg`Confirm when this is true: ${words.doneWhen}`),
+      confirmationCheck(hasStatement(journal, id), msg`Confirm when this is true: ${words.doneWhen}`),
   };
 }

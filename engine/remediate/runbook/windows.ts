@@ -67,7 +67,7 @@ export function failureLimitMs(own: number, others: number, poolType: PoolType):
 }
 
 /** If no further member has failed for this long, those that are still active aren't blocked. */
-export function stillMs(n: number, poolType: PoolType): number {
+export function quietLimitMs(n: number, poolType: PoolType): number {
   return 2 * longestSuspicionMs(n, poolType);
 }
 

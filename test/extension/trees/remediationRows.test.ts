@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, recordStatement } from "../../../engine/remediate/runbook/runbook.ts";
 import { runbookRow } from "../../../extension/trees/remediationRows.ts";
 import { OPENED_AT_MS, sampleJournal } from "../unmix/sampleJournal.ts";
 
@@ -26,7 +26,7 @@ it("names both sides and the current step, and lists all steps in order", () => 
 });
 
 it("shows done steps, the progress of the current one, and that the pool is not attached", () => {
-  const said = stated(sampleJournal(), { step: "freeze", what: "done" }, later);
+  const said = recordStatement(sampleJournal(), { step: "freeze", what: "done" }, later);
   const journal = observe(said, NOTHING_SEEN, later);
   const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: false });
   expect(row.children?.[0]).toMatchObject({ icon: "done", description: "done" });

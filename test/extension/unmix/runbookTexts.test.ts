@@ -1,7 +1,12 @@
 import { expect, it } from "vitest";
 import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, needsPerson, observe, stated } from "../../../engine/remediate/runbook/runbook.ts";
+import {
+  runbookStatus,
+  needsPerson,
+  observe,
+  recordStatement,
+} from "../../../engine/remediate/runbook/runbook.ts";
 import {
   reopenedNotice,
   barText,
@@ -33,7 +38,7 @@ it("calls for what only a person can confirm, and is silent while the pool has t
   const journal = sampleJournal();
   expect(noticeOf(factsOf(journal))).toMatchObject({ kind: "confirm" });
   expect(noticeOf(factsOf(journal))?.message).toContain("Confirm that no configuration on either side");
-  const waiting = observe(stated(journal, { step: "freeze", what: "done" }, now), NOTHING_SEEN, now);
+  const waiting = observe(recordStatement(journal, { step: "freeze", what: "done" }, now), NOTHING_SEEN, now);
   expect(noticeOf(factsOf(waiting))).toBeUndefined();
 });
 

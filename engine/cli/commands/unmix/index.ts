@@ -12,7 +12,7 @@ import {
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { Said } from "../../../remediate/runbook/journal.ts";
+import type { Statement } from "../../../remediate/runbook/journal.ts";
 import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
@@ -73,7 +73,7 @@ function addRunbook(unmix: Command): void {
       ).choices(["done", "kept", "down"]),
     )
     .option("--member <name>", "with down: name of the member")
-    .action(async (folder: string, what: Said["what"], options: SayOptions) => {
+    .action(async (folder: string, what: Statement["what"], options: SayOptions) => {
       const { unmixSay } = await import("./runbook.ts");
       process.exitCode = await unmixSay(folder, what, options);
     });

@@ -16,13 +16,13 @@ import type { RunbookCase } from "../../../remediate/runbook/case.ts";
 import { NOTHING_SEEN, type Observation } from "../../../remediate/runbook/observation.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import {
-  isCutStep,
+  isIsolationStep,
   isOptional,
   neededReadings,
   runbookStatus,
-  stated,
+  recordStatement,
   stepNumber,
-  wordsThatCount,
+  usefulStatements,
   type RunbookStatus,
 } from "../../../remediate/runbook/runbook.ts";
 import type { ActionCommands, Context } from "../../../remediate/runbook/step.ts";
@@ -122,7 +122,8 @@ function outputToCollect(
   isConfirming: boolean,
 ): Paragraph | undefined {
   const step = status.current?.id;
-  const journal = isConfirming && step !== undefined ? stated(before, { step, what: "done" }, nowMs) : before;
+  const journal =
+    isConfirming && step !== undefined ? recordStatement(before, { step, what: "done" }, nowMs) : before;
   const remembered = recallReadings(journal, nowMs);
   if (status.alarm === "" && runbookStatus(journal, remembered, nowMs).check.isDone) return undefined;
   if (journal.case.poolKind === "ring")
@@ -152,14 +153,14 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
   const { journal, seen, nowMs, status } = shown;
   const silent = neededReadings(journal, live ?? seen, nowMs);
   const mayBeDown = status.alarm !== "" || (seen.lists.length > 0 && silent.lists.length > 0);
-  const mayVerify = isCutStep(status) && confirmedAccess(journal).gossip !== undefined;
+  const mayVerify = isIsolationStep(status) && confirmedAccess(journal).gossip !== undefined;
   return [
     ...(mayVerify
       ? [
           t`To test the rules with pings, once they are confirmed: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
         ]
       : []),
-    ...(wordsThatCount(journal, seen, nowMs).includes("kept")
+    ...(usefulStatements(journal, seen, nowMs).includes("kept")
       ? [t`If the rules stay: ${`lanekeeper unmix say ${dir} kept`}`]
       : []),
     ...(mayBeDown

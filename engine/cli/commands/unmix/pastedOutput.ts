@@ -8,7 +8,7 @@ import { readPaste } from "../../../diagnose/input/paste.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import type { RunbookCase } from "../../../remediate/runbook/case.ts";
-import { hasTrueTime } from "../../../remediate/runbook/clockSetback.ts";
+import { isFileTimeReliable } from "../../../remediate/runbook/clockSetback.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
 import { NOTHING_SEEN, observeEvidence, type Observation } from "../../../remediate/runbook/observation.ts";
 import { readWhole } from "../../input/rosterSource.ts";
@@ -92,7 +92,7 @@ async function readAgentFile(journal: Journal, { agent, file: given }: AgentFile
   const name = given === "-" ? "standard input" : given;
   const file =
     given === "-" ? undefined : { path: path.resolve(given), changedMs: Math.floor(statSync(given).mtimeMs) };
-  if (file !== undefined && !hasTrueTime(journal, file.path, file.changedMs, Date.now())) {
+  if (file !== undefined && !isFileTimeReliable(journal, file.path, file.changedMs, Date.now())) {
     warn(`note: ${name} ${UNDATED}`);
     return { seen: NOTHING_SEEN, file };
   }

@@ -4,7 +4,7 @@
  */
 import { t } from "../../../base/message.ts";
 import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
-import { logged, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
+import { addToLog, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../remediate/runbook/observation.ts";
 import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
 import { kindTitle } from "../../../remediate/runbook/runbookText.ts";
@@ -63,5 +63,5 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
 /** The rules are written at once, so that they can be reviewed. The journal records that they may be applied from now on. */
 function recordRules(journal: Journal, { policy }: CaseRuleSet, nowMs: number): Journal {
   const text = `Wrote firewall rules ${policy.id}, revision ${policy.revision}. Don't apply them before the step Isolate.`;
-  return logged(withOffer(journal, actionKey({ kind: "block", ports: "gossip" }), nowMs), nowMs, text);
+  return addToLog(withOffer(journal, actionKey({ kind: "block", ports: "gossip" }), nowMs), nowMs, text);
 }

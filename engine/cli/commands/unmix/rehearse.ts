@@ -89,16 +89,16 @@ async function whatIfOf(
   if (!forgotten.ok) return forgotten;
   const returners = idsOf(runbookCase, returner);
   if (!returners.ok) return returners;
-  const said = saidLoops(runbookCase, retryJoin);
-  if (!said.ok) return said;
-  const written = await writtenLoops(runbookCase, configs);
+  const typed = parseRetryLoops(runbookCase, retryJoin);
+  if (!typed.ok) return typed;
+  const written = await findRetryLoops(runbookCase, configs);
   if (!written.ok) return written;
   const acts = order === undefined ? ok(undefined) : actsOf(order);
   if (!acts.ok) return acts;
   return ok({
     forgotten: forgotten.value,
     returners: returners.value,
-    retryLoops: [...said.value, ...written.value],
+    retryLoops: [...typed.value, ...written.value],
     onlySide,
     protocols: dropOnly === undefined ? ["tcp", "udp"] : [dropOnly],
     order: acts.value,
@@ -117,7 +117,7 @@ function idsOf({ members }: RunbookCase, names: readonly string[]): Result<numbe
   return ok(ids);
 }
 
-function saidLoops(runbookCase: RunbookCase, words: readonly string[]): Result<RetryLoop[], string> {
+function parseRetryLoops(runbookCase: RunbookCase, words: readonly string[]): Result<RetryLoop[], string> {
   const loops: RetryLoop[] = [];
   for (const word of words) {
     const ends = idsOf(runbookCase, word.split("="));
@@ -139,7 +139,7 @@ function actsOf(order: string): Result<Act[], string> {
 }
 
 /** Finds agents in the config files whose join lists name a member of the other side. */
-async function writtenLoops(
+async function findRetryLoops(
   runbookCase: RunbookCase,
   places: readonly string[],
 ): Promise<Result<readonly RetryLoop[], string>> {

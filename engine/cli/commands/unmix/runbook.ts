@@ -8,14 +8,14 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import type { AgentReadings } from "../../../io/network/readAgents.ts";
 import { hasAddress } from "../../../remediate/runbook/access.ts";
-import { isSaid, type Journal, type Said } from "../../../remediate/runbook/journal.ts";
+import { hasStatement, type Journal, type Statement } from "../../../remediate/runbook/journal.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import {
   currentStep,
   reconsider,
-  stated,
+  recordStatement,
   stepNumber,
-  wordsThatCount,
+  usefulStatements,
 } from "../../../remediate/runbook/runbook.ts";
 import { exitWith, warn } from "../../terminal.ts";
 import { rememberAccess } from "./access.ts";
@@ -111,7 +111,11 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
 }
 
 /** Records a statement about the open step. Contacts nothing. */
-export async function unmixSay(folder: string, what: Said["what"], { member }: SayOptions): Promise<number> {
+export async function unmixSay(
+  folder: string,
+  what: Statement["what"],
+  { member }: SayOptions,
+): Promise<number> {
   if ((what === "down") !== (member !== undefined))
     return exitWith(2, "`down` needs --member NAME, and no other answer takes it");
   const stored = readJournal(folder);
@@ -128,7 +132,7 @@ export async function unmixSay(folder: string, what: Said["what"], { member }: S
   const statement = { step, what, ...(found[0] === undefined ? {} : { member: found[0].id }) };
   const updated = await updateRunbook(folder, (before) => {
     const nowMs = Date.now();
-    const journal = stated(before, statement, nowMs);
+    const journal = recordStatement(before, statement, nowMs);
     const seen = recallReadings(journal, nowMs);
     return ok(offerCommands({ journal: reconsider(journal, seen, nowMs), seen, nowMs }));
   });
@@ -144,13 +148,15 @@ function confirmStep(before: Journal, number: number): Result<Screen, string> {
   const [step, open] = [currentStep(before), stepNumber(before)];
   if (number < 1 || number > open)
     return fail(t`step ${number} is not open. Nothing was confirmed. The runbook is at step ${open}`);
-  if (step === undefined || number < open || isSaid(before, step.id))
+  if (step === undefined || number < open || hasStatement(before, step.id))
     return ok(screenOf({ journal: before, seen, nowMs }));
-  if (!wordsThatCount(before, seen, nowMs).includes("done"))
+  if (!usefulStatements(before, seen, nowMs).includes("done"))
     return fail(
       t`step ${number} (${step.title}) can't be confirmed now. Leave out --done to see what it waits for`,
     );
-  return ok(screenOf({ journal: stated(before, { step: step.id, what: "done" }, nowMs), seen, nowMs }));
+  return ok(
+    screenOf({ journal: recordStatement(before, { step: step.id, what: "done" }, nowMs), seen, nowMs }),
+  );
 }
 
 /** Whether addresses were typed, and nothing at all could be read. If so, this says why; they aren't remembered. */

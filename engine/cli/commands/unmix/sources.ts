@@ -2,9 +2,9 @@
 import { listed, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readAgents, type AgentReadings } from "../../../io/network/readAgents.ts";
-import { withFile } from "../../../remediate/runbook/clockSetback.ts";
-import { isSaid, type Access, type Journal } from "../../../remediate/runbook/journal.ts";
-import { combined, type Observation } from "../../../remediate/runbook/observation.ts";
+import { recordFileTime } from "../../../remediate/runbook/clockSetback.ts";
+import { hasStatement, type Access, type Journal } from "../../../remediate/runbook/journal.ts";
+import { combineObservations, type Observation } from "../../../remediate/runbook/observation.ts";
 import { forgetSources, recallReadings, rememberReadings } from "../../../remediate/runbook/readings.ts";
 import { currentStep, observe, reconsider } from "../../../remediate/runbook/runbook.ts";
 import type { Context } from "../../../remediate/runbook/step.ts";
@@ -54,7 +54,7 @@ export function askAgents(journal: Journal, { requests, readForMs }: Sources): P
 /** What the live agents answered, as one observation; undefined if none was asked. */
 export function liveObservation({ requests }: Sources, { readings }: AgentReadings): Observation | undefined {
   if (requests.length === 0) return undefined;
-  return combined(
+  return combineObservations(
     readings.map(({ seen }) => seen),
     Date.now(),
   );
@@ -68,18 +68,18 @@ export function applyReadings(stored: Journal, { pasted, requests }: Sources, li
     requests.map(({ poolId }) => poolId),
   );
   for (const { file } of pasted)
-    if (file !== undefined) journal = withFile(journal, file.path, file.changedMs);
+    if (file !== undefined) journal = recordFileTime(journal, file.path, file.changedMs);
   const readings = [...pasted.map(({ seen }) => ({ source: "", seen })), ...live.readings];
   const parts = readings.map(({ seen }) => seen);
   journal = rememberReadings(journal, readings);
-  const seen = combined([recallReadings(journal, nowMs), ...parts], nowMs);
+  const seen = combineObservations([recallReadings(journal, nowMs), ...parts], nowMs);
   const isAnythingNew = parts.some(
     ({ lists, raft, rings = [] }) => lists.length + raft.length + rings.length > 0,
   );
   if (isAnythingNew) return { journal: observe(journal, seen, nowMs), seen, nowMs };
   // Time alone closes no step, but a confirmation may.
   const step = currentStep(journal);
-  const isConfirmed = step !== undefined && isSaid(journal, step.id);
+  const isConfirmed = step !== undefined && hasStatement(journal, step.id);
   return { journal: isConfirmed ? reconsider(journal, seen, nowMs) : journal, seen, nowMs };
 }
 

@@ -22,13 +22,18 @@ import {
 import {
   hasRollbackTimer,
   isolationMarkdown,
-  listsSay,
+  judgeLists,
   reportIsolation,
   rowsOf,
-  tellsFromMs,
+  conclusiveFromMs,
 } from "../../../remediate/runbook/isolationReport.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
-import { runbookStatus, currentStep, isolated, reconsider } from "../../../remediate/runbook/runbook.ts";
+import {
+  runbookStatus,
+  currentStep,
+  recordVerification,
+  reconsider,
+} from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import { casePlan } from "../../../remediate/runbook/runbookView.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
@@ -108,8 +113,8 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
     if (first === undefined) return exitWith(2, "--from needs HOST:PORT of a member");
     const question =
       journal === undefined
-        ? questionOfPool(first, { a: a ?? "", b: b ?? "", assign })
-        : questionOfRunbook(journal.value, pools);
+        ? planForPool(first, { a: a ?? "", b: b ?? "", assign })
+        : planForRunbook(journal.value, pools);
     return question.ok
       ? await verify(question.value, pools, first, poolType, options)
       : exitWith(2, question.error);
@@ -119,7 +124,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
 }
 
 async function verify(
-  { plan, split, lists: read, undecided }: IsolationQuestion,
+  { plan, split, lists: read, undecided }: Verification,
   pools: readonly PoolSource[],
   asking: GuestPool,
   poolType: PoolType,
@@ -134,9 +139,9 @@ async function verify(
   const results = await askAll(asking, plan);
   const kinds = new Set(results.map(({ verdict }) => verdict.kind));
   const isSilent = kinds.has("blocked") && !kinds.has("open");
-  const say = (): ListsSay => listsSay(read(), split, poolType, startedMs);
-  if (isSilent) await readLater(pools, say, split, poolType, startedMs);
-  const lists = isSilent ? say() : undefined;
+  const judge = (): ListsSay => judgeLists(read(), split, poolType, startedMs);
+  if (isSilent) await waitForLists(pools, judge, split, poolType, startedMs);
+  const lists = isSilent ? judge() : undefined;
   process.stdout.write(isolationMarkdown(results, lists));
   const isRecorded = options.record === undefined || (await record(options.record, results, options));
   return isRecorded && reportIsolation(results, lists).holds && undecided === "" ? 0 : 1;
@@ -146,24 +151,26 @@ function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
   return runIsolation(plan, {
     ask: (probe) => pool.probe(probe),
     isCancelled: () => false,
-    told: (done, { round, verdict }) =>
+    onRound: (done, { round, verdict }) =>
       warn(`${done} of ${plan.rounds.length}: ${round.helper.name} to ${round.target.name}: ${verdict.kind}`),
   });
 }
 
 /** When no ping passes, only the member lists show, after a while, whether TCP is blocked too. */
-async function readLater(
+async function waitForLists(
   pools: readonly PoolSource[],
   say: () => ListsSay,
   split: Split,
   poolType: PoolType,
-  cutAtMs: number,
+  blockedAtMs: number,
 ): Promise<void> {
   const members = split.a.length + split.b.length;
   // After that time, each agent must be read once more.
   const readingMs = 5_000 + 1_000 * members * readScale(members);
-  const tellFromMs = (["a", "b"] as const).map((side) => tellsFromMs(split, side, poolType, cutAtMs));
-  const longestMs = Math.max(...tellFromMs) + readingMs - Date.now();
+  const conclusiveMs = (["a", "b"] as const).map((side) =>
+    conclusiveFromMs(split, side, poolType, blockedAtMs),
+  );
+  const longestMs = Math.max(...conclusiveMs) + readingMs - Date.now();
   warn(
     `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
   );
@@ -189,7 +196,7 @@ async function record(
 
 // The members to ask: those of a runbook, or those that a live pool lists.
 
-export interface IsolationQuestion {
+export interface Verification {
   readonly plan: IsolationPlan;
   readonly split: Split;
   /** The members' current lists, with the ids of `split`. */
@@ -202,10 +209,7 @@ export interface IsolationQuestion {
  * A runbook still knows the addresses that the pools have forgotten. This is allowed only while the open step
  * applies rules: later, a ping between the sides could merge the pools again.
  */
-function questionOfRunbook(
-  journal: Journal,
-  pools: readonly PoolSource[],
-): Result<IsolationQuestion, string> {
+function planForRunbook(journal: Journal, pools: readonly PoolSource[]): Result<Verification, string> {
   const step = currentStep(journal);
   if (step?.id !== "isolate" && step?.id !== "cutRpc")
     return fail(
@@ -220,7 +224,7 @@ function questionOfRunbook(
 }
 
 /** For a live pool whose sides the user named. */
-function questionOfPool(pool: PoolSource, sides: SideOptions): Result<IsolationQuestion, string> {
+function planForPool(pool: PoolSource, sides: SideOptions): Result<Verification, string> {
   const roster = rosterOfView(pool.snapshot());
   const rule = readSides(roster, sides);
   if (!rule.ok) return fail(rule.error.text);
@@ -245,7 +249,12 @@ function recordResults(
     if (!rows.ok) return rows;
     const nowMs = Date.now();
     const seen = recallReadings(stored, nowMs);
-    const recorded = isolated(stored, rows.value, isConfirmed || !hasRollbackTimer(stored.case), nowMs);
+    const recorded = recordVerification(
+      stored,
+      rows.value,
+      isConfirmed || !hasRollbackTimer(stored.case),
+      nowMs,
+    );
     const journal = reconsider(recorded, seen, nowMs);
     const document = runbookMarkdown(journal, runbookStatus(journal, seen, nowMs), [], nowMs);
     return ok({ journal, document, files: [] });

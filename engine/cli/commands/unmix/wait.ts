@@ -8,7 +8,7 @@ import {
   neededReadings,
   runbookStatus,
   stepNumber,
-  wordsThatCount,
+  usefulStatements,
 } from "../../../remediate/runbook/runbook.ts";
 import { actionKey, type Action, type Context, type Step } from "../../../remediate/runbook/step.ts";
 import { progressText } from "../../../remediate/runbook/runbookText.ts";
@@ -65,7 +65,7 @@ export class Wait {
 
   private isUsersTurn({ journal, seen, nowMs }: Context, step: Step): boolean {
     const { alarm, actions } = runbookStatus(journal, seen, nowMs);
-    if (alarm !== "" || wordsThatCount(journal, seen, nowMs).includes("done")) return true;
+    if (alarm !== "" || usefulStatements(journal, seen, nowMs).includes("done")) return true;
     const isOverdue = nowMs - this.startedMs >= EFFECT_MS + estimateMs(step, journal);
     const isNew = (action: Action): boolean =>
       (offeredAt(journal, actionKey(action)) ?? 0) <= journal.stepSinceMs;

@@ -1,7 +1,7 @@
 /** The last steps of a runbook: fix the cause, remove the rules, and watch that the pools stay separate. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { everyAgentShows, isOut, missingAgents, memberNames } from "../checks.ts";
-import { isSaid } from "../journal.ts";
+import { everyAgentShows, isGone, missingAgents, memberNames } from "../checks.ts";
+import { hasStatement } from "../journal.ts";
 import { confirmationCheck, type Context, type Step } from "../step.ts";
 import { HOLD_MS, waitText, WATCH_MS } from "../windows.ts";
 import { freshOf } from "./prepare.ts";
@@ -17,7 +17,7 @@ export const cause: Step = {
   actions: () => [{ kind: "readSnapshots" }],
   check: ({ journal }) =>
     confirmationCheck(
-      isSaid(journal, "cause"),
+      hasStatement(journal, "cause"),
       msg`Confirm that no snapshot and no config names the other side.`,
     ),
 };
@@ -36,8 +36,8 @@ export const lift: Step = {
   actions: (context) => (liftObstacle(context) === undefined ? [{ kind: "lift" }] : []),
   check: (context) => {
     const { journal } = context;
-    const isKept = isSaid(journal, "lift", "kept");
-    const isLifted = isSaid(journal, "lift") && journal.liftedAtMs !== undefined;
+    const isKept = hasStatement(journal, "lift", "kept");
+    const isLifted = hasStatement(journal, "lift") && journal.liftedAtMs !== undefined;
     const obstacle = liftObstacle(context);
     return {
       isDone: isKept || isLifted,
@@ -75,7 +75,7 @@ function liftObstacle(context: Context): Message | undefined {
   const startedMs = journal.presentSinceMs + HOLD_MS - nowMs;
   if (startedMs > 0)
     return msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
-  const again = everyAgentShows(context, Math.max(journal.leftAtMs, nowMs - freshOf(context)), "out", isOut);
+  const again = everyAgentShows(context, Math.max(journal.leftAtMs, nowMs - freshOf(context)), "out", isGone);
   return again.isDone ? undefined : msg`Read all agents again first. ${joinMessages(again.missing)}`;
 }
 
@@ -94,6 +94,6 @@ export const watch: Step = {
     const untilMs = sinceMs + WATCH_MS;
     if (nowMs < untilMs)
       return { isDone: false, progress: msg`${waitText(untilMs - nowMs)} to go`, missing: [], untilMs };
-    return { ...everyAgentShows(context, untilMs - 1, "out", isOut), untilMs };
+    return { ...everyAgentShows(context, untilMs - 1, "out", isGone), untilMs };
   },
 };

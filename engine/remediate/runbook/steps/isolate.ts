@@ -2,8 +2,8 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import type { RunbookCase } from "../case.ts";
-import { foreign, isHeard, memberNames, own, sightingText } from "../checks.ts";
-import { isSaid, offeredAt, type Journal } from "../journal.ts";
+import { otherSideSightings, isActive, memberNames, ownSideSightings, sightingText } from "../checks.ts";
+import { hasStatement, offeredAt, type Journal } from "../journal.ts";
 import { ruleFileName } from "../ruleSet.ts";
 import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../step.ts";
 import { hasRuleScripts, undoRulesText } from "./productText.ts";
@@ -44,7 +44,7 @@ export function isolationCheck(journal: Journal, rulesKey: string, step: "isolat
   const confirm = confirmRulesText(journal.case, step);
   const rows = isolation !== undefined && isolation.atMs > journal.stepSinceMs ? isolation.rows : [];
   const count = (verdict: string): number => rows.filter((row) => row.verdict === verdict).length;
-  const isConfirmed = isSaid(journal, step) && count("open") === 0;
+  const isConfirmed = hasStatement(journal, step) && count("open") === 0;
   const isDone = rulesAtMs !== undefined && isConfirmed;
   const isVoid = rows.length > 0 && isolation?.isConfirmed !== true;
   return {
@@ -87,7 +87,7 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
   const { journal } = context;
   const { verified } = journal;
   if (verified.isolate === undefined) return undefined;
-  const lost = own(context, verified.isolate, (state) => state === "failed").filter(
+  const lost = ownSideSightings(context, verified.isolate, (state) => state === "failed").filter(
     ({ member }) => member.state === "alive" && member.side !== stopped,
   );
   if (lost.length > 0)
@@ -100,7 +100,7 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
     return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
   const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
   if (sinceMs === undefined) return undefined;
-  const alive = foreign(context, sinceMs, isHeard);
+  const alive = otherSideSightings(context, sinceMs, isActive);
   return alive.length === 0
     ? undefined
     : {

@@ -11,7 +11,7 @@ import type { SideKey } from "../../firewall/sides.ts";
 import { hostOf, isNamedAtStart } from "../../../view/ring.ts";
 import type { StrayInstance } from "../../../view/view.ts";
 import { otherSide } from "../case.ts";
-import { downMembers, isSaid, type Journal } from "../journal.ts";
+import { downMembers, hasStatement, type Journal } from "../journal.ts";
 import { addressCount, sideFinder, type RingList } from "../ringLists.ts";
 import {
   manualStep,
@@ -167,7 +167,9 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
           ...(id === "acceptLabels" ? [] : missingOwners(context)),
         ],
         shown,
-        isSaid(journal, id) ? undefined : msg`Confirm that every member runs with the settings of this step.`,
+        hasStatement(journal, id)
+          ? undefined
+          : msg`Confirm that every member runs with the settings of this step.`,
       );
     },
     // If the last round is opened again, only the member with the wrong label has to restart.
@@ -228,7 +230,7 @@ const forget: Step = {
     const untilMs = journal.stepSinceMs + UNHEALTHY_MS;
     const isEarly =
       left.length === 0 && lists.some(({ strays = [], atMs }) => strays.length > 0 && atMs < untilMs);
-    const isUnread = lists.some(({ strays }) => strays === undefined) && !isSaid(journal, "forget");
+    const isUnread = lists.some(({ strays }) => strays === undefined) && !hasStatement(journal, "forget");
     const check = checkOf(
       [
         ...left,

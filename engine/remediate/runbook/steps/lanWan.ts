@@ -4,9 +4,9 @@
  * a short time instead. Tested in test/netns/consulLanWan.
  */
 import { msg } from "../../../base/message.ts";
-import { secondNames, type RunbookCase } from "../case.ts";
-import { agentsToRead, isHeard, memberNames, readingsSince, unreadText } from "../checks.ts";
-import { isSaid, offeredAt } from "../journal.ts";
+import { wanAliases, type RunbookCase } from "../case.ts";
+import { agentsToRead, isActive, memberNames, readingsSince, unreadText } from "../checks.ts";
+import { hasStatement, offeredAt } from "../journal.ts";
 import type { MemberState } from "../../../view/view.ts";
 import { ownPeersOnly, raftSince, serversOf } from "../raftChecks.ts";
 import {
@@ -33,7 +33,7 @@ const freeze: Step = {
   actions: () => [{ kind: "saveSnapshots" }],
   check: ({ journal }) =>
     confirmationCheck(
-      isSaid(journal, "freeze"),
+      hasStatement(journal, "freeze"),
       msg`Confirm that the stop is announced and a snapshot is on disk.`,
     ),
 };
@@ -56,7 +56,10 @@ const stopAll: Step = {
         .filter(({ step, what }) => step === "stopAll" && what === "done")
         .map(({ atMs }) => atMs),
     );
-    const said = confirmationCheck(isSaid(journal, "stopAll"), msg`Confirm that every agent is stopped.`);
+    const said = confirmationCheck(
+      hasStatement(journal, "stopAll"),
+      msg`Confirm that every agent is stopped.`,
+    );
     const running = saidAtMs === -Infinity ? [] : answering(context, saidAtMs);
     return running.length === 0
       ? said
@@ -85,7 +88,7 @@ const clean: Step = {
   actions: (context) => (stillStopping(context).length === 0 ? [{ kind: "clean" }] : []),
   check: (context) => {
     const said = confirmationCheck(
-      isSaid(context.journal, "clean"),
+      hasStatement(context.journal, "clean"),
       msg`Confirm that both snapshot files are deleted on every host.`,
     );
     const running = stillStopping(context);
@@ -176,7 +179,7 @@ function listedTwice(
   sinceMs: number,
   isShown = (state: MemberState | undefined): boolean => state !== undefined && state !== "reaped",
 ): ReturnType<typeof agentsToRead> {
-  const ids = secondNames(context.journal.case);
+  const ids = wanAliases(context.journal.case);
   const shown = [...readingsSince(context, sinceMs).values()];
   return context.journal.case.members.filter(
     ({ id }) => ids.has(id) && shown.some(({ stateOf }) => isShown(stateOf(id))),
@@ -192,7 +195,7 @@ const guard: Step = {
   otherwise: msg`Look in start scripts and deployment templates too.`,
   goBack: msg`Nothing to undo.`,
   check: ({ journal }) =>
-    confirmationCheck(isSaid(journal, "cause"), msg`Confirm that no join names port 8302.`),
+    confirmationCheck(hasStatement(journal, "cause"), msg`Confirm that no join names port 8302.`),
 };
 
 const lanWanWatch: Step = {
@@ -218,7 +221,7 @@ function relapse(context: Context): Relapse | undefined {
   const { journal, nowMs } = context;
   const { stopAll: stoppedAtMs, clean: cleanedAtMs } = journal.verified;
   if (cleanedAtMs !== undefined) {
-    const double = listedTwice(context, cleanedAtMs, isHeard);
+    const double = listedTwice(context, cleanedAtMs, isActive);
     return double.length === 0
       ? undefined
       : {

@@ -4,14 +4,14 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import { largerFirst, unaddressable } from "../case.ts";
+import { largerFirst, ambiguousMembers } from "../case.ts";
 import {
   everyAgentShows,
-  foreign,
-  isHeard,
-  isOut,
+  otherSideSightings,
+  isActive,
+  isGone,
   memberNames,
-  own,
+  ownSideSightings,
   readingsSince,
   sightingText,
 } from "../checks.ts";
@@ -48,7 +48,7 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
         .filter(({ key }) => on(context).includes(key))
         .flatMap(({ key }) => leaveAction(context, key)),
     check: (context) => {
-      const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", isOut, shownOn?.(context));
+      const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", isGone, shownOn?.(context));
       return shown.isDone ? shown : { ...shown, missing: [...shown.missing, ...unaddressableText(context)] };
     },
     ...(isLast ? { record: ({ nowMs }) => ({ leftAtMs: nowMs }) } : {}),
@@ -81,17 +81,17 @@ function leaveAction(context: Context, on: SideKey): Action[] {
   const sinceMs = readSinceMs(context, key);
   const lists = [...readingsSince(context, sinceMs).values()];
   if (!lists.some(({ agent }) => context.journal.case.members[agent]?.side === on)) return [];
-  if (foreign(context, sinceMs, isHeard, on).length > 0) return [];
-  if (own(context, sinceMs, (state) => state === "leaving", on).length > 0) return [];
-  const failed = foreign(context, sinceMs, (state) => state === "failed", on);
-  const unnamed = unaddressable(context.journal.case);
+  if (otherSideSightings(context, sinceMs, isActive, on).length > 0) return [];
+  if (ownSideSightings(context, sinceMs, (state) => state === "leaving", on).length > 0) return [];
+  const failed = otherSideSightings(context, sinceMs, (state) => state === "failed", on);
+  const unnamed = ambiguousMembers(context.journal.case);
   const members = [...new Set(failed.map(({ member }) => member.id))].filter((id) => !unnamed.has(id));
   return members.length === 0 ? [] : [{ kind: "forceLeave", on, members, prune: false }];
 }
 
 /** Members that share a name: a force-leave could hit either of them. */
 function unaddressableText({ journal }: Context): Message[] {
-  const ids = unaddressable(journal.case);
+  const ids = ambiguousMembers(journal.case);
   if (ids.size === 0) return [];
   return [
     msg`Not addressable by name: ${memberNames(journal.case.members.filter(({ id }) => ids.has(id)))}. Rename one of the agents and let it rejoin its own pool, or keep the rules until the name is reaped (serf 24 h, consul 72 h).`,
@@ -119,7 +119,7 @@ export function pruneActions(context: Context): Action[] {
   return (["a", "b"] as const).flatMap((on): Action[] => {
     const sinceMs = readSinceMs(context, actionKey({ kind: "forceLeave", on, members: [], prune: true }));
     if (!everyAgentShows(context, sinceMs, "left", (state) => state === "left").isDone) return [];
-    const unnamed = unaddressable(context.journal.case);
+    const unnamed = ambiguousMembers(context.journal.case);
     const members = context.journal.case.members.filter(
       ({ id, side }) => side !== on && side !== "apart" && !unnamed.has(id),
     );
@@ -135,7 +135,7 @@ export function pruneActions(context: Context): Action[] {
 export function stragglerRelapse(context: Context, backTo: StepId): Relapse | undefined {
   const { leftAtMs, liftedAtMs } = context.journal;
   if (leftAtMs === undefined) return undefined;
-  const failed = foreign(context, leftAtMs, (state) => state === "failed");
+  const failed = otherSideSightings(context, leftAtMs, (state) => state === "failed");
   if (failed.length === 0) return undefined;
   return {
     backTo: liftedAtMs === undefined ? backTo : "isolate",
@@ -146,7 +146,11 @@ export function stragglerRelapse(context: Context, backTo: StepId): Relapse | un
 /** Own members that are listed as leaving: an agent that lists one does not broadcast its force-leaves. */
 export function leavingRelapse(context: Context): Relapse | undefined {
   const { verified } = context.journal;
-  const stuck = own(context, verified.waitFailed ?? Number.MAX_SAFE_INTEGER, (state) => state === "leaving");
+  const stuck = ownSideSightings(
+    context,
+    verified.waitFailed ?? Number.MAX_SAFE_INTEGER,
+    (state) => state === "leaving",
+  );
   if (stuck.length === 0) return undefined;
   return {
     backTo: undefined,

@@ -3,7 +3,7 @@ import { msg, type Message } from "../../../base/message.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
-import { isSaid } from "../journal.ts";
+import { hasStatement } from "../journal.ts";
 import { raftSince, serversOf } from "../raftChecks.ts";
 import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
 import { freshMs } from "../windows.ts";
@@ -20,7 +20,7 @@ export function freeze(runbookCase: RunbookCase): Step {
     goBack: msg`Put the entries back.`,
     check: ({ journal }) =>
       confirmationCheck(
-        isSaid(journal, "freeze"),
+        hasStatement(journal, "freeze"),
         msg`Confirm that no configuration on either side names the other side.`,
       ),
   };
@@ -83,9 +83,11 @@ export const lanes: Step = {
   otherwise: msg`A runbook can't take in new members, because its rules must name them all.`,
   goBack: msg`Nothing was changed.`,
   check: ({ seen }) => ({
-    isDone: seen.newcomers.length === 0,
+    isDone: seen.unknownMembers.length === 0,
     progress:
-      seen.newcomers.length === 0 ? msg`every member has a side` : msg`${seen.newcomers.length} have none`,
-    missing: seen.newcomers.slice(0, 10).map((name) => msg`${JSON.stringify(name)} is on no side.`),
+      seen.unknownMembers.length === 0
+        ? msg`every member has a side`
+        : msg`${seen.unknownMembers.length} have none`,
+    missing: seen.unknownMembers.slice(0, 10).map((name) => msg`${JSON.stringify(name)} is on no side.`),
   }),
 };

@@ -6,9 +6,9 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import { otherSide, unaddressable, type RunbookCase } from "../case.ts";
-import { foreign, isHeard } from "../checks.ts";
-import { isSaid, type Journal } from "../journal.ts";
+import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
+import { otherSideSightings, isActive } from "../checks.ts";
+import { hasStatement, type Journal } from "../journal.ts";
 import {
   agreedLeader,
   otherSidePeers,
@@ -48,7 +48,7 @@ const backup: Step = {
   otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
   goBack: msg`Nothing was changed.`,
   actions: () => [{ kind: "saveSnapshots" }],
-  check: ({ journal }) => confirmationCheck(isSaid(journal, "backup"), CONFIRM_SAVED),
+  check: ({ journal }) => confirmationCheck(hasStatement(journal, "backup"), CONFIRM_SAVED),
 };
 
 /** Also records the servers' Raft ids, which peers.json needs after the leader has removed those servers. */
@@ -76,7 +76,7 @@ function withBackup(step: Step): Step {
     actions: backup.actions,
     check: (context) => {
       const read = step.check(context);
-      return isSaid(context.journal, step.id)
+      return hasStatement(context.journal, step.id)
         ? read
         : { ...read, isDone: false, missing: [...read.missing, CONFIRM_SAVED], confirm: CONFIRM_SAVED };
     },
@@ -145,17 +145,17 @@ const leaveServers: Step = {
 function nextServer(context: Context, side: "a" | "b"): Action[] {
   const key = actionKey({ kind: "forceLeave", on: side, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
-  if (foreign(context, sinceMs, isHeard, side).length > 0) return [];
+  if (otherSideSightings(context, sinceMs, isActive, side).length > 0) return [];
   const leader = agreedLeader(context, sinceMs);
   const reading = leader === undefined ? undefined : raftSince(context, sinceMs).get(leader.id);
   const failed = new Set(
-    foreign(context, sinceMs, (state) => state === "failed", side).map(({ member }) => member.id),
+    otherSideSightings(context, sinceMs, (state) => state === "failed", side).map(({ member }) => member.id),
   );
   const next = (reading === undefined ? [] : otherSidePeers(context, reading, side)).find(
     ({ id }) =>
       id !== undefined &&
       failed.has(id) &&
-      !unaddressable(context.journal.case).has(id) &&
+      !ambiguousMembers(context.journal.case).has(id) &&
       keepsQuorum(context, side, id, sinceMs),
   )?.id;
   return next === undefined ? [] : [{ kind: "forceLeave", on: side, members: [next], prune: false }];
@@ -241,7 +241,7 @@ const restore: Step = {
     side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
   check: ({ journal }) =>
     confirmationCheck(
-      isSaid(journal, "restore"),
+      hasStatement(journal, "restore"),
       msg`Confirm that each side has its own data, with one checksum on all its servers.`,
     ),
 };

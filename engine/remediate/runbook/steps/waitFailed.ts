@@ -2,7 +2,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { STILL_HEARD } from "../brokenCuts.ts";
 import { largerFirst, type RunbookCase } from "../case.ts";
-import { everyAgentShows, foreign, isHeard, sightingText } from "../checks.ts";
+import { everyAgentShows, otherSideSightings, isActive, sightingText } from "../checks.ts";
 import type { Check, Context, Step } from "../step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
 import { undoRulesText } from "./productText.ts";
@@ -89,7 +89,7 @@ export function allFailed(context: Context): Check {
     context,
     context.journal.stepSinceMs,
     "failed",
-    (state) => !isHeard(state) && state !== "unknown",
+    (state) => !isActive(state) && state !== "unknown",
   );
 }
 
@@ -99,7 +99,7 @@ export function neverFailed(context: Context): Message | undefined {
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
   const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
   if (nowMs < overMs) return undefined;
-  const alive = foreign(context, overMs, isHeard);
+  const alive = otherSideSightings(context, overMs, isActive);
   return alive.length === 0
     ? undefined
     : joinMessages([

@@ -59,7 +59,7 @@ export class RunbookOperator {
         return { agent, atMs, stateOf: (id: number) => states[id] };
       }),
       raft: this.rafts.readings(atMs),
-      newcomers: [],
+      unknownMembers: [],
       returns: [],
     };
   }
@@ -193,9 +193,9 @@ export class RunbookOperator {
     });
   }
 
-  private judge({ helper, target, helperFriend, targetFriend }: Round): IsolationRow["verdict"] {
+  private judge({ helper, target, helperPeer, targetPeer }: Round): IsolationRow["verdict"] {
     const { network } = this.pool;
-    const needed = [helper, target, helperFriend, targetFriend];
+    const needed = [helper, target, helperPeer, targetPeer];
     if (needed.some((member) => member === undefined || !this.pool.isRunning(member.id))) return "unknown";
     const isOpen = network.passes(helper.id, target.id, "udp") && network.passes(target.id, helper.id, "udp");
     return isOpen ? "open" : "blocked";

@@ -6,16 +6,16 @@ import { ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
 import { largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
-import { foreign, isHeard, sightingText } from "../../../remediate/runbook/checks.ts";
+import { otherSideSightings, isActive, sightingText } from "../../../remediate/runbook/checks.ts";
 import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import { isMerged } from "../../../remediate/runbook/raftChecks.ts";
 import {
   runbookStatus,
-  isolated,
+  recordVerification,
   observe,
   offer,
-  stated,
+  recordStatement,
   type RunbookStatus,
 } from "../../../remediate/runbook/runbook.ts";
 import { actionKey } from "../../../remediate/runbook/step.ts";
@@ -119,7 +119,11 @@ class Performance {
     this.setUp();
     this.journal = openJournal(this.selection.case, this.nowMs);
     for (const id of [...this.selection.absent, ...this.selection.whatIf.returners])
-      this.journal = stated(this.journal, { step: "evidence", what: "down", member: id }, this.nowMs);
+      this.journal = recordStatement(
+        this.journal,
+        { step: "evidence", what: "down", member: id },
+        this.nowMs,
+      );
     return this.selection.whatIf.order === undefined
       ? this.follow()
       : this.improvise(this.selection.whatIf.order);
@@ -206,7 +210,7 @@ class Performance {
       if (action.kind === "block") {
         this.log(this.operator.rulesText);
         this.operator.pass(1_000);
-        this.handle(isolated(this.journal, this.operator.verify(), true, this.nowMs));
+        this.handle(recordVerification(this.journal, this.operator.verify(), true, this.nowMs));
       }
     }
     this.confirm(step);
@@ -216,7 +220,7 @@ class Performance {
   private confirm(step: StepId): void {
     const seen = this.operator.read(this.nowMs);
     const { check } = runbookStatus(this.journal, seen, this.nowMs);
-    const said = stated(this.journal, { step, what: "done" }, this.nowMs);
+    const said = recordStatement(this.journal, { step, what: "done" }, this.nowMs);
     const after = runbookStatus(said, seen, this.nowMs).check;
     const counts = (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
     if (counts && this.isUnconfirmed(step)) this.handle(said);
@@ -304,7 +308,9 @@ class Performance {
 
   private aliveAcrossSides(seen: Observation): string {
     const context = { journal: this.journal, seen, nowMs: this.nowMs };
-    return textOf(joinMessages(sightingText(foreign(context, this.nowMs - 1, isHeard)).slice(0, 3)));
+    return textOf(
+      joinMessages(sightingText(otherSideSightings(context, this.nowMs - 1, isActive)).slice(0, 3)),
+    );
   }
 
   private log(text: string): void {

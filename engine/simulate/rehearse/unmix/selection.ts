@@ -14,7 +14,7 @@ import { known } from "../../../lint/model/source.ts";
 import { PRODUCT_NAMES } from "../pools.ts";
 import {
   hasSharedRaft,
-  unaddressable,
+  ambiguousMembers,
   type CaseMember,
   type RunbookCase,
 } from "../../../remediate/runbook/case.ts";
@@ -71,7 +71,7 @@ function refusalOf(whole: RunbookCase): string | undefined {
   if (poolKind === "ring") return t`This runbook can't be simulated: Lanekeeper's own members keep no rings.`;
   if (poolKind === "memberlist")
     return t`This runbook can't be simulated: it is for Serf, and this pool has no force-leave.`;
-  const twice = unaddressable(whole);
+  const twice = ambiguousMembers(whole);
   const isTwice = twice.size > 0 && kind !== "lan-wan";
   return isTwice
     ? t`Two members have one name: ${namesText(whole.members.filter(({ id }) => twice.has(id)))}. Rename one of them first, because commands take names.`

@@ -9,7 +9,7 @@ import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buil
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
 import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { everyAgentShows, isOut } from "../../../../engine/remediate/runbook/checks.ts";
+import { everyAgentShows, isGone } from "../../../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
 import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/prepare.ts";
@@ -206,7 +206,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
             checkAllRead(context).isDone,
             lanes.check(context).isDone,
             allFailed(context).isDone,
-            everyAgentShows(context, NOW, "out", isOut).isDone,
+            everyAgentShows(context, NOW, "out", isGone).isDone,
           ];
         };
         const [ofWhole, ofDamaged] = [checks(-1), checks((all[0]?.at ?? 0) % whole.length)];

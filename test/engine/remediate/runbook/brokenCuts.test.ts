@@ -38,7 +38,7 @@ async function standings(
   const results = await runIsolation(planIsolation(sides(ipOf)), {
     ask,
     isCancelled: () => false,
-    told: () => undefined,
+    onRound: () => undefined,
   });
   const cuts = brokenCuts(results, lists);
   expect(cuts.map(({ id }) => id)).toEqual(BROKEN_CUTS);

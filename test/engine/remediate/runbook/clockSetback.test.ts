@@ -2,10 +2,14 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { hasTrueTime, inTime, withFile } from "../../../../engine/remediate/runbook/clockSetback.ts";
+import {
+  isFileTimeReliable,
+  correctClockSetback,
+  recordFileTime,
+} from "../../../../engine/remediate/runbook/clockSetback.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, recordStatement } from "../../../../engine/remediate/runbook/runbook.ts";
 import { mergedRoster } from "../firewall/rosters.ts";
 
 const NOW = 1_790_000_000_000;
@@ -24,10 +28,10 @@ function opened(): Journal {
 
 it("a journal from the future is moved back as a whole, so that a word from an earlier turn stays earlier", () => {
   const before = {
-    ...stated(opened(), { step: "isolate", what: "done" }, NOW + 1_000),
+    ...recordStatement(opened(), { step: "isolate", what: "done" }, NOW + 1_000),
     stepSinceMs: NOW + 5_000,
   };
-  const after = inTime(before, NOW - HOUR);
+  const after = correctClockSetback(before, NOW - HOUR);
   expect([after.case.openedAtMs, after.said[0]?.atMs, after.stepSinceMs]).toEqual([
     NOW - HOUR - 5_000,
     NOW - HOUR - 4_000,
@@ -35,14 +39,14 @@ it("a journal from the future is moved back as a whole, so that a word from an e
   ]);
   expect(after.log.at(-1)?.text).toContain("set back, by 1 h 5 s or more");
   expect(after.log.slice(0, -1)).toEqual(before.log);
-  expect(inTime(after, NOW - HOUR)).toBe(after);
+  expect(correctClockSetback(after, NOW - HOUR)).toBe(after);
 });
 
 it("a step takes new readings at once after the clock was set back, and none from before", () => {
-  const said = stated(opened(), { step: "freeze", what: "done" }, NOW);
+  const said = recordStatement(opened(), { step: "freeze", what: "done" }, NOW);
   const evidence = observe(said, NOTHING_SEEN, NOW);
   const nowMs = NOW - HOUR;
-  const journal = inTime(evidence, nowMs);
+  const journal = correctClockSetback(evidence, nowMs);
   const read = (atMs: number): string => {
     const lists = journal.case.members.map(({ id }) => ({
       agent: id,
@@ -57,10 +61,10 @@ it("a step takes new readings at once after the clock was set back, and none fro
 
 it("a file counts again once it was saved after the clock had been set back", () => {
   const nowMs = NOW - HOUR;
-  const seen = withFile(inTime(opened(), nowMs), "/a1.txt", nowMs - 500);
-  expect(hasTrueTime(seen, "/a1.txt", nowMs - 500, nowMs)).toBe(false);
-  expect(hasTrueTime(withFile(seen, "/a1.txt", nowMs), "/a1.txt", nowMs, nowMs)).toBe(true);
-  expect(hasTrueTime(seen, "/a2.txt", nowMs, nowMs)).toBe(false);
-  expect(hasTrueTime(opened(), "/a1.txt", NOW, NOW)).toBe(true);
-  expect(hasTrueTime(opened(), "/a1.txt", NOW + HOUR, NOW)).toBe(false);
+  const seen = recordFileTime(correctClockSetback(opened(), nowMs), "/a1.txt", nowMs - 500);
+  expect(isFileTimeReliable(seen, "/a1.txt", nowMs - 500, nowMs)).toBe(false);
+  expect(isFileTimeReliable(recordFileTime(seen, "/a1.txt", nowMs), "/a1.txt", nowMs, nowMs)).toBe(true);
+  expect(isFileTimeReliable(seen, "/a2.txt", nowMs, nowMs)).toBe(false);
+  expect(isFileTimeReliable(opened(), "/a1.txt", NOW, NOW)).toBe(true);
+  expect(isFileTimeReliable(opened(), "/a1.txt", NOW + HOUR, NOW)).toBe(false);
 });

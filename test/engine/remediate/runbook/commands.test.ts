@@ -20,7 +20,7 @@ import { worded } from "../../../support/worded.ts";
 const NOW = 1_790_000_000_000;
 const LATER = NOW + 10_000;
 const NODE_ID = "a1b2c3d4-0000-4000-8000-00000000000";
-const NOTHING: Observation = { atMs: LATER, lists: [], raft: [], newcomers: [], returns: [] };
+const NOTHING: Observation = { atMs: LATER, lists: [], raft: [], unknownMembers: [], returns: [] };
 
 function journalOf(
   kind: MergeKind,

@@ -36,11 +36,11 @@ describe("the plan of a verification", () => {
         expect(new Set(rounds.map(({ target }) => target.name))).toEqual(new Set(all));
         expect(rounds).toHaveLength(2 * Math.max(a, b));
         expect(probeCount).toBe(5 * rounds.length);
-        for (const { helper, target, helperFriend, targetFriend } of rounds) {
+        for (const { helper, target, helperPeer, targetPeer } of rounds) {
           expect(helper.name[0]).not.toBe(target.name[0]);
-          expect([helperFriend?.name[0], targetFriend?.name[0]]).toEqual([helper.name[0], target.name[0]]);
-          expect([helperFriend?.name, targetFriend?.name]).not.toContain(helper.name);
-          expect(targetFriend?.name).not.toBe(target.name);
+          expect([helperPeer?.name[0], targetPeer?.name[0]]).toEqual([helper.name[0], target.name[0]]);
+          expect([helperPeer?.name, targetPeer?.name]).not.toContain(helper.name);
+          expect(targetPeer?.name).not.toBe(target.name);
         }
       }),
     );
@@ -113,7 +113,11 @@ describe("what a verification says together", () => {
       const [from, to] = [probe.kind === "pingFrom" ? probe.helper : "", probe.member];
       return Promise.resolve(open(from, to) && open(to, from) ? reached : notReached);
     };
-    return runIsolation(planIsolation(sides(a, b)), { ask, isCancelled: () => false, told: () => undefined });
+    return runIsolation(planIsolation(sides(a, b)), {
+      ask,
+      isCancelled: () => false,
+      onRound: () => undefined,
+    });
   }
   const isOwn = (from: string, to: string): boolean => from[0] === to[0];
 
@@ -153,7 +157,7 @@ describe("what a verification says together", () => {
     const asker = {
       ask: () => Promise.resolve(reached),
       isCancelled: () => (asked += 1) > 7,
-      told: () => undefined,
+      onRound: () => undefined,
     };
     expect(await runIsolation(planIsolation(sides(2, 2)), asker)).toHaveLength(1);
   });

@@ -9,7 +9,12 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { toStoredJournal, openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { forgetCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
 import { NOTHING_SEEN, observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, currentStep, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import {
+  runbookStatus,
+  currentStep,
+  observe,
+  recordStatement,
+} from "../../../../engine/remediate/runbook/runbook.ts";
 import type { OwnedPartition, StrayInstance } from "../../../../engine/view/view.ts";
 
 const A = ["prod-0", "prod-1"];
@@ -57,7 +62,7 @@ function after(
     partitions,
     strays: strays && (at === 0 ? strays : []),
   }));
-  const said = stated(journal, { step: currentStep(journal)?.id ?? "forget", what: "done" }, nowMs);
+  const said = recordStatement(journal, { step: currentStep(journal)?.id ?? "forget", what: "done" }, nowMs);
   const loaded = parseJournal(JSON.stringify(toStoredJournal(observe(said, { ...seen, rings }, nowMs))));
   if (!loaded.ok) throw new Error(loaded.error);
   return loaded.value;

@@ -12,8 +12,8 @@ import {
   runbookStatus,
   observe,
   offer,
-  stated,
-  wordsThatCount,
+  recordStatement,
+  usefulStatements,
   type RunbookStatus,
 } from "../../../../engine/remediate/runbook/runbook.ts";
 import { worded } from "../../../support/worded.ts";
@@ -104,8 +104,8 @@ function play({ stopMs, startMs, forgotten = [] }: Pace) {
         until.delete(name);
       }
     }
-    if (wordsThatCount(journal, seen, nowMs).includes("done"))
-      journal = stated(journal, { step: board.current.id, what: "done" }, nowMs);
+    if (usefulStatements(journal, seen, nowMs).includes("done"))
+      journal = recordStatement(journal, { step: board.current.id, what: "done" }, nowMs);
   }
   return {
     ran,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { combined, NOTHING_SEEN } from "../../../../engine/remediate/runbook/observation.ts";
+import { combineObservations, NOTHING_SEEN } from "../../../../engine/remediate/runbook/observation.ts";
 
 it("a list that was read before the clock was set back proves nothing", () => {
   const [nowMs, hour] = [1_790_000_000_000, 3_600_000];
@@ -9,6 +9,6 @@ it("a list that was read before the clock was set back proves nothing", () => {
     stateOf: () => "left" as const,
   }));
   const raft = lists.map(({ agent, atMs }) => ({ server: agent, atMs, peers: [] }));
-  const seen = combined([{ ...NOTHING_SEEN, lists, raft }], nowMs);
+  const seen = combineObservations([{ ...NOTHING_SEEN, lists, raft }], nowMs);
   expect([seen.lists, seen.raft].map(({ length }) => length)).toEqual([2, 2]);
 });

@@ -14,11 +14,11 @@ import {
 } from "../../../../engine/remediate/runbook/observation.ts";
 import {
   runbookStatus,
-  isCutStep,
+  isIsolationStep,
   needsPerson,
   observe,
-  stated,
-  wordsThatCount,
+  recordStatement,
+  usefulStatements,
 } from "../../../../engine/remediate/runbook/runbook.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 import { failureLimitMs, failureWindow } from "../../../../engine/remediate/runbook/windows.ts";
@@ -153,7 +153,9 @@ describe("what was read", () => {
   });
 
   it("names who is on no side", () => {
-    expect(observeEvidence([{ evidence, reporter: "web-1" }], opened, NOW).newcomers).toEqual(["late-1"]);
+    expect(observeEvidence([{ evidence, reporter: "web-1" }], opened, NOW).unknownMembers).toEqual([
+      "late-1",
+    ]);
   });
 
   it("has the lists of all members of a watched pool that were asked", () => {
@@ -161,7 +163,7 @@ describe("what was read", () => {
     const some = caseOf(openCase(rosterOfView(view), membersAgainstRest("some", [1, 2]), OPTIONS));
     const seen = observeView(view, some);
     expect(seen.lists.length).toBeGreaterThan(0);
-    expect(seen.newcomers).toEqual([]);
+    expect(seen.unknownMembers).toEqual([]);
     const [asked] = view.reporters;
     if (asked === undefined) throw new Error("nobody was asked");
     const without = new Uint8Array(asked.states.length);
@@ -217,8 +219,8 @@ describe("the first steps", () => {
       atMs: NOW + 1,
       stateOf: () => "alive" as const,
     }));
-    const seen = { atMs: NOW + 1, lists: everybody, raft: [], newcomers: [], returns: [] };
-    const frozen = stated(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
+    const seen = { atMs: NOW + 1, lists: everybody, raft: [], unknownMembers: [], returns: [] };
+    const frozen = recordStatement(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
     const half = observe(frozen, { ...seen, lists: everybody.slice(1) }, NOW + 2);
     expect(runbookStatus(half, seen, NOW + 2).current?.id).toBe("evidence");
     const board = runbookStatus(observe(half, seen, NOW + 3), seen, NOW + 3);
@@ -234,12 +236,12 @@ describe("the first steps", () => {
     const peers = servers.map(({ id, name }, at) => ({ id, raftId: name, voter: true, leader: at === 0 }));
     const read = (atMs: number, of: typeof peers) => ({
       atMs,
-      newcomers: [],
+      unknownMembers: [],
       returns: [],
       lists: opened.members.map(({ id }) => ({ agent: id, atMs, stateOf: () => "alive" as const })),
       raft: [{ server: servers[0]?.id, atMs, peers: of }],
     });
-    const frozen = stated(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
+    const frozen = recordStatement(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
     const merged = read(NOW + 1, peers);
     const early = runbookStatus(observe(frozen, merged, NOW + 2), merged, NOW + 2);
     expect(worded([early.current?.id, early.actions, early.check.progress])).toEqual([
@@ -266,7 +268,7 @@ describe("an own member that is stuck leaving", () => {
     const stateOf = (id: number) =>
       opened.members[id]?.side === "b" ? "failed" : id === stuck?.id ? "leaving" : "alive";
     const list = { agent: reader?.id ?? -1, atMs: NOW + 1, stateOf };
-    const seen = { atMs: NOW + 1, lists: [list], raft: [], newcomers: [], returns: [] } as const;
+    const seen = { atMs: NOW + 1, lists: [list], raft: [], unknownMembers: [], returns: [] } as const;
     const board = runbookStatus(journal, seen, NOW + 2);
     expect(board.alarm).toContain("not broadcast");
     expect(board.actions).toEqual([{ kind: "rejoin", members: [stuck?.id] }]);
@@ -289,7 +291,7 @@ describe("the wait for failures", () => {
         atMs: NOW + ms,
         stateOf: () => "alive" as const,
       }));
-      const seen = { atMs: NOW + ms, lists, raft: [], newcomers: [], returns: [] };
+      const seen = { atMs: NOW + ms, lists, raft: [], unknownMembers: [], returns: [] };
       return runbookStatus(observe(journal, seen, NOW + ms), seen, NOW + ms);
     };
     expect(worded(after(toMs - 1_000).check.missing).join(" ")).not.toContain("longer");
@@ -303,19 +305,19 @@ const later = OPENED_AT_MS + 1_000;
 
 it("asks for a person's word where nothing can be observed", () => {
   const journal = sampleJournal();
-  expect(wordsThatCount(journal, NOTHING_SEEN, later)).toEqual(["done"]);
+  expect(usefulStatements(journal, NOTHING_SEEN, later)).toEqual(["done"]);
   expect(needsPerson(journal, runbookStatus(journal, NOTHING_SEEN, later), NOTHING_SEEN, later)).toBe(true);
 });
 
 it("takes no word for what is observed: evidence waits for the agents' lists", () => {
   const journal = observe(
-    stated(sampleJournal(), { step: "freeze", what: "done" }, later),
+    recordStatement(sampleJournal(), { step: "freeze", what: "done" }, later),
     NOTHING_SEEN,
     later,
   );
   const board = runbookStatus(journal, NOTHING_SEEN, later + 1);
   expect(board.current?.id).toBe("evidence");
-  expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
+  expect(usefulStatements(journal, NOTHING_SEEN, later + 1)).toEqual([]);
   expect(needsPerson(journal, board, NOTHING_SEEN, later + 1)).toBe(false);
 });
 
@@ -324,7 +326,7 @@ it("accepts no statement about a cut whose rules were never shown, and offers a 
   const journal = { ...opened, verified: { freeze: later, evidence: later, lanes: later } };
   const board = runbookStatus(journal, NOTHING_SEEN, later + 1);
   expect(board.current?.id).toBe("isolate");
-  expect(isCutStep(board)).toBe(true);
-  expect(wordsThatCount(journal, NOTHING_SEEN, later + 1)).toEqual([]);
+  expect(isIsolationStep(board)).toBe(true);
+  expect(usefulStatements(journal, NOTHING_SEEN, later + 1)).toEqual([]);
   expect(board.actions).toEqual([{ kind: "block", ports: "gossip" }]);
 });

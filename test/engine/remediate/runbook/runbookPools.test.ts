@@ -99,7 +99,7 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
       if (seen !== undefined) journal = observe(journal, seen, nowMs);
       const board = runbookStatus(
         journal,
-        seen ?? { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] },
+        seen ?? { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] },
         nowMs,
       );
       if (nowMs >= untilMs) return { board, through };
@@ -140,7 +140,7 @@ describe("a runbook of an observed pool that waits until all are failed", () => 
     const later = look(30_000, () => [observed(merged, "dc1"), viewOf(twin, "dc1")]).board;
     expect([later.alarm, later.current?.id]).toEqual(["", "forceLeave"]);
     const pools = [observed(merged, "dc1"), viewOf(twin, "dc1")].map((view) => ({ view, aheadMs: 0 }));
-    expect(observePools(pools, own, journal.case, merged.runtime.wallMs).seen?.newcomers).toEqual([]);
+    expect(observePools(pools, own, journal.case, merged.runtime.wallMs).seen?.unknownMembers).toEqual([]);
   });
 
   it("needs the other half, and takes it from an address that was not watched before", () => {

@@ -5,7 +5,7 @@ import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { Observation } from "../../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, observe, stated } from "../../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, recordStatement } from "../../../../engine/remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../../engine/remediate/runbook/runbookText.ts";
 import { stepText } from "../../../../engine/remediate/runbook/stepText.ts";
 import { roster, member, mergedRoster } from "../firewall/rosters.ts";
@@ -24,12 +24,12 @@ function opened(of = mergedRoster()): Journal {
 
 function seenBy({ case: { members } }: Journal, atMs: number): Observation {
   const lists = members.map(({ id }) => ({ agent: id, atMs, stateOf: () => "alive" as const }));
-  return { atMs, lists, raft: [], newcomers: [], returns: [] };
+  return { atMs, lists, raft: [], unknownMembers: [], returns: [] };
 }
 
 describe("the record", () => {
   it("says the kind, the findings, every step and what is to be run now", () => {
-    const frozen = stated(opened(), { step: "freeze", what: "done" }, NOW);
+    const frozen = recordStatement(opened(), { step: "freeze", what: "done" }, NOW);
     const seen = seenBy(frozen, NOW + 1_000);
     const journal = observe(frozen, seen, NOW + 2_000);
     const board = runbookStatus(journal, seen, NOW + 2_000);

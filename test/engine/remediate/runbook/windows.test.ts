@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { SwimPool } from "../../../../engine/simulate/world/swimPool.ts";
 import { lan, wan } from "../../../../engine/protocol/swim/config.ts";
-import { failureWindow, stillMs } from "../../../../engine/remediate/runbook/windows.ts";
+import { failureWindow, quietLimitMs } from "../../../../engine/remediate/runbook/windows.ts";
 import type { PoolType } from "../../../../engine/view/view.ts";
 
 // The longest of several cuts, in seconds: memberlist 0.5.0 in virtual time, then real agents of Serf and Consul.
@@ -74,7 +74,7 @@ it.each([
       expect(heardUntilMs.a).toBeGreaterThan(0);
       expect(heardUntilMs.a).toBeLessThan(failureWindow(a, b, poolType).toMs);
       expect(heardUntilMs.b).toBeLessThan(failureWindow(b, a, poolType).toMs);
-      expect(stillForMs).toBeLessThan(stillMs(a + b, poolType));
+      expect(stillForMs).toBeLessThan(quietLimitMs(a + b, poolType));
     }
   },
 );

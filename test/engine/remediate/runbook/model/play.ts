@@ -6,11 +6,11 @@ import { openJournal, type Journal } from "../../../../../engine/remediate/runbo
 import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/observation.ts";
 import {
   runbookStatus,
-  isolated,
+  recordVerification,
   observe,
   offer,
   resume,
-  stated,
+  recordStatement,
 } from "../../../../../engine/remediate/runbook/runbook.ts";
 import type { Action } from "../../../../../engine/remediate/runbook/step.ts";
 import { HOLD_MS } from "../../../../../engine/remediate/runbook/windows.ts";
@@ -24,7 +24,7 @@ export interface Outcome {
   readonly done: ReadonlySet<string>;
 }
 
-const NOTHING: Observation = { atMs: 0, lists: [], raft: [], newcomers: [], returns: [] };
+const NOTHING: Observation = { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] };
 
 export class Play {
   private readonly random: SeededRandom;
@@ -171,7 +171,7 @@ export class Play {
     const { current } = runbookStatus(this.journal, this.seen, this.world.nowMs);
     if (current === undefined) return;
     const what = current.id === "lift" && this.random.below(4) === 0 ? "kept" : "done";
-    this.journal = stated(this.journal, { step: current.id, what }, this.world.nowMs);
+    this.journal = recordStatement(this.journal, { step: current.id, what }, this.world.nowMs);
   }
 
   private verify(): void {
@@ -184,7 +184,7 @@ export class Play {
       }),
     );
     world.nowMs += 1_000;
-    this.journal = isolated(this.journal, rows, true, world.nowMs);
+    this.journal = recordVerification(this.journal, rows, true, world.nowMs);
   }
 
   /** Only the journal survives. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { SidedList } from "../../../../engine/remediate/runbook/observation.ts";
-import { listsSay, tellsFromMs } from "../../../../engine/remediate/runbook/isolationReport.ts";
+import { judgeLists, conclusiveFromMs } from "../../../../engine/remediate/runbook/isolationReport.ts";
 import type { MemberState } from "../../../../engine/view/view.ts";
 import { member } from "../firewall/rosters.ts";
 
@@ -9,7 +9,7 @@ const SPLIT = {
   b: [member({ id: 2, name: "b1", ip: "10.2.0.1" })],
 };
 const CUT_AT_MS = 1_000;
-const LATE_MS = tellsFromMs(SPLIT, "a", "lan", CUT_AT_MS);
+const LATE_MS = conclusiveFromMs(SPLIT, "a", "lan", CUT_AT_MS);
 
 /** The list of an agent that shows the whole other side in state `foreign`. */
 const list = (agent: number, foreign: MemberState, atMs = LATE_MS): SidedList => ({
@@ -18,7 +18,7 @@ const list = (agent: number, foreign: MemberState, atMs = LATE_MS): SidedList =>
   stateOf: (id) => (id < 2 === agent < 2 ? "alive" : foreign),
 });
 
-const say = (...lists: SidedList[]): unknown => listsSay(lists, SPLIT, "lan", CUT_AT_MS);
+const say = (...lists: SidedList[]): unknown => judgeLists(lists, SPLIT, "lan", CUT_AT_MS);
 
 it("a side has failed the other one when each of its agents shows it, however early", () => {
   expect(say(list(0, "failed", 2_000), list(1, "failed", 2_000), list(2, "failed", 2_000))).toEqual({
