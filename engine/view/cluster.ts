@@ -59,6 +59,20 @@ export type Fault =
   | ({ readonly kind: "wrongKey" } & OnMembers)
   /** An unknown member joins the LAN pool of each target. */
   | ({ readonly kind: "rogueJoin" } & OnMembers)
+  /** Receives no UDP, from members or anybody else. */
+  | ({ readonly kind: "blockUdp" } & OnMembers)
+  /** Accepts no TCP connections, but can open them. */
+  | ({ readonly kind: "blockTcp" } & OnMembers)
+  /** UDP packets of more than `bytesMax` bytes to and from it are dropped. */
+  | ({ readonly kind: "dropLarge"; readonly bytesMax: number } & OnMembers)
+  /** Crashes and restarts, over and over. */
+  | ({ readonly kind: "flap"; readonly stoppedMs: number; readonly runningMs: number } & OnMembers)
+  /** Restarted at another address, while it still advertises the old one. */
+  | ({ readonly kind: "wrongAddress" } & OnMembers)
+  /** A second agent joins under its name. */
+  | ({ readonly kind: "duplicateName" } & OnMembers)
+  /** Their LAN pools restart, and the targets join only each other: two pools that should be one. */
+  | ({ readonly kind: "separate" } & OnMembers)
   | ({ readonly kind: "partition" } & Between)
   | ({ readonly kind: "loss"; readonly probability: number } & Between)
   | ({ readonly kind: "delay"; readonly delayMs: number; readonly jitterMs: number } & Between)
@@ -67,6 +81,12 @@ export type Fault =
   | ({ readonly kind: "reorder"; readonly probability: number; readonly byMs: number } & Between);
 
 export type FaultKind = Fault["kind"];
+
+/** How long a member is stopped and running by default. One that flaps is down for long enough to fail. */
+export const USUAL_TURNS = {
+  slow: { stoppedMs: 3_000, runningMs: 500 },
+  flap: { stoppedMs: 15_000, runningMs: 10_000 },
+} as const;
 
 /** A fault and how long it lasts; without `forMs` until it is undone. */
 export interface FaultRequest {
@@ -217,6 +237,20 @@ export function faultText(fault: Fault): Message {
       return msg`wrong key at ${list(fault.targets)}`;
     case "rogueJoin":
       return msg`rogue joins ${list(fault.targets)}`;
+    case "blockUdp":
+      return msg`block UDP to ${list(fault.targets)}`;
+    case "blockTcp":
+      return msg`block TCP to ${list(fault.targets)}`;
+    case "dropLarge":
+      return msg`drop packets over ${fault.bytesMax} bytes at ${list(fault.targets)}`;
+    case "flap":
+      return msg`flap ${list(fault.targets)}: down ${fault.stoppedMs} ms, up ${fault.runningMs} ms`;
+    case "wrongAddress":
+      return msg`unreachable advertised address at ${list(fault.targets)}`;
+    case "duplicateName":
+      return msg`second agent named ${list(fault.targets)}`;
+    case "separate":
+      return msg`separate pool of ${list(fault.targets)}`;
     case "partition":
       return fault.isOneWay
         ? msg`partition: ${list(fault.from)} not heard by ${list(fault.to)}`

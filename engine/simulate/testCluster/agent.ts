@@ -1,5 +1,5 @@
 /** One agent of a cluster: its plan, its state, and its nodes while it runs. */
-import { formatAddress } from "../../base/address.ts";
+import { formatAddress, type Address } from "../../base/address.ts";
 import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
 import { lanGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
@@ -21,6 +21,8 @@ export class ClusterAgent implements NetworkEnd {
   state: AgentStatus["state"] = "killed";
   /** The Serf snapshot that the agent finds on disk at its next start. */
   snapshot: SerfSnapshot | undefined;
+  /** Where its LAN node listens from its next start on, if not at the address that it advertises. */
+  bind: Address | undefined;
 
   constructor(
     readonly plan: AgentPlan,
@@ -71,7 +73,8 @@ type Options = Pick<SerfOptions, "name" | "address" | "config" | "tags" | "guard
 export const COORDINATES_MAX = 2_000;
 
 function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
-  const { name, datacenter, id, lan: address, role } = plan;
+  const { datacenter, id, lan: address, role } = plan;
+  const name = plan.nodeName ?? plan.name;
   const common = { swim: lan(SWIM), disableCoordinates: sizeOf(spec) > COORDINATES_MAX };
   if (spec.product === "serf" || role === "rogue")
     return { name, address, config: serfAgent(common), tags: serfTags(plan) };

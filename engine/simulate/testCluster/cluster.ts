@@ -48,7 +48,7 @@ export class Cluster implements FaultTarget {
   readonly faults: Faults;
   private readonly gatherings = new Set<Gathering>();
   private readonly listeners = new Set<ClusterListener>();
-  private rogueCount = 0;
+  private extraCount = 0;
   private readonly aead = new NodeAead();
 
   constructor(private readonly make: ClusterOptions) {
@@ -150,15 +150,34 @@ export class Cluster implements FaultTarget {
   }
 
   /** Adds a plain Serf agent that belongs to no datacenter and joins the LAN pool of this one. */
-  addRogue(datacenter: string): Result<ClusterAgent, string> {
-    const { spec, topology, addressing } = this.make;
+  addRogue(datacenter: string, nodeName?: string): Result<ClusterAgent, string> {
     if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
-    this.rogueCount += 1;
-    const plan = planExtraAgent(spec, topology, addressing, this.rogueCount);
+    const plan = this.planExtraAgent();
     if (!plan.ok) return plan;
-    const agent = this.add(plan.value, datacenter);
+    const agent = this.add({ ...plan.value, ...(nodeName === undefined ? {} : { nodeName }) }, datacenter);
     this.restart(agent);
     return ok(agent);
+  }
+
+  /** Plans an agent at an address that no other has. */
+  planExtraAgent(): Result<AgentPlan, string> {
+    const { spec, topology, addressing } = this.make;
+    this.extraCount += 1;
+    return planExtraAgent(spec, topology, addressing, this.extraCount);
+  }
+
+  /** Restarts groups of agents, so that each forms a LAN pool of its own and remembers no other. */
+  restartApart(groups: readonly (readonly ClusterAgent[])[]): void {
+    for (const agent of groups.flat()) this.halt(agent, t`is restarting`);
+    for (const group of groups) {
+      for (const agent of group) {
+        this.startAgent(agent, this.keyring());
+        const [first = agent] = group;
+        if (agent !== first) this.joinThrough(agent, first);
+        const wan = agent.nodes.get("wan");
+        if (wan !== undefined) this.joinPool(agent, "wan", wan);
+      }
+    }
   }
 
   /** Adds an agent that was not in the specification, without starting it. */
@@ -208,6 +227,7 @@ export class Cluster implements FaultTarget {
         sendsFirst: true,
         snapshot: poolType === "lan" ? agent.snapshot : undefined,
         host: agent,
+        bind: poolType === "lan" ? agent.bind : undefined,
         onEvent: (event) => this.handle(agent, poolType, running, event),
       });
       agent.nodes.set(poolType, running);

@@ -13,6 +13,7 @@ import type { Disturbance } from "../world/network.ts";
 import type { FaultNote } from "../../view/event.ts";
 import type { ClusterAgent } from "./agent.ts";
 import type { Runtime } from "./runtime.ts";
+import type { AgentPlan } from "./topology.ts";
 
 /** The operations of the cluster that faults use. */
 export interface FaultTarget {
@@ -24,11 +25,15 @@ export interface FaultTarget {
   setClockRate(agent: ClusterAgent, rate: number): void;
   leave(agent: ClusterAgent): void;
   restart(agent: ClusterAgent, key?: "cluster's" | "another"): void;
-  addRogue(datacenter: string): Result<ClusterAgent, string>;
+  restartApart(groups: readonly (readonly ClusterAgent[])[]): void;
+  joinThrough(agent: ClusterAgent, other: ClusterAgent): void;
+  addRogue(datacenter: string, nodeName?: string): Result<ClusterAgent, string>;
+  planExtraAgent(): Result<AgentPlan, string>;
   noteFault(note: FaultNote): void;
 }
 
 type Undo = () => void;
+type MemberFault = Exclude<Extract<Fault, { targets: FaultTargets }>, { kind: "rogueJoin" }>;
 
 interface RunningFault {
   readonly row: ActiveFault;
@@ -97,7 +102,14 @@ export class Faults {
       case "leave":
       case "wrongKey":
       case "clockSlow":
-      case "slow": {
+      case "slow":
+      case "flap":
+      case "blockUdp":
+      case "blockTcp":
+      case "dropLarge":
+      case "wrongAddress":
+      case "duplicateName":
+      case "separate": {
         const agents = this.agentsOf(fault.targets);
         if (!agents.ok) return agents;
         // A paused member cannot announce that it leaves.
@@ -121,11 +133,9 @@ export class Faults {
     }
   }
 
-  private beginOn(
-    fault: Extract<Fault, { kind: "kill" | "pause" | "leave" | "wrongKey" | "slow" | "clockSlow" }>,
-    agents: readonly ClusterAgent[],
-  ): Result<Undo, string> {
+  private beginOn(fault: MemberFault, agents: readonly ClusterAgent[]): Result<Undo, string> {
     const { target } = this;
+    const { network } = target.runtime;
     switch (fault.kind) {
       case "kill":
         agents.forEach((agent) => target.kill(agent));
@@ -144,9 +154,26 @@ export class Faults {
         agents.forEach((agent) => target.setClockRate(agent, fault.rate));
         return ok(() => agents.forEach((agent) => target.setClockRate(agent, 1)));
       case "slow":
-        if (!(fault.stoppedMs > 0) || !(fault.runningMs > 0))
-          return fail(t`a slow member is stopped and running for more than 0 ms`);
-        return ok(this.slow(agents, fault.stoppedMs, fault.runningMs));
+        return this.alternate(fault, (isStopped) =>
+          agents.forEach((agent) => target.pause(agent, isStopped)),
+        );
+      case "flap":
+        return this.alternate(fault, (isStopped) =>
+          agents.forEach((agent) => (isStopped ? target.kill(agent) : target.restart(agent))),
+        );
+      case "blockUdp":
+        return ok(network.filter(namesOf(agents), { drops: "incomingUdp" }));
+      case "blockTcp":
+        return ok(network.filter(namesOf(agents), { drops: "incomingTcp" }));
+      case "dropLarge":
+        if (!(fault.bytesMax > 0)) return fail(t`the largest packet that passes has more than 0 bytes`);
+        return ok(network.filter(namesOf(agents), { drops: "largePackets", bytesMax: fault.bytesMax }));
+      case "wrongAddress":
+        return this.beginWrongAddress(agents);
+      case "duplicateName":
+        return this.beginDuplicateName(agents);
+      case "separate":
+        return this.beginSeparate(agents);
       default:
         return unreachable(fault);
     }
@@ -156,19 +183,66 @@ export class Faults {
     for (const agent of agents) this.target.restart(agent);
   }
 
-  /** Pauses and resumes the members repeatedly, as if they were starved of CPU. */
-  private slow(agents: readonly ClusterAgent[], stoppedMs: number, runningMs: number): Undo {
-    const { target } = this;
+  /** Stops and resumes members in turn, until it is undone. */
+  private alternate(
+    { stoppedMs, runningMs }: { readonly stoppedMs: number; readonly runningMs: number },
+    setStopped: (isStopped: boolean) => void,
+  ): Result<Undo, string> {
+    if (!(stoppedMs > 0) || !(runningMs > 0))
+      return fail(t`a member is stopped and running for more than 0 ms`);
     let cancelTimer: () => void = () => undefined;
-    const turn = (isPaused: boolean): void => {
-      agents.forEach((agent) => target.pause(agent, isPaused));
-      cancelTimer = target.runtime.after(isPaused ? stoppedMs : runningMs, () => turn(!isPaused));
+    let isStopped = false;
+    const turn = (): void => {
+      isStopped = !isStopped;
+      setStopped(isStopped);
+      cancelTimer = this.target.runtime.after(isStopped ? stoppedMs : runningMs, turn);
     };
-    turn(true);
-    return () => {
+    turn();
+    return ok(() => {
       cancelTimer();
-      agents.forEach((agent) => target.pause(agent, false));
-    };
+      if (isStopped) setStopped(false);
+    });
+  }
+
+  private beginWrongAddress(agents: readonly ClusterAgent[]): Result<Undo, string> {
+    const moves: (readonly [ClusterAgent, AgentPlan])[] = [];
+    for (const agent of agents) {
+      const spare = this.target.planExtraAgent();
+      if (!spare.ok) return spare;
+      moves.push([agent, spare.value]);
+    }
+    for (const [agent, { lan }] of moves) agent.bind = lan;
+    this.restartAll(agents);
+    return ok(() => {
+      for (const agent of agents) agent.bind = undefined;
+      this.restartAll(agents);
+    });
+  }
+
+  private beginDuplicateName(agents: readonly ClusterAgent[]): Result<Undo, string> {
+    const twins: ClusterAgent[] = [];
+    // A graceful leave would announce that the original has left.
+    const undo = (): void => twins.forEach((twin) => this.target.kill(twin));
+    for (const { name, plan } of agents) {
+      const twin = this.target.addRogue(plan.datacenter, name);
+      if (!twin.ok) {
+        undo();
+        return twin;
+      }
+      twins.push(twin.value);
+    }
+    return ok(undo);
+  }
+
+  private beginSeparate(agents: readonly ClusterAgent[]): Result<Undo, string> {
+    const [first] = agents;
+    const pool = this.target.agents.filter(({ lanPool, isThere }) => isThere && lanPool === first?.lanPool);
+    const rest = pool.filter((agent) => !agents.includes(agent));
+    const [other] = rest;
+    if (other === undefined || agents.some((agent) => !pool.includes(agent)))
+      return fail(t`name some members of one datacenter, but not all`);
+    this.target.restartApart([agents, rest]);
+    return ok(() => agents.forEach((agent) => this.target.joinThrough(agent, other)));
   }
 
   private beginRogue(datacenters: FaultTargets): Result<Undo, string> {
@@ -189,15 +263,15 @@ export class Faults {
     if (!to.ok) return to;
     if ("probability" in fault && !(fault.probability >= 0 && fault.probability <= 1))
       return fail(t`a probability is between 0 and 1`);
-    const ways: (readonly [string[], string[]])[] = [[namesOf(from.value), namesOf(to.value)]];
-    if (!fault.isOneWay) ways.push([namesOf(to.value), namesOf(from.value)]);
+    const near = namesOf(from.value);
+    // The targets of a partition still reach each other.
+    const far = namesOf(to.value).filter((name) => fault.kind !== "partition" || !near.includes(name));
+    const ways: (readonly [string[], string[]])[] = [[near, far]];
+    if (!fault.isOneWay) ways.push([far, near]);
     const { network } = this.target.runtime;
     const undos = ways.map(([one, other]) =>
       fault.kind === "partition"
-        ? network.partition(
-            one,
-            other.filter((name) => !one.includes(name)),
-          )
+        ? network.partition(one, other)
         : network.disturb(one, other, disturbanceOf(fault)),
     );
     return ok(() => undos.forEach((undo) => undo()));

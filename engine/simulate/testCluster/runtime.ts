@@ -2,6 +2,7 @@
  * What the members of a test cluster run on: sockets (`socketRuntime.ts`) or simulated time
  * (`world/serfWorld.ts`). Faults and commands work the same on both.
  */
+import type { Address } from "../../base/address.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instant } from "../../base/time.ts";
 import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
@@ -25,6 +26,8 @@ export interface Runtime {
 export interface NodeOptions extends SerfOptions {
   /** The agent's name and zone, by which network faults select it. */
   readonly host: NetworkEnd;
+  /** Where it listens, if not at the address that it advertises. */
+  readonly bind?: Address | undefined;
   /** Commands given in this callback run after the node's current step, never inside it. */
   readonly onEvent: (event: SerfEvent) => void;
 }

@@ -41,7 +41,7 @@ export class SocketRuntime implements Runtime {
   }
 
   start(options: NodeOptions): RunningNode {
-    this.ends.set(formatAddress(options.address), options.host);
+    this.ends.set(formatAddress(options.bind ?? options.address), options.host);
     const node = new SocketNode(options, this);
     this.allListening = Promise.all([this.allListening, node.listening]).then(([a, b]) => a ?? b);
     return node;
@@ -76,7 +76,7 @@ class SocketNode implements RunningNode {
     this.pausable = new Pausable(this.node);
     this.wire = new TracedMachine(this.pausable);
     this.driver = new Driver(new Gate(options.host, this.wire, runtime), options.onEvent);
-    this.listening = this.driver.listen(options.address).then(
+    this.listening = this.driver.listen(options.bind ?? options.address).then(
       () => undefined,
       (error: unknown) => (error instanceof Error ? error.message : String(error)),
     );
@@ -119,6 +119,8 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   /** Counts the streams that a partition blocked. They get negative IDs, which the driver never uses. */
   private deadStreams = 0;
   private readonly dialedTo = new Map<StreamId, NetworkEnd>();
+  /** Streams that the system accepted although a filter drops them. The member never sees them. */
+  private readonly ignored = new Set<StreamId>();
 
   constructor(
     private readonly self: NetworkEnd,
@@ -133,8 +135,7 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   /** A driver keeps one outbox for its whole life, so delayed packets can still be sent through it. */
   step(now: Instant, input: Input<C>, out: Outbox<E>): void {
     this.out = out;
-    if (input.kind === "datagram" && !this.runtime.network.isUndisturbed && this.isKeptOut(input.from))
-      return;
+    if (this.isDropped(input)) return;
     if (input.kind === "streamClosed") this.dialedTo.delete(input.stream);
     this.inner.step(now, input, this);
   }
@@ -142,7 +143,9 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
   send(to: Address, bytes: Uint8Array): void {
     const { network } = this.runtime;
     if (network.isUndisturbed) return this.out?.send(to, bytes);
-    this.deliver(network.packet(this.self, this.runtime.endAt(to).end), () => this.out?.send(to, bytes));
+    this.deliver(network.packet(this.self, this.runtime.endAt(to).end, bytes.length), () =>
+      this.out?.send(to, bytes),
+    );
   }
 
   dial(to: Address): StreamId {
@@ -179,10 +182,26 @@ class Gate<C, E> implements Machine<C, E>, Outbox<E> {
     return this.out?.dial(to) ?? -1;
   }
 
-  /** Packets of our own members were already checked when they were sent. */
-  private isKeptOut(from: Address): boolean {
-    const { end, isExternal } = this.runtime.endAt(from);
-    return isExternal && this.runtime.network.packet(end, this.self).kind === "lost";
+  private isDropped(input: Input<C>): boolean {
+    const { network } = this.runtime;
+    switch (input.kind) {
+      case "datagram": {
+        if (network.isUndisturbed) return false;
+        // Packets of our own members were already checked when they were sent.
+        const { end, isExternal } = this.runtime.endAt(input.from);
+        return isExternal && network.packet(end, this.self, input.bytes.length).kind === "lost";
+      }
+      case "streamOpened":
+        if (!input.dialed && network.dropsIncomingTcp(this.self)) this.ignored.add(input.stream);
+        return this.ignored.has(input.stream);
+      case "streamData":
+        return this.ignored.has(input.stream);
+      case "streamClosed":
+        return this.ignored.delete(input.stream);
+      case "deadline":
+      case "command":
+        return false;
+    }
   }
 
   private deliver(fate: Delivery, pass: () => void): void {

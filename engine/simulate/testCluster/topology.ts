@@ -30,6 +30,8 @@ export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
 export interface AgentPlan {
   /** Its name in the LAN pool; in the WAN pool it is `name.datacenter`. */
   readonly name: string;
+  /** The name that it gossips under instead, which is that of another agent. */
+  readonly nodeName?: string;
   readonly datacenter: string;
   readonly role: "server" | "client" | "rogue";
   /** A UUID, as Consul's node id. */

@@ -60,6 +60,12 @@ interface Disturbed extends Partition {
   readonly by: Disturbance;
 }
 
+/** What a host's own firewall or interface drops, whoever is at the other end. */
+export type HostFilter =
+  | { readonly drops: "incomingUdp" | "incomingTcp" }
+  /** In both directions, as with an MTU that is too small. */
+  | { readonly drops: "largePackets"; readonly bytesMax: number };
+
 /** TCP's first retransmission timeout, which doubles with each attempt. */
 const RETRANSMIT_MS = 200;
 const RETRANSMITS_MAX = 8;
@@ -69,6 +75,7 @@ export class Network {
   private readonly links = new Map<string, NetworkLink>();
   private readonly partitions = new Set<Partition>();
   private readonly disturbances = new Set<Disturbed>();
+  private readonly filters = new Set<HostFilter & { readonly hosts: ReadonlySet<string> }>();
 
   constructor(
     readonly random: Random,
@@ -95,9 +102,21 @@ export class Network {
     return () => this.disturbances.delete(disturbed);
   }
 
-  /** True while there are no partitions and no disturbances. */
+  /** Puts a filter on some hosts. Returns a function that removes it. */
+  filter(hosts: Iterable<string>, filter: HostFilter): () => void {
+    const placed = { ...filter, hosts: new Set(hosts) };
+    this.filters.add(placed);
+    return () => this.filters.delete(placed);
+  }
+
+  dropsIncomingTcp({ name }: NetworkEnd): boolean {
+    for (const { drops, hosts } of this.filters) if (drops === "incomingTcp" && hosts.has(name)) return true;
+    return false;
+  }
+
+  /** True while there are no partitions, disturbances or filters. */
   get isUndisturbed(): boolean {
-    return this.partitions.size === 0 && this.disturbances.size === 0;
+    return this.partitions.size === 0 && this.disturbances.size === 0 && this.filters.size === 0;
   }
 
   /** Removes all partitions. */
@@ -111,13 +130,22 @@ export class Network {
     return false;
   }
 
-  packet(from: NetworkEnd, to: NetworkEnd): Delivery {
+  packet(from: NetworkEnd, to: NetworkEnd, bytes = 0): Delivery {
+    if (this.filters.size > 0 && this.isFiltered(from, to, bytes)) return { kind: "lost", why: "partition" };
     if (this.partitions.size > 0 && this.isPartitioned(from, to)) return { kind: "lost", why: "partition" };
     let fate = this.linkDelivery(from, to);
     if (this.disturbances.size === 0) return fate;
     for (const by of this.disturbing(from, to))
       if (fate.kind === "arrives") fate = this.disturbedDelivery(fate, by);
     return fate;
+  }
+
+  private isFiltered(from: NetworkEnd, to: NetworkEnd, bytes: number): boolean {
+    return [...this.filters].some((filter) =>
+      filter.drops === "largePackets"
+        ? bytes > filter.bytesMax && (filter.hosts.has(from.name) || filter.hosts.has(to.name))
+        : filter.drops === "incomingUdp" && filter.hosts.has(to.name),
+    );
   }
 
   private linkDelivery(from: NetworkEnd, to: NetworkEnd): Delivery {
@@ -139,6 +167,7 @@ export class Network {
   /** ms until a piece of a stream arrives, retransmissions included; undefined if it never does. */
   streamDelayMs(from: NetworkEnd, to: NetworkEnd, isReply = false): number | undefined {
     if (!this.admitsStream(from, to, isReply)) return undefined;
+    if (!isReply && this.dropsIncomingTcp(to)) return undefined;
     if (this.partitions.size > 0 && this.isPartitioned(from, to)) return undefined;
     const link = this.linkOf(from, to);
     const disturbances = this.disturbances.size === 0 ? [] : this.disturbing(from, to);

@@ -19,6 +19,8 @@ export interface ProcessOptions extends Omit<SerfOptions, "random"> {
   readonly random?: Random;
   /** Its name and zone on the network; by default its own name, without a zone. */
   readonly host?: NetworkEnd;
+  /** Where it listens, if not at the address that it advertises. */
+  readonly bind?: Address | undefined;
   /** Whether it writes a snapshot, which it finds again after a restart. */
   readonly keepsSnapshot?: boolean;
   readonly onEvent?: (event: SerfEvent) => void;
@@ -139,7 +141,7 @@ export class SerfProcess {
     const pausable = new Pausable(node);
     const wire = new TracedMachine(pausable);
     const at = world.spreadMs === 0 ? world.now : world.now + world.spreadMs * world.random.float();
-    const worldNode = world.add({ name, zone, address: options.address }, wire, at);
+    const worldNode = world.add({ name, zone, address: options.bind ?? options.address }, wire, at);
     worldNode.onEvent = options.onEvent;
     return { node, pausable, wire, worldNode };
   }

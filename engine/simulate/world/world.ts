@@ -113,7 +113,7 @@ export class World<C, E> implements NodeWorld<C, E> {
   sent(from: WorldNode<C, E>, address: Address, bytes: Uint8Array): void {
     const to = this.nodeAt(address);
     const isLost = to === undefined || from.isMuted || to.isMuted;
-    const fate = isLost ? NOWHERE : this.network.packet(from, to);
+    const fate = isLost ? NOWHERE : this.network.packet(from, to, bytes.length);
     this.traffic.packets += 1;
     this.traffic.packetBytes += bytes.length;
     from.traffic.packetsOut += 1;

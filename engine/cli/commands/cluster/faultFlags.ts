@@ -2,7 +2,7 @@
 import { unreachable } from "../../../base/assert.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { durationMs } from "../../../protocol/products/reconnectTimeout.ts";
-import type { FaultKind, FaultRequest } from "../../../view/cluster.ts";
+import { USUAL_TURNS, type FaultKind, type FaultRequest } from "../../../view/cluster.ts";
 
 export const FAULT_KINDS = [
   "kill",
@@ -17,6 +17,13 @@ export const FAULT_KINDS = [
   "reorder",
   "wrongKey",
   "rogueJoin",
+  "blockUdp",
+  "blockTcp",
+  "dropLarge",
+  "flap",
+  "wrongAddress",
+  "duplicateName",
+  "separate",
 ] as const satisfies readonly FaultKind[];
 
 export interface FaultFlags {
@@ -25,6 +32,7 @@ export interface FaultFlags {
   readonly for?: string;
   readonly percent?: string;
   readonly rate?: string;
+  readonly bytes?: string;
   readonly delay?: string;
   readonly jitter?: string;
   readonly stopped?: string;
@@ -38,7 +46,7 @@ export function parseFault(
 ): Result<FaultRequest, string> {
   const times = readTimes(flags);
   if (!times.ok) return times;
-  const { forMs, delayMs = 100, jitterMs = 0, stoppedMs = 3000, runningMs = 500 } = times.value;
+  const { forMs, delayMs = 100, jitterMs = 0, stoppedMs, runningMs } = times.value;
   const percent = Number(flags.percent ?? "20");
   if (!(percent >= 0 && percent <= 100)) return fail(`--percent ${flags.percent} is not between 0 and 100`);
   const probability = percent / 100;
@@ -50,11 +58,22 @@ export function parseFault(
     case "leave":
     case "wrongKey":
     case "rogueJoin":
+    case "blockUdp":
+    case "blockTcp":
+    case "wrongAddress":
+    case "duplicateName":
+    case "separate":
       return ok({ fault: { kind, targets }, ...lasting });
     case "clockSlow":
       return ok({ fault: { kind, targets, rate: Number(flags.rate ?? "0.5") }, ...lasting });
+    case "dropLarge":
+      return ok({ fault: { kind, targets, bytesMax: Number(flags.bytes ?? "400") }, ...lasting });
     case "slow":
-      return ok({ fault: { kind, targets, stoppedMs, runningMs }, ...lasting });
+    case "flap": {
+      const usual = USUAL_TURNS[kind];
+      const turns = { stoppedMs: stoppedMs ?? usual.stoppedMs, runningMs: runningMs ?? usual.runningMs };
+      return ok({ fault: { kind, targets, ...turns }, ...lasting });
+    }
     case "partition":
       return ok({ fault: { kind, ...between }, ...lasting });
     case "loss":

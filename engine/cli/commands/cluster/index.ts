@@ -67,9 +67,10 @@ function addFault(cluster: Command): void {
     .option("--percent <number>", "loss, duplicate, reorder: percentage of packets", "20")
     .option("--delay <time>", "delay, reorder: how long packets are held back", "100ms")
     .option("--jitter <time>", "delay: random extra delay of up to this time", "0ms")
-    .option("--stopped <time>", "slow: how long the member freezes each time", "3s")
+    .option("--stopped <time>", "slow, flap: how long the member stops each time (default: 3s, 15s)")
     .option("--rate <number>", "clockSlow: speed of the member's clock; 0.5 is half speed", "0.5")
-    .option("--running <time>", "slow: how long the member runs in between", "500ms")
+    .option("--running <time>", "slow, flap: how long the member runs in between (default: 500ms, 10s)")
+    .option("--bytes <number>", "dropLarge: size of the largest UDP packet that passes", "400")
     .action(async (kind: FaultKind, targets: string[], options: FaultFlags & { name: string }) => {
       const request = parseFault(kind, targets, options);
       process.exitCode = request.ok

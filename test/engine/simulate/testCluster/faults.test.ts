@@ -35,6 +35,13 @@ const FAULTS: readonly Fault[] = [
   { kind: "duplicate", probability: 0.5, ...all },
   { kind: "reorder", probability: 0.5, byMs: 200, ...all },
   { kind: "rogueJoin", targets: ["dc1"] },
+  { kind: "blockUdp", targets: ["dc1-client-1"] },
+  { kind: "blockTcp", targets: ["dc1-client-1"] },
+  { kind: "dropLarge", targets: ["dc1-client-1"], bytesMax: 400 },
+  { kind: "flap", targets: ["dc1-client-1"], stoppedMs: 9_000, runningMs: 3_000 },
+  { kind: "wrongAddress", targets: ["dc1-client-1"] },
+  { kind: "duplicateName", targets: ["dc1-client-1"] },
+  { kind: "separate", targets: ["dc1-client-1", "dc1-server-2"] },
 ];
 
 it.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) => {
@@ -95,6 +102,54 @@ it("a member with a slow clock probes less often, and still answers", () => {
   expect(probed(60_000)).toBe(60);
 });
 
+it("a partition from all blocks both directions, and its targets still reach each other", () => {
+  const { cluster, runtime } = played();
+  const from = ["dc1-client-1", "dc1-client-2"];
+  cluster.inject({ fault: { kind: "partition", from, to: ["all"], isOneWay: false } });
+  const isBlocked = (one: string, other: string): boolean =>
+    runtime.network.isPartitioned({ name: one, zone: "" }, { name: other, zone: "" });
+  expect(isBlocked("dc1-client-1", "dc1-server-1")).toBe(true);
+  expect(isBlocked("dc1-server-1", "dc1-client-1")).toBe(true);
+  expect(isBlocked("dc1-client-1", "dc1-client-2")).toBe(false);
+});
+
+it.each([
+  { kind: "flap", targets: ["dc1-client-1"], stoppedMs: 15_000, runningMs: 10_000 },
+  { kind: "wrongAddress", targets: ["dc1-client-1"] },
+] as const)("a member under $kind fails and returns again and again", (fault) => {
+  const { cluster, runtime } = played();
+  const kinds: string[] = [];
+  cluster.onEvent(({ name }, poolType, { kind }) => {
+    if (name === "dc1-server-1" && poolType === "lan") kinds.push(kind);
+  });
+  cluster.inject({ fault });
+  runtime.runFor(240_000);
+  expect(kinds.filter((kind) => kind === "memberFailed").length).toBeGreaterThan(2);
+  expect(kinds.filter((kind) => kind === "memberJoined").length).toBeGreaterThan(2);
+});
+
+it("separated members form a pool that knows nothing of the rest", () => {
+  const { cluster, runtime } = played();
+  cluster.inject({ fault: { kind: "separate", targets: ["dc1-client-1", "dc1-client-2"] } });
+  runtime.runFor(120_000);
+  const agents = { agent: (each: string) => cluster.agent(each) };
+  expect(seen(agents, "dc1-client-1", "dc1-client-2")).toBe("alive");
+  expect(seen(agents, "dc1-client-1", "dc1-server-1")).toBeUndefined();
+  expect(seen(agents, "dc1-server-1", "dc1-client-1")).toBeUndefined();
+});
+
+it("a second agent of one name causes a conflict, which the first one survives", () => {
+  const { cluster, runtime } = played();
+  const events: string[] = [];
+  cluster.onEvent((_agent, _poolType, event) =>
+    events.push(JSON.stringify(event.kind === "swim" ? event.event.kind : event.kind)),
+  );
+  cluster.inject({ fault: { kind: "duplicateName", targets: ["dc1-client-1"] } });
+  runtime.runFor(60_000);
+  expect(events.join()).toMatch(/conflict/i);
+  expect(seen({ agent: (each) => cluster.agent(each) }, "dc1-server-1", "dc1-client-1")).toBe("alive");
+});
+
 it("a rogue is in the pool that it joined, and nowhere else", () => {
   const { cluster, runtime } = played();
   cluster.inject({ fault: { kind: "rogueJoin", targets: ["dc2"] } });
@@ -109,6 +164,8 @@ it.each([
   [{ fault: { kind: "kill", targets: ["all"] } as const, forMs: 0 }, "longer than 0 s"],
   [{ fault: { kind: "rogueJoin", targets: ["dc9"] } as const }, "no datacenter is named dc9"],
   [{ fault: { kind: "clockSlow", targets: ["all"], rate: 2 } as const }, "between 0 and 1"],
+  [{ fault: { kind: "separate", targets: ["dc1"] } as const }, "but not all"],
+  [{ fault: { kind: "dropLarge", targets: ["all"], bytesMax: NaN } as const }, "more than 0 bytes"],
   [{ fault: { kind: "loss", probability: 2, ...all } as const }, "between 0 and 1"],
 ])("says what of %j cannot be", (request, reason) => {
   const injected = played().cluster.inject(request);
