@@ -67,11 +67,10 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {
-      const goBack = drive.board.steps.find(({ step }) => step.id === "cutRpc")?.step.goBack ?? "";
       const rules = async (): Promise<string> =>
         (await raft.lab.exec("a1", "nft", ["list", "ruleset"])).stdout;
       expect(await rules()).toContain("8300");
-      await runAsAdvised(driven, "a1", goBack, "apply");
+      await runAsAdvised(driven, "a1", drive.wayBack("cutRpc"), "apply");
       expect(await rules()).not.toContain("8300");
       expect(await rules()).toContain("8301");
       await raft.lab.exec("a1", "sh", ["rules-rpc.sh", "apply", "--confirm-within", "0"]);
@@ -130,5 +129,11 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
         );
       }
     }, 400_000);
+
+    it(`gets back what the restore replaced (${id})`, async () => {
+      await runAsAdvised(driven, `${loser()}1`, drive.wayBack("restore"), "restore");
+      await eventually("the replaced key", async () => (await raft.get(`${loser()}1`, "since-recovery")) === "x");
+      expect(await raft.get(`${loser()}1`, `of-${loser()}`)).toBe(`of-${loser()}`);
+    });
   });
 }

@@ -3,7 +3,7 @@
  * printed, on the hosts that the text names. It says that a step is done only after the step's commands ended with 0.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { textOf } from "../../engine/base/message.ts";
+import { textOf, type Message } from "../../engine/base/message.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import type { Roster } from "../../engine/remediate/firewall/roster.ts";
 import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
@@ -135,6 +135,11 @@ export class Drive {
     this.ran.push(`${this.board.current?.id ?? ""}: ${key}`);
     const said = complaints(await this.runPrinted(commands.value));
     if (said.length > 0) throw new Error(`${key}: ${said.join("\n")}\n${this.record()}`);
+  }
+
+  /** How a step says that it can be undone. */
+  wayBack(id: StepId): Message {
+    return this.board.steps.find(({ step }) => step.id === id)?.step.goBack ?? "";
   }
 
   /** The record of the journal, for a person who looks why a test failed. */

@@ -6,7 +6,7 @@ import { SERVERS, SITES } from "./consulRaft.ts";
 import { Drive, type Driven } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
 import { NomadLab } from "./nomadLab.ts";
-import { fileOn, saveAsAdvised, snapshotContents } from "./savedData.ts";
+import { fileOn, runAsAdvised, saveAsAdvised, snapshotContents } from "./savedData.ts";
 
 const obstacle = labObstacle(["nomad"], ["nft", "curl"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
@@ -44,7 +44,11 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
       kind: "raft",
       findings: [],
     });
+    await drive.run("restore", 540_000);
+    const loser = drive.journal.survivor === "a" ? "b1" : "a1";
+    await eventually("a write", () => nomad.put(loser, "since-recovery"));
     await drive.run("end", 540_000);
+    expect(await nomad.has(loser, "since-recovery")).toBe(false);
     for (const host of SERVERS) {
       expect((await nomad.peers(host)).map(({ name }) => name).sort()).toEqual(
         site(host).map((name) => `${name}.global`),
@@ -53,5 +57,7 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
     }
     for (const side of ["a", "b"])
       expect(snapshotContents(fileOn(driven, `${side}1`, `side-${side}.snap`))).toContain(`of-${side}1`);
-  });
+    await runAsAdvised(driven, loser, drive.wayBack("restore"), "restore");
+    await eventually("the replaced namespace", () => nomad.has(loser, "since-recovery"));
+  }, 1_200_000);
 });

@@ -90,6 +90,11 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
+/** Restores the file that `restoreCommands` saved first, on whichever side that was. */
+export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
+  return `${serverTools(poolKind).snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
+}
+
 function runningServers(journal: Journal, side: SideKey): CaseMember[] {
   const down = downMembers(journal);
   return hostsOf(journal.case, side).filter(({ isServer, id }) => isServer && !down.has(id));

@@ -18,6 +18,7 @@ import {
   raftSince,
   serversOf,
 } from "../raftChecks.ts";
+import { undoRestoreCommand } from "../raftCommands.ts";
 import {
   actionKey,
   confirmationCheck,
@@ -227,7 +228,7 @@ const recover = (runbookCase: RunbookCase): Step => ({
     ownPeersOnly(context, otherSide(context.journal.survivor ?? "a"), context.journal.stepSinceMs),
 });
 
-const restore: Step = {
+const restore = (runbookCase: RunbookCase): Step => ({
   id: "restore",
   title: msg`Restore its data`,
   why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
@@ -236,7 +237,7 @@ const restore: Step = {
     msg`${recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
   doneWhen: msg`the servers of each side print one checksum, and have that side's own data. They may also have data that the other side wrote, unless they were restored from a backup.`,
   otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore an older backup.`,
-  goBack: msg`Restore the file whose name ends in \`-replaced.snap\`. The commands save it before they restore.`,
+  goBack: msg`The commands first save what they replace. To get that back, run \`${undoRestoreCommand(runbookCase)}\` on the same server.`,
   actions: ({ journal: { survivor: side } }) =>
     side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
   check: ({ journal }) =>
@@ -244,7 +245,7 @@ const restore: Step = {
       hasStatement(journal, "restore"),
       msg`Confirm that each side has its own data, with one checksum on all its servers.`,
     ),
-};
+});
 
 const leaveOther: Step = leaveStep({
   id: "leaveOther",
@@ -347,7 +348,7 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
       leaveClients,
       blockRpc(runbookCase),
       recover(runbookCase),
-      restore,
+      restore(runbookCase),
       leaveOther,
       bothRafts(runbookCase),
       cause,
