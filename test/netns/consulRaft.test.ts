@@ -55,7 +55,7 @@ describe.skipIf(isSkipped)("two sites of servers with one datacenter name, merge
       const seen = await drive.look();
       return textOf(seen.check.progress) === "the quorum is lost on both sides" && seen;
     });
-    expect(worded(board.check.missing).join()).toContain("Open the RPC port between the sites again");
+    expect(worded(board.check.missing).join()).toContain("Open the RPC port between the sides again");
     expect(board.actions).toEqual([]);
   });
 

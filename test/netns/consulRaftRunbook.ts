@@ -132,7 +132,10 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
 
     it(`gets back what the restore replaced (${id})`, async () => {
       await runAsAdvised(driven, `${loser()}1`, drive.wayBack("restore"), "restore");
-      await eventually("the replaced key", async () => (await raft.get(`${loser()}1`, "since-recovery")) === "x");
+      await eventually(
+        "the replaced key",
+        async () => (await raft.get(`${loser()}1`, "since-recovery")) === "x",
+      );
       expect(await raft.get(`${loser()}1`, `of-${loser()}`)).toBe(`of-${loser()}`);
     });
   });

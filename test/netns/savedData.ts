@@ -3,8 +3,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { textOf, type Message } from "../../engine/base/message.ts";
+import { eventually } from "../support/agents/agents.ts";
 import type { Driven } from "./drive.ts";
 import { complaints } from "./generated.ts";
+
+/** Raft's answer until something is written after a change of its peers. */
+const NOT_NOW = "cannot take snapshot now";
 
 /** Runs the first command in backticks that has these words, as printed. */
 export async function runAsAdvised(
@@ -26,8 +30,20 @@ export async function runAsAdvised(
 export async function saveAsAdvised(driven: Driven, host: string, advice: Message): Promise<string> {
   const folder = path.join(driven.lab.folder, host);
   const before = readdirSync(folder);
-  await runAsAdvised(driven, host, advice, "snapshot save");
-  const [written = ""] = readdirSync(folder).filter((name) => !before.includes(name));
+  const mayRepeat = (error: unknown): boolean =>
+    [textOf(advice), String(error)].every((text) => text.includes(NOT_NOW));
+  await eventually(`a snapshot on ${host}`, async () => {
+    try {
+      await runAsAdvised(driven, host, advice, "snapshot save");
+      return true;
+    } catch (error) {
+      if (mayRepeat(error)) return false;
+      throw error;
+    }
+  });
+  const [written = ""] = readdirSync(folder).filter(
+    (name) => !before.includes(name) && name.endsWith(".snap"),
+  );
   return snapshotContents(path.join(folder, written));
 }
 
