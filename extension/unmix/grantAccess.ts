@@ -109,7 +109,7 @@ function endpointItems(
   return schemes.map((scheme) => {
     const usual = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
     const port = Number(typed) || (scheme === known?.scheme ? known.port : usual);
-    const detail = t`Reads the member list and Raft peers of ${servers} until the runbook ends.`;
+    const detail = t`Asks ${servers} until the runbook ends. Changes nothing.`;
     return { label: `${scheme}://SERVER:${port}`, detail, scheme, port };
   });
 }

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
-  import { untrack } from "svelte";
+  import { onMount, untrack } from "svelte";
   import type { NowView, RunbookView, StepView } from "../../engine/view/remediation.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -19,6 +19,14 @@
   const isAlarm = $derived(runbook.alarm !== "");
   const { joinLines } = $derived(dashboard.remedy.current);
 
+  /** What is missing unfolds by itself once the step takes longer than one round of readings, or than it should. */
+  const READING_ROUND_MS = 45_000;
+  const isOverdue = $derived(dashboard.nowMs - now.sinceMs > Math.max(now.longestMs, READING_ROUND_MS));
+
+  let card: HTMLElement | undefined;
+  // The step before may have ended far down the page, and a new step may begin with an outage warning.
+  onMount(() => card?.querySelector("h2")?.scrollIntoView({ block: "nearest" }));
+
   const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
   /** The record takes commands that were shown as possibly run, so those that the user may decline wait for a click. */
   const isOptional = $derived(now.statements.includes("kept"));
@@ -36,7 +44,7 @@
   function ignoreOutdated(): void {}
 </script>
 
-<section class="card now" class:is-alarm={isAlarm} aria-labelledby="now-title">
+<section bind:this={card} class="card now" class:is-alarm={isAlarm} aria-labelledby="now-title">
   <h2 id="now-title">
     {t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}
   </h2>
@@ -76,9 +84,16 @@
   {/if}
 
   <div class="step-progress">
-    {#if now.confirm === "" || now.missing.length > 0}<p aria-live="polite">
-        {t`Status: ${now.progress}`}
-      </p>{/if}
+    {#if now.missing.length > 0}
+      <details open={isOverdue}>
+        <summary aria-live="polite">{t`Status: ${now.progress}`}</summary>
+        <ul>
+          {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
+        </ul>
+      </details>
+    {:else if now.confirm === ""}
+      <p aria-live="polite">{t`Status: ${now.progress}`}</p>
+    {/if}
     {#each now.sides as { name, good, of } (name)}
       <div class="measure">
         <span>{name}</span>
@@ -92,11 +107,6 @@
         <progress value={wait.done} max="1" aria-label={t`Time: ${wait.text}`}></progress>
         <span>{wait.text}</span>
       </div>
-    {/if}
-    {#if now.missing.length > 0}
-      <ul class="quiet">
-        {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
-      </ul>
     {/if}
   </div>
   {#if runbook.readings !== undefined}<Readings {runbook} readings={runbook.readings} />{/if}
