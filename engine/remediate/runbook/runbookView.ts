@@ -87,7 +87,10 @@ function stillAllowed({ journal, seen, commands: all }: RunbookFacts, nowMs: num
   const actions = all.length === 0 ? [] : runbookStatus({ ...journal, offered }, seen, nowMs).actions;
   return actions.flatMap((action) => {
     const commands = all.find(({ id }) => id === commandsId(action));
-    return commands === undefined ? [] : [{ action, commands }];
+    if (commands === undefined) return [];
+    // Which agent still needs the commands changes with the readings.
+    const latest = commandsOf({ journal, seen, nowMs }, action);
+    return [{ action, commands: latest.ok ? { ...commands, where: latest.value.where } : commands }];
   });
 }
 

@@ -15,6 +15,8 @@ import { Workbench } from "./workbench.ts";
 
 /** The longest that one step may take on a busy machine. */
 const STEP_MS_MAX = 240_000;
+/** Commands are repeated after this time if the page then names another agent. */
+const REPEAT_MS = 30_000;
 
 /** What the page shows of the current step, read at one moment. */
 interface StepOnPage {
@@ -89,7 +91,7 @@ export class Operator {
   async finishRunbook(): Promise<void> {
     const page = await this.workbench.webview(".runbook");
     await this.workbench.run("Notifications: Clear All Notifications");
-    const ran = new Set<string>();
+    const ran = new Map<string, { readonly where: string; readonly atMs: number }>();
     let [title, deadline] = ["", 0];
     for (let step = await readStep(page); step !== undefined; step = await readStep(page)) {
       if (step.title !== title) {
@@ -103,9 +105,12 @@ export class Operator {
         throw new Error(`${step.text}\n${(await page.locator(".runbook-main").textContent()) ?? ""}`);
       }
       const key = (commands: CommandsOnPage): string => `${title} ${commands.title}`;
-      const commands = step.commands.find((each) => !ran.has(key(each)));
+      const commands = step.commands.find((each) => {
+        const before = ran.get(key(each));
+        return before === undefined || (before.where !== each.where && Date.now() > before.atMs + REPEAT_MS);
+      });
       if (commands === undefined) await this.pressButton(page, step);
-      else if (await this.run(page, commands)) ran.add(key(commands));
+      else if (await this.run(page, commands)) ran.set(key(commands), { ...commands, atMs: Date.now() });
       await pause(1_000);
     }
   }
