@@ -15,7 +15,7 @@ import { AgentLogs } from "./agentLogs.ts";
 import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
 import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
 import type { Cursor } from "./line.ts";
-import type { LogLine } from "./logLine.ts";
+import { timeIn, type LogLine } from "./logLine.ts";
 import type { Reading } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
 import type { Output } from "./outputs.ts";
@@ -238,7 +238,7 @@ export class EvidenceBuilder {
     [this.members, this.peers] = [undefined, undefined];
     if (peers !== undefined)
       this.keepRaft({
-        from: this.place(peers.firstNumber, peers.lastNumber),
+        from: this.place(peers.first.number, peers.lastNumber),
         peers: peers.values,
         coverage: peers.coverage,
       });
@@ -249,8 +249,10 @@ export class EvidenceBuilder {
     const isLoose = members.mayBeSeveral || (!isOwn && !isFirst);
     // Consul prints a header. If it is missing, somebody picked out some of the rows.
     const isPicked = members.values.length === 0 || (!members.hasHeader && members.form === "types");
+    const atMs = timeIn(members.first.prefix ?? "");
     const list: MemberList = {
-      from: this.place(members.firstNumber, members.lastNumber),
+      ...(atMs === undefined ? {} : { atMs }),
+      from: this.place(members.first.number, members.lastNumber),
       reporter: this.agent,
       poolType: members.form === "nomad" ? "wan" : this.command.poolType,
       isPartial: this.command.isPartial || isPicked,

@@ -13,6 +13,8 @@ export interface Line {
   readonly width: number;
   /** A screen or a viewer dropped its end without leaving a mark. */
   readonly isTruncated: boolean;
+  /** The prefix that was stripped from a row, which may have the time at which a recorder saw it. */
+  readonly prefix?: string;
   /** The log messages in it, once it is classified. Mostly one; an export may have a whole log in one line. */
   readonly messages: readonly LogLine[];
 }

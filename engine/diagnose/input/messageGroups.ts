@@ -50,11 +50,6 @@ export function isHarmless({ match }: Meaning): boolean {
   return match?.of.weight === "routine";
 }
 
-/** Whether this is a warning or an error about the pool that the catalog has no entry for. */
-export function isUnknownWarning({ match, first, isAboutPool }: MessageGroup): boolean {
-  return match === undefined && isAboutPool && WARNING.test(first.level);
-}
-
 const WARNING = /^(?:WARN|ERR|CRIT|FATAL|PANIC)/;
 const POOL_WORDS =
   /memberlist|serf|raft|gossip|autopilot|join|leader|quorum|\b(?:ring|member|peer|cluster)s?\b/i;

@@ -6,7 +6,7 @@ import type { RaftPeer } from "../../view/view.ts";
 import type { Coverage, MemberList, SeenMember, TextLine } from "../evidence/evidence.ts";
 import type { Row, Rows, TableForm, TableHead } from "./block.ts";
 import { hasColumns, mayBeRow } from "./cells.ts";
-import type { Cursor } from "./line.ts";
+import type { Cursor, Line } from "./line.ts";
 
 const SHOWN_MAX = 200;
 
@@ -42,8 +42,8 @@ export class OpenTable<Value> implements TableHead {
   hasPartitions: boolean;
   hasDatacenters: boolean;
   hasHeader: boolean;
-  /** The numbers of its first and its last line in the text. */
-  readonly firstNumber: number;
+  readonly first: Line;
+  /** The number of its last line in the text. */
   lastNumber: number;
   /** The index of the first line after its last row. */
   private next: number;
@@ -72,7 +72,7 @@ export class OpenTable<Value> implements TableHead {
     this.hasHeader = head.hasHeader;
     this.column = head.column;
     this.isAligned = head.isAligned;
-    this.firstNumber = first.line.number;
+    this.first = first.line;
     this.lastNumber = first.line.number;
     this.next = first.index + (head.hasHeader ? 1 : 0);
   }

@@ -124,7 +124,7 @@ function stripCommonPrefix(lines: readonly Line[]): readonly Line[] {
     // A single row may be of a member whose name begins like that.
     const length = next - first > 1 ? prefix.length : 0;
     for (const line of [...result.splice(first), ...lines.slice(at, next)])
-      result.push(withText(line, line.text.slice(length)));
+      result.push(length === 0 ? line : { ...line, text: line.text.slice(length), prefix });
   }
   return result;
 }

@@ -41,7 +41,7 @@ function textDecoderFor(beginning: Uint8Array): (part: Uint8Array) => string {
   refuseBinary(beginning, encoding);
   // Its strings take one byte a character where they can. Those of `TextDecoder` take two, and are searched slower.
   const utf8 = new StringDecoder("utf8");
-  if (encoding === "utf-8") return (part) => utf8.write(part as Buffer);
+  if (encoding === "utf-8") return (part) => utf8.write(part);
   const other = decoderFor(beginning);
   return (part) => other.decode(part, { stream: true });
 }

@@ -67,7 +67,7 @@ export const CONSUL_AGENT: readonly CatalogEntry[] = [
   },
   {
     id: "coordinate-update-failed",
-    line: /^(?:Coordinate update error|Batch update failed)(?:: error=)?:? ?"?(?<reason>.+?)"?$/,
+    line: /^(?:[Cc]oordinate update error|Batch update failed)(?:: error=)?:? ?"?(?<reason>.+?)"?$/,
     example: 'Coordinate update error: error="No cluster leader"',
     saidBy: "Consul",
     weight: "watch",

@@ -122,7 +122,7 @@ export const SERF_AGENT: readonly CatalogEntry[] = [
   },
   {
     id: "serf-rpc",
-    line: /^agent\.ipc: Accepted client: (?<client>\S+)$/,
+    line: /^agent\.[ir]pc: Accepted client: (?<client>\S+)$/,
     example: "agent.ipc: Accepted client: 127.0.0.1:50122",
     saidBy: "Serf agent",
     weight: "routine",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isHarmless, isUnknownWarning } from "../../../../engine/diagnose/input/messageGroups.ts";
+import { isHarmless } from "../../../../engine/diagnose/input/messageGroups.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 
 function summaryOf(...messages: readonly string[]) {
@@ -28,7 +28,11 @@ it("tells an unknown warning about the pool from other unknown messages", () => 
     "[WARN] agent.server.raft: the tea is cold",
     "[WARN] agent.dns: the coffee is cold",
   );
-  expect(groups.map(isUnknownWarning)).toEqual([false, true, false]);
+  expect(groups.map(({ first, isAboutPool }) => [first.level, isAboutPool])).toEqual([
+    ["INFO", true],
+    ["WARN", true],
+    ["WARN", false],
+  ]);
 });
 
 it("keeps such a warning after more kinds of other messages than it has room for", () => {
@@ -36,5 +40,5 @@ it("keeps such a warning after more kinds of other messages than it has room for
   const others = Array.from({ length: 5_001 }, (_, n) => `[INFO] agent.dns: ${word(n)}`);
   const { groups, isCutOff } = summaryOf(...others, "[ERROR] agent.server.raft: the tea is cold");
   expect(isCutOff).toBe(true);
-  expect(groups.filter(isUnknownWarning)).toHaveLength(1);
+  expect(groups.filter(({ isAboutPool }) => isAboutPool)).toHaveLength(1);
 });
