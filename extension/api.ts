@@ -1,4 +1,6 @@
-/** What other extensions get, as `types.d.ts` describes it to them, and what VS Code's assistant gets. */
+/**
+ * Implements the API for other extensions (`types.d.ts`), and offers the MCP server to VS Code's assistant.
+ */
 import * as vscode from "vscode";
 import { toDiagnostic } from "./linting/inEditor.ts";
 import { pathOf, uriOf } from "./linting/linting.ts";
@@ -37,7 +39,7 @@ function provide(sessions: Sessions, log: Log, id: string, provider: PoolProvide
       for (const problem of problems) log.warn(`${id}: ${problem}`);
       if (!isOver) sessions.provide(id, pools);
     } catch (cause) {
-      log.error(`${id} could not tell its pools: ${messageOf(cause)}`);
+      log.error(`${id} could not list its pools: ${messageOf(cause)}`);
     }
   };
   void ask();
@@ -52,7 +54,7 @@ function provide(sessions: Sessions, log: Log, id: string, provider: PoolProvide
 /** As in package.json. */
 const PROVIDER = "lanekeeper";
 
-/** VS Code has these from 1.101 on; the types are those of the oldest one that runs the extension. */
+/** VS Code has these from 1.101 on, but the extension compiles against the types of an older version. */
 interface WithServers {
   readonly lm?: {
     registerMcpServerDefinitionProvider?: (id: string, provider: object) => vscode.Disposable;
@@ -66,7 +68,7 @@ interface WithServers {
   ) => object;
 }
 
-/** Offers `lanekeeper mcp` to the assistant of a VS Code that can take it; older ones do without. */
+/** Offers `lanekeeper mcp` to the assistant, if this VS Code supports MCP servers. */
 export function registerAssistant({ extension, sessions, program }: Services): vscode.Disposable {
   const { lm, McpStdioServerDefinition: Definition } = vscode as unknown as WithServers;
   // 1.100 has a draft under the same names, which throws.
@@ -84,7 +86,7 @@ export function registerAssistant({ extension, sessions, program }: Services): v
         "Lanekeeper",
         process.execPath,
         [program, "mcp", ...openPools(sessions)],
-        // On a desktop, VS Code's own program runs scripts only if it is told to.
+        // Makes VS Code's executable run the script as Node.
         { ELECTRON_RUN_AS_NODE: "1" },
         version,
       ),

@@ -1,4 +1,4 @@
-/** How a pipeline runs the linter; exit code 1 stops it. No VS Code here. */
+/** Snippets that run the linter in a CI pipeline. No VS Code here. */
 import { t } from "../webview/l10n.ts";
 
 export interface CiSnippet {

@@ -4,19 +4,19 @@ import path from "node:path";
 import { t } from "../webview/l10n.ts";
 
 interface Options {
-  /** They go through the pipe only: neither a file nor the list of processes shows them. */
+  /** Keys are passed on standard input, so that no file or process list shows them. */
   readonly keys?: readonly Uint8Array[];
   readonly signal?: AbortSignal;
 }
 
-/** Rejects with what the command complained of, if it printed no answer. */
+/** Rejects with the command's error output if it printed no result. */
 export async function runCommandLine(
   program: string,
   words: readonly string[],
   { keys = [], signal }: Options,
 ): Promise<{ readonly code: number; readonly text: string }> {
   const input = keys.map((key) => `${Buffer.from(key).toString("base64")}\n`).join("");
-  // On a desktop, VS Code's own program runs scripts only if it is told to.
+  // Makes VS Code's executable run the script as Node.
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
   const { code, text, problem } = await run(process.execPath, [program, ...words], input, { env, signal });
   if (text === "") throw new Error(problem);
@@ -25,7 +25,7 @@ export async function runCommandLine(
 
 /** Who last changed a line of a file, counted from 1, whose text is now `text`. */
 export async function whoChanged(file: string, line: number, text: string): Promise<string> {
-  // Without programs that the repository's own settings may name.
+  // Disable the helper programs that the repository's Git config may name.
   const git = [
     "-c",
     "core.fsmonitor=false",
@@ -56,7 +56,7 @@ async function run(
   input: string,
   options: SpawnOptionsWithoutStdio,
 ) {
-  // Not at activation, which it would slow down by a tenth.
+  // Imported here, because it would slow activation down by a tenth.
   const { spawn } = await import("node:child_process");
   const child = spawn(program, words, options);
   let [text, problem] = ["", ""];

@@ -1,5 +1,8 @@
-/** What only commands, links and dashboards need. It is a bundle of its own, loaded for the first of them, so that activation stays fast. */
-// Puts it first in the chunk that both bundles share.
+/**
+ * Registers the command handlers, and exports what links and dashboards need. It is a separate bundle, loaded
+ * on first use, so that activation stays fast.
+ */
+// This import puts the translation first in the chunk that both bundles share.
 import "./l10n.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
 import { registerDiagnose } from "./diagnose.ts";

@@ -1,4 +1,4 @@
-/** Every id that package.json and the code share, once. A test compares this file with package.json. */
+/** The ids that package.json and the code share. A test compares this file with package.json. */
 
 export const COMMANDS = {
   observePool: "lanekeeper.pool.observe",
@@ -41,7 +41,7 @@ export const COMMANDS = {
   showLog: "lanekeeper.showLog",
 } as const;
 
-/** Commands that quick fixes, lenses and rows call with arguments; nobody finds them in the palette. */
+/** Commands that quick fixes, lenses and rows call with arguments. They are hidden from the palette. */
 export const LINT_ACTIONS = {
   suppress: "lanekeeper.lint.suppress",
   override: "lanekeeper.lint.override",
@@ -119,7 +119,7 @@ export const VIEWS = {
   agentConfigs: "lanekeeper.agentConfigs",
 } as const;
 export const PANEL_TYPE = "lanekeeper.dashboard";
-/** Our colours for HCL, for editors without an extension for it. */
+/** The language id of Lanekeeper's HCL highlighting, for editors without an HCL extension. */
 export const HCL = "lanekeeper-hcl";
 
 /** Context keys for `when` clauses. */

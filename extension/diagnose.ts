@@ -1,4 +1,7 @@
-/** *Diagnose Pasted Output…*: diagnoses what is in front of the user, without a question, and shows a read-only page. */
+/**
+ * The command *Diagnose Pasted Output…*: diagnoses the selection, the open file or the clipboard, and shows a
+ * read-only page.
+ */
 import path from "node:path";
 import * as vscode from "vscode";
 import type { Confirmation, Diagnosis } from "../engine/index.ts";
@@ -56,7 +59,7 @@ async function askLanes(): Promise<string[] | undefined> {
   return text === undefined ? undefined : lanesIn(text);
 }
 
-/** Of the selection, the open file and the clipboard, the first that has output of an agent. */
+/** The first of the selection, the open file and the clipboard that contains an agent's output. */
 async function textInFront(reports: ReportPages): Promise<Diagnoser> {
   const { diagnose } = await loadTools();
   let first: Diagnoser | undefined;
@@ -102,13 +105,16 @@ async function* textsInFront(reports: ReportPages): AsyncGenerator<{ name: strin
     const { document, selection } = editor;
     yield { name: t`selection`, text: document.getText(selection) };
     yield { name: path.basename(document.fileName), text: document.getText() };
-    // An answer about older text in the clipboard would pass for one about the selection.
+    // Don't fall back to the clipboard: the user would take its diagnosis for one of the selection.
     if (!selection.isEmpty) return;
   }
   yield { name: t`clipboard`, text: await vscode.env.clipboard.readText() };
 }
 
-/** By the command line, which also reads archives, data directories and logs of gigabytes. Undefined if canceled. */
+/**
+ * Runs the command line, which also reads archives, data directories and very large logs. Undefined if
+ * canceled.
+ */
 function diagnoseFiles(
   program: string,
   files: readonly vscode.Uri[],

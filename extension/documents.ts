@@ -1,6 +1,4 @@
-/**
- * What Lanekeeper writes for the user: untitled documents that have a name, files in a new folder, and read-only pages.
- */
+/** Opens and saves generated output: named untitled documents, files in a new folder, and read-only pages. */
 import { homedir } from "node:os";
 import * as vscode from "vscode";
 import { t } from "../webview/l10n.ts";
@@ -38,8 +36,8 @@ async function open({ name, languageId, text }: MadeFile): Promise<void> {
 }
 
 /**
- * Saves the files in a new folder inside the workspace's if `isInWorkspace`, or else one that the user picks, so that nothing is overwritten, such as the
- * workspace's own README. Returns the new folder; undefined if the user cancelled.
+ * Saves the files in a new folder, so that nothing is overwritten: in the workspace if `isInWorkspace`, or
+ * else where the user picks. Returns the folder; undefined if the user canceled.
  */
 export async function saveFiles(
   name: string,
@@ -78,7 +76,7 @@ interface FileToWrite extends Pick<MadeFile, "name" | "text"> {
 export async function writeInFolder(folder: vscode.Uri, files: readonly FileToWrite[]): Promise<void> {
   const located = files.map((file) => ({ ...file, uri: vscode.Uri.joinPath(folder, file.name) }));
   if (folder.scheme !== "file") {
-    // A virtual workspace is out of Node's reach, and its provider decides how a file is written.
+    // Node can't reach a virtual workspace, so its provider writes the files.
     for (const { uri, replaces } of located)
       if (replaces === undefined && (await exists(uri))) throw new Error(t`${uri.path} exists already.`);
     for (const { uri, text } of located) await vscode.workspace.fs.writeFile(uri, Buffer.from(text));
@@ -100,7 +98,10 @@ function usualFolder(): vscode.Uri {
   return vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file(homedir());
 }
 
-/** `rules.sh`, or `rules-2.sh` if a file or tab has that name. Checks tabs: one not yet restored has no document. */
+/**
+ * `rules.sh`, or `rules-2.sh` if a file or tab has that name. Checks tabs: one not yet restored has no
+ * document.
+ */
 async function freePlace(name: string): Promise<vscode.Uri> {
   const tabs = vscode.window.tabGroups.all.flatMap((group) => group.tabs);
   const taken = new Set(

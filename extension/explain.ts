@@ -1,4 +1,4 @@
-/** *Explain Log Line or Message*: what is selected in an editor or a terminal, explained on a page of its own. */
+/** The command *Explain Log Line or Message*, and hovers and lenses in an agent's log. */
 import * as vscode from "vscode";
 import { joinMessages, t, textOf } from "../webview/l10n.ts";
 import { COMMANDS } from "./contributions.ts";
@@ -30,7 +30,9 @@ function textOfEditor(): string | undefined {
   return text.trim() === "" ? undefined : text;
 }
 
-/** VS Code has no API for a terminal's selection, so this copies it, and then restores the clipboard's text. */
+/**
+ * VS Code has no API for a terminal's selection, so this copies it, and then restores the clipboard's text.
+ */
 async function textOfTerminal(): Promise<string> {
   const before = await vscode.env.clipboard.readText();
   await vscode.env.clipboard.writeText("");
@@ -51,9 +53,9 @@ async function askLine(): Promise<string | undefined> {
 }
 
 const LOGS: vscode.DocumentSelector = [{ language: "lanekeeper-log" }, { pattern: "**/*.log" }];
-/** The logs of other programs get nothing, and load nothing. */
+/** Matches an agent's log. For other logs, the explanations aren't even loaded. */
 const OF_AGENT = /\b(?:memberlist|serf|raft|consul|nomad|agent[.:])/;
-/** Lenses are made again after each change, so only for the end of a long log, in characters. */
+/** Lenses are recomputed after each change, so only for this many characters at the end of a log. */
 const LENSED_LENGTH_MAX = 500_000;
 const LENSES_MAX = 100;
 const LENS_LENGTH_MAX = 110;

@@ -1,6 +1,7 @@
 /**
- * Links into the editor: `…/pool?name=NAME` and `…/open?recording=FILE`. Anybody can write one, so a link only shows
- * an attached pool or asks first; nothing is sent and nothing is attached without a click. No VS Code here.
+ * Parses and follows links into the editor: `…/pool?name=NAME` and `…/open?recording=FILE`. Links are
+ * untrusted, so they only show an attached pool or ask first. Nothing is sent or attached without a click. No
+ * VS Code here.
  */
 import { fail, ok, type Result } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
@@ -24,7 +25,9 @@ export interface LinkGround {
 const NAME_LENGTH_MAX = 200;
 const FILE_LENGTH_MAX = 1_000;
 
-/** VS Code has already decoded the query. The error says what is wrong, and never repeats the link's own text. */
+/**
+ * VS Code has already decoded the query. The error says what is wrong, and never repeats the link's own text.
+ */
 export function readLink(path: string, query: string): Result<DeepLink, string> {
   const valueOf = (key: string): string => (query.startsWith(`${key}=`) ? query.slice(key.length + 1) : "");
   if (path === "/pool") {

@@ -20,12 +20,15 @@ export class NeedsFirst extends Error {
 
 const handlers = new Map<string, (...args: never[]) => unknown>();
 
-/** Says what a command of `contributions.ts` does. If it fails, the user sees the error's message, and the log gets the stack. */
+/**
+ * Sets the handler of a command in `contributions.ts`. If it fails, the user sees the error's message, and
+ * the log gets the stack.
+ */
 export function onCommand(id: string, run: (...args: never[]) => unknown): void {
   handlers.set(id, run);
 }
 
-/** Registers all commands. `load` brings the handlers that activation doesn't need, when the first of them is wanted. */
+/** Registers all commands. `load` imports the handlers that activation doesn't need, on first use. */
 export function registerCommands(log: Log, load: () => Promise<void>): vscode.Disposable[] {
   let loading: Promise<void> | undefined;
   return ALL_COMMANDS.map((id) =>

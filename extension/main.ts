@@ -1,4 +1,4 @@
-/** Activation as a table of contents: services first, then what is shown without being asked for. */
+/** The extension's entry point: creates the services, then registers the views and commands. */
 // Must be the first import: other modules have translated constants.
 import "./l10n.ts";
 import type * as vscode from "vscode";
@@ -18,7 +18,7 @@ import type { LanekeeperApi } from "./types.d.ts";
 import { registerRuleLenses } from "./unmix/ruleSets.ts";
 import { registerRunbookNotices } from "./unmix/runbookNotices.ts";
 
-/** Ends everything in good order; VS Code waits a few seconds for `deactivate`, so members can leave their pools. */
+/** Shuts everything down. VS Code waits a few seconds for `deactivate`, so members can leave their pools. */
 let leaveAll: () => Promise<void> = () => Promise.resolve();
 
 const commands = () => import("./commands.ts");

@@ -17,7 +17,7 @@ export function urgentMerges(view: PoolView): readonly FindingRow[] {
   );
 }
 
-/** What the status bar says in place of the numbers, and the pools that it is about, the worst first. */
+/** The alarm that replaces the counts in the status bar, and the pools that it is about, the worst first. */
 export interface BarAlarm {
   readonly text: string;
   readonly pools: readonly PoolStatus[];

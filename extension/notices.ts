@@ -1,4 +1,6 @@
-/** Notifies of a mix, once, however many pools show it, and also if it is older than the observation. */
+/**
+ * Shows one notification per merge, however many pools show it, even if it happened before observing began.
+ */
 import * as vscode from "vscode";
 import { edgeOfFinding, isIsolationNext, isTest, type FindingRow, type PoolView } from "../engine/index.ts";
 import { t, textOf } from "../webview/l10n.ts";
@@ -9,7 +11,10 @@ import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import type { Clicked } from "./unmix/click.ts";
 
-/** The members of the other pool appear one after another. Wait this long, ms, so that the message counts them all. */
+/**
+ * The members of the other pool appear one after another. Wait this long, ms, so that the message counts them
+ * all.
+ */
 const SETTLE_MS = 2_000;
 /** Workspace state entry: ids of the pools with "Don't Show for This Pool". */
 const QUIET_POOLS = "lanekeeper.quietPools";
@@ -51,7 +56,7 @@ async function tell(
   const message = isLikely ? t`Likely merged: ${mix.sentence}` : textOf(mix.sentence);
   const [line] = causes.of(view.info.id)?.lines ?? [];
   const cause = line === undefined ? "" : ` ${t`${line.path}:${line.line} joins the two.`}`;
-  // Where a cut would do harm, only the runbook knows the next step.
+  // If isolating now would do harm, offer the runbook in place of firewall rules.
   const buttons = [show, isIsolationNext(view, mix) ? rules : runbook, never];
   const chosen = await vscode.window.showWarningMessage(message + cause, ...buttons);
   if (chosen === show)

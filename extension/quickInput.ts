@@ -1,6 +1,6 @@
 /**
- * Questions to the user, alone or as steps with a back button. All stay open without the focus: people look up an answer
- * in another window, and a dashboard that has loaded takes the focus by itself.
+ * Prompts for the user, alone or as steps with a back button. All stay open when they lose the focus, because
+ * users look up answers in other windows, and a dashboard takes the focus when it loads.
  */
 import * as vscode from "vscode";
 
@@ -33,8 +33,9 @@ export interface StepFrame {
 }
 
 /**
- * Runs the steps in order; the user can go back, and an answer can change the steps after it. False if the user cancelled.
- * `first`: the answers before this step are known, and their steps appear only if the user goes back.
+ * Runs the steps in order; the user can go back, and an answer can change the steps after it. False if the
+ * user cancelled. `first`: the answers before this step are known, and their steps appear only if the user
+ * goes back.
  */
 export async function runSteps(
   title: string,
@@ -128,7 +129,7 @@ function runStep<T>(
   accept: () => StepResult<T> | undefined,
 ): Promise<StepResult<T>> {
   input.title = frame.title;
-  // How many follow depends on the first answer.
+  // The number of steps depends on the first answer.
   if (frame.step > 1) Object.assign(input, { step: frame.step, totalSteps: frame.totalSteps });
   input.ignoreFocusOut = true;
   input.buttons = frame.step > 1 ? [vscode.QuickInputButtons.Back] : [];
@@ -153,7 +154,10 @@ function runStep<T>(
   });
 }
 
-/** Rows and lenses don't wrap: the words that fit into so many characters, and the others. */
+/**
+ * Splits a text into the words that fit into `lengthMax` characters and the rest, because rows and lenses
+ * don't wrap.
+ */
 export function wordsThatFit(text: string, lengthMax: number): readonly [fits: string, rest: string] {
   const end = text.length > lengthMax ? text.lastIndexOf(" ", lengthMax) : -1;
   return end < 0 ? [text, ""] : [text.slice(0, end), text.slice(end + 1)];
@@ -189,7 +193,7 @@ export function mention(text: string): void {
   vscode.window.setStatusBarMessage(text, 8_000);
 }
 
-/** Shows the work in a notification with a button to cancel it; undefined if it failed for that. */
+/** Shows the work in a notification with a Cancel button; undefined if it was canceled. */
 export function cancellable<T>(
   title: string,
   work: (cancel: vscode.CancellationToken) => Promise<T>,

@@ -1,4 +1,7 @@
-/** The URI handler. `links.ts` reads and follows links; this file lets it show pools, open files and ask the user. */
+/**
+ * The URI handler. `links.ts` reads and follows links; this file lets it show pools, open files and ask the
+ * user.
+ */
 import { isAbsolute } from "node:path";
 import * as vscode from "vscode";
 import { escapeControlChars } from "../engine/index.ts";

@@ -1,4 +1,4 @@
-/** What lives as long as the window: everything else gets it as one argument. */
+/** The services that live as long as the window. Everything else gets them as one argument. */
 import * as vscode from "vscode";
 import { Pasts } from "./dashboard/pasts.ts";
 import { ReportPages } from "./documents.ts";

@@ -1,4 +1,7 @@
-/** Reads the settings `lanekeeper.*`, cheaply enough for every use. A number out of bounds counts as the nearest allowed one. */
+/**
+ * Reads the settings `lanekeeper.*`, cheaply enough for every use. A number out of bounds counts as the
+ * nearest allowed one.
+ */
 import * as vscode from "vscode";
 import { t } from "../webview/l10n.ts";
 import type { DashboardSettings } from "../webview/protocol.ts";

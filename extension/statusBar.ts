@@ -1,4 +1,7 @@
-/** One item on the left: the worst of the attached pools, or else how many of their members are alive, suspected and failed. */
+/**
+ * The status bar item: the worst problem of the attached pools, or else how many members are alive, suspect
+ * and failed.
+ */
 import * as vscode from "vscode";
 import type { PoolStatus } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
@@ -38,7 +41,7 @@ function showPools(
   const real = pools.filter(({ isTest }) => !isTest);
   const alarm = barAlarm(real, mergeNotices !== "off");
   const isAllTest = pools.length > 0 && real.length === 0;
-  // What doesn't answer may be dead: the numbers are those of the other pools.
+  // Leave out silent pools, whose counts may be stale.
   const counted = (isAllTest ? pools : real).filter(({ isSilent }) => !isSilent);
   if (alarm === undefined) item.text = `$(${isAllTest ? "beaker" : "broadcast"}) ${membersText(counted)}`;
   else item.text = `$(warning) ${alarm.text}`;
@@ -52,7 +55,9 @@ function showPools(
   item.show();
 }
 
-/** VS Code gives a command with arguments a new id each time it is set, and a click on the old one is lost. */
+/**
+ * VS Code gives a command with arguments a new id each time it is set, and a click on the old one is lost.
+ */
 export function setCommand(item: vscode.StatusBarItem, command: vscode.Command | string): void {
   if (JSON.stringify(item.command) !== JSON.stringify(command)) item.command = command;
 }
@@ -96,7 +101,7 @@ function poolText(pool: PoolStatus): string {
   return how === "" ? members : `${how}; ${members}`;
 }
 
-/** A table of the pools. Their names may come from a stranger, so they are added as text, not as Markdown. */
+/** A table of the pools. Their names are untrusted, so they are added as text, not as Markdown. */
 function tooltip(
   pools: readonly PoolStatus[],
   running: ReturnType<RunningRecordings["list"]>,

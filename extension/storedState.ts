@@ -1,12 +1,15 @@
 /**
- * VS Code's state with the version of each value's format, which stands beside the values: release 0.1.0 wrote none, which is
- * version 1, and can still read them. What a newer release stored stays as it is; until the window closes, another value
- * takes its place in memory. No VS Code here.
+ * Wraps VS Code's stored state with format versions. The version is stored next to the values, so release
+ * 0.1.0, which wrote none (version 1), can still read them. Values from a newer release are left untouched,
+ * and changes to them are kept in memory until the window closes. No VS Code here.
  */
 import type { Memento } from "vscode";
 import { t } from "../webview/l10n.ts";
 
-/** The version of every value. The first value that changes its format gets a number of its own, and `get` converts the old one. */
+/**
+ * The version of every value. The first value that changes its format gets a number of its own, and `get`
+ * converts the old one.
+ */
 const VERSION = 1;
 const VERSIONS = "lanekeeper.versions";
 
@@ -24,7 +27,7 @@ const TITLES: Readonly<Record<string, string>> = {
 export class StoredState implements Memento {
   private readonly instead = new Map<string, unknown>();
 
-  /** `tell` gets one sentence if a newer release stored something here. */
+  /** `warn` is called with one sentence if a newer release stored something here. */
   constructor(
     private readonly memento: Memento,
     tell: (message: string) => void,

@@ -1,4 +1,7 @@
-/** The help commands: *Copy Diagnostics*, *Open Walkthrough*, *Show Compatibility*, and a snippet to lint in CI. */
+/**
+ * The help commands: *Copy Diagnostics*, *Open Walkthrough*, *Show Compatibility*, and a snippet to lint in
+ * CI.
+ */
 import * as vscode from "vscode";
 import { t } from "../webview/l10n.ts";
 import { CI_SNIPPETS } from "./ciSnippets.ts";
@@ -34,7 +37,10 @@ export function registerSupport({ extension, sessions }: Services): void {
   onCommand(COMMANDS.copyCiSnippet, copyCiSnippet);
 }
 
-/** VS Code opens no walkthrough while it shows another one, as in a new window. Only the label tells such a tab. */
+/**
+ * VS Code doesn't open a walkthrough while it shows another one, as in a new window. Only the label
+ * identifies such a tab.
+ */
 async function openWalkthrough({ id }: vscode.Extension<unknown>): Promise<void> {
   const shown = vscode.window.tabGroups.all.flatMap(({ activeTab }) => activeTab ?? []);
   await vscode.window.tabGroups.close(

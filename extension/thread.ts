@@ -1,4 +1,4 @@
-/** A worker thread with typed messages, and numbered questions to it. No VS Code here. */
+/** A worker thread with typed messages, and numbered requests to it. No VS Code here. */
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { t, getBundle } from "../webview/l10n.ts";
 
@@ -30,7 +30,10 @@ export class Thread<Command, Reply> {
     this.worker.postMessage(command);
   }
 
-  /** Sends a last command, and kills the thread if it hasn't ended after `msMax`. Further calls wait for the same end. */
+  /**
+   * Sends a last command, and kills the thread if it hasn't ended after `msMax`. Further calls wait for the
+   * same end.
+   */
   async endAfter(command: Command, msMax: number): Promise<void> {
     if (this.isEnding) return this.gone;
     this.isEnding = true;

@@ -1,4 +1,4 @@
-/** The part of the engine that only commands need; loaded when the first of them runs, so that activation stays fast. */
+/** Loads the part of the engine that only commands need, on first use, so that activation stays fast. */
 import type * as engineTools from "../engine/tools.ts";
 import { getBundle } from "../webview/l10n.ts";
 
@@ -6,7 +6,7 @@ export type Tools = typeof engineTools;
 
 export async function loadTools(): Promise<Tools> {
   const loaded = await import("../engine/tools.ts");
-  // A bundle of its own, which doesn't know the extension's language.
+  // It is a separate bundle, so it needs the translation too.
   loaded.setBundle(getBundle());
   return loaded;
 }

@@ -1,6 +1,7 @@
 /**
- * What other extensions get from `getExtension<LanekeeperApi>("lanekeeper.lanekeeper").activate()`. Fields are added, never
- * changed. Nothing here contacts a pool: a provided pool is only listed until a user observes it.
+ * What other extensions get from `getExtension<LanekeeperApi>("lanekeeper.lanekeeper").activate()`. Fields
+ * are added, never changed. Nothing here contacts a pool: a provided pool is only listed until a user
+ * observes it.
  */
 import type * as vscode from "vscode";
 

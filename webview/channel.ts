@@ -1,6 +1,7 @@
 /**
- * Typed requests and replies over a channel that posts plain messages. The extension validates the page's requests. An
- * invalid one never throws; its error stays English, because our own pages don't cause one.
+ * Typed requests and replies over a channel that posts plain messages. The extension validates the page's
+ * requests. An invalid one never throws, and its error stays English, because Lanekeeper's own pages don't
+ * cause one.
  */
 import * as v from "valibot";
 import { copyColumns } from "../engine/view/columns.ts";
@@ -47,7 +48,7 @@ export async function answerRequest(handlers: Handlers, message: unknown): Promi
   }
 }
 
-/** Extension side: packs a push for posting, and cuts its columns to the rows that are in use. */
+/** Extension side: packs a push for posting, and trims its columns to the rows that are in use. */
 export function encodePush(push: Push): PostedPush {
   if (push.kind !== "snapshot") return push;
   const { coordinates, columns, strings, tagSets, ...rest } = push.view;
@@ -94,7 +95,10 @@ export class PageChannel {
     }) as Answered<K>;
   }
 
-  /** Takes what the page's host sends. Any site that has opened this page can post to it too, but from another origin. */
+  /**
+   * Takes what the page's host sends. Any site that has opened this page can post to it too, but from another
+   * origin.
+   */
   receive({ data, origin }: { readonly data: unknown; readonly origin: string }, ownOrigin: string): void {
     // A message that a script of the page dispatches has no origin.
     if (origin !== "" && origin !== ownOrigin) return;

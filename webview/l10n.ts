@@ -1,6 +1,6 @@
 /**
- * Translates the texts of the pages, and of those modules of the extension that do not import `vscode`. `speak` must be called
- * before they load, because their constants contain texts.
+ * Translates the texts of the pages, and of those modules of the extension that do not import `vscode`.
+ * `setBundle` must be called before they load, because their constants contain texts.
  */
 export {
   joinMessages,

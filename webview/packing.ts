@@ -1,6 +1,6 @@
 /**
- * Packs the long lists of a view into typed arrays and one text. VS Code posts typed arrays as they are, but everything
- * else as JSON, which with ten thousand members would be most of the cost of a snapshot.
+ * Packs the long lists of a view into typed arrays and one text. VS Code posts typed arrays as they are, but
+ * everything else as JSON, which with ten thousand members would be most of the cost of a snapshot.
  */
 import type { Coordinate, MemberId, TagSet } from "../engine/view/view.ts";
 
@@ -16,7 +16,10 @@ export interface PackedLists {
   readonly ends: Uint32Array;
 }
 
-/** `width` numbers per coordinate: error, adjustment, height, then the vector. All vectors have the same length. */
+/**
+ * `width` numbers per coordinate: error, adjustment, height, then the vector. All vectors have the same
+ * length.
+ */
 export interface PackedCoordinates {
   readonly ids: Uint32Array;
   readonly width: number;

@@ -1,4 +1,7 @@
-/** Reads the translation that the extension wrote into the page's HTML. If there is none, all texts are English. */
+/**
+ * Reads the translation that the extension wrote into the page's HTML. If there is none, all texts are
+ * English.
+ */
 import { setBundle, type Bundle } from "./l10n.ts";
 
 const words = document.getElementById("app")?.dataset["words"];

@@ -1,6 +1,6 @@
 /**
- * The contract between dashboard and extension: the types of all messages, in both directions.
- * The extension validates requests (`channel.ts`), because a webview's message is foreign data.
+ * The contract between dashboard and extension: the types of all messages, in both directions. The extension
+ * validates requests (`channel.ts`), because a webview's messages are untrusted.
  */
 import * as v from "valibot";
 import type { AgentMetricsAnswer, VitalsSample } from "../engine/view/vitals.ts";
@@ -42,7 +42,9 @@ export type Push =
   | { readonly kind: "waiting"; readonly waitsFor: string }
   /** `runbook`: which one the Remediate page shows. */
   | { readonly kind: "page"; readonly page: Page; readonly runbook?: string }
-  /** How each observed pool is, the worst first, so that no page hides the trouble of another pool. */
+  /**
+   * The status of each observed pool, the worst first, so that every page can show trouble in another pool.
+   */
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
@@ -80,7 +82,7 @@ export interface DashboardSettings {
   readonly defaultPage: Page;
 }
 
-/** Two sides of a cut, as member ids. Members that are in neither were not assigned. */
+/** The two sides to isolate, as member ids. Members that are in neither were not assigned. */
 export interface SidesRequest {
   /** Empty means all members that are not in `b`. */
   readonly a: readonly number[];
@@ -99,7 +101,7 @@ const LINE_LENGTH_MAX = 100_000;
 /** The most members that one request may name. */
 const MEMBERS_MAX = 100_000;
 
-/** What the page may ask for, with the parameters. A function, so that only who checks requests builds it. */
+/** The schemas of the page's requests. A function, so that only the side that validates builds them. */
 export function requestSchemas() {
   const index = v.pipe(v.number(), v.integer(), v.minValue(0));
   const memberIds = v.pipe(v.array(index), v.maxLength(MEMBERS_MAX), v.readonly());
@@ -122,9 +124,12 @@ export function requestSchemas() {
     openCompatibility: nothing,
     /** Reads an agent's own metrics. The page asks only while it shows them. */
     agentMetrics: nothing,
-    /** Has every member asked for its gossip keys, so only after a click. */
+    /** Queries every member for its gossip keys, so it is sent only after a click. */
     keyring: nothing,
-    /** Messages on the network since the last such request. The source listens only while the page keeps asking. */
+    /**
+     * Messages on the network since the last such request. The source listens only while the page keeps
+     * asking.
+     */
     wireMessages: v.strictObject({
       after: v.exactOptional(index),
       only: v.exactOptional(shortText),
@@ -173,7 +178,9 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
     grantAccess: v.strictObject({ runbook: shortText, kind: shortText }),
     /** Without `runbook`, the user chooses the two sides. The user must agree before anything is sent. */
     verifyIsolation: v.strictObject({ runbook: v.exactOptional(shortText) }),
-    /** Shows the commands of an action that the runbook allows now, and records that they may have been run. */
+    /**
+     * Shows the commands of an action that the runbook allows now, and records that they may have been run.
+     */
     runbookCommands: v.strictObject({ runbook: shortText, action: shortText }),
     /** Types a line of the shown commands into a terminal, where the user reads it and sends it, or not. */
     typeCommand: v.strictObject({

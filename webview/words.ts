@@ -1,4 +1,7 @@
-/** Words that the pages share with VS Code's own views: states, how sure something is, counts, times, how a pool is. */
+/**
+ * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts, times and
+ * pool status.
+ */
 import { edgeOfFinding } from "../engine/view/remediation.ts";
 import type { PoolMerge, PoolStatus } from "../engine/view/poolStatus.ts";
 import { isRingView } from "../engine/view/ring.ts";
@@ -26,7 +29,10 @@ export const CERTAINTY_LABELS: Readonly<Record<FindingRow["certainty"], string>>
 
 type Noun = "member" | "event" | "file" | "lane" | "seed" | "finding" | "agent" | "DC";
 
-/** `1 member`, `1,412 members`. Two phrases per noun, because in other languages a plural is more than an ending. */
+/**
+ * `1 member`, `1,412 members`. Two phrases per noun, because in other languages a plural is more than an
+ * ending.
+ */
 export function countText(count: number, noun: Noun): string {
   const isOne = count === 1;
   const many = wholeText(count);
@@ -71,7 +77,10 @@ function mergeText({ certainty, isOver, sides }: PoolMerge): string {
   }
 }
 
-/** What would make a finding certain; "" if nothing. The engine asks for lanes in the words of the command line. */
+/**
+ * What would make a finding certain; "" if nothing. Rewords the engine's hint, which is written for the
+ * command line.
+ */
 export function toBeCertainText(view: PoolView, finding: FindingRow): string {
   if (finding.toBeCertain === "") return "";
   const edge = finding.kind === "pools" ? edgeOfFinding(view, finding) : undefined;
@@ -94,7 +103,7 @@ export function raftText(view: PoolView, id: MemberId): string {
   return role === undefined ? "" : RAFT_WORDS[role];
 }
 
-/** The mark of a member that doesn't belong in this pool. Members of a ring have no datacenter. */
+/** The label for a member that doesn't belong in this pool. Members of a ring have no datacenter. */
 export function foreignText(view: PoolView): string {
   return isRingView(view) ? t`⚠ other side` : t`⚠ other DC`;
 }

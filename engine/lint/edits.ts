@@ -1,7 +1,7 @@
 /**
- * Writes settings into files, in the syntax that stands around them: HCL, JSON, YAML, command lines. The rest of the
- * file stays as it was, with its comments, blanks and commas. Each edit says what it changes; `proof.ts` withholds a fix
- * whose edits read as anything else.
+ * Builds and applies the text edits of quick fixes, in the syntax of the edited file: HCL, JSON, YAML or a
+ * command line. Comments, whitespace and commas elsewhere stay unchanged. Each edit declares what it changes,
+ * and `verifyFixes.ts` rejects a fix that changes anything else.
  */
 import { unreachable } from "../base/assert.ts";
 import type { Fix, SettingChange, TextEdit } from "./finding.ts";
@@ -16,10 +16,10 @@ interface Range {
   readonly end: number;
 }
 
-/** A value with its place: a setting's, or an entry of a join list. */
+/** The value of a setting or of a join entry, with its location. */
 type Written = Pick<SettingPlace, "at"> & ({ readonly value: unknown } | { readonly text: string });
 
-/** Writes another value where this one stands. */
+/** Replaces the value. */
 export function setValue(written: Written, value: Scalar, texts: Texts): TextEdit {
   const { path, span } = written.at;
   const from = "value" in written ? String(written.value) : written.text;
@@ -31,7 +31,7 @@ export function setValue(written: Written, value: Scalar, texts: Texts): TextEdi
   };
 }
 
-/** Writes the gossip key that stands there. */
+/** Replaces a gossip key with the one in another setting. */
 export function copyKey(
   to: SettingPlace,
   from: SettingPlace,
@@ -58,7 +58,7 @@ function hostOf({ text }: Join): string {
   return ipOfHost(text) === undefined ? text.replace(/:\d+$/, "") : text;
 }
 
-/** Puts a setting or flag under another name; `flag` is its name as a flag. */
+/** Renames a setting or flag. `flag` is the new name in its flag form. */
 export function rename(origin: SettingPlace, key: string, texts: Texts, flag = key): TextEdit {
   const where = nameOf(origin, texts);
   const isFlag = texts.text(where.path)[where.span.start - 1] === "-";
@@ -77,7 +77,7 @@ export function removeJoin(join: Join, texts: Texts): TextEdit {
   return { path, span: removal(texts.text(path), span), text: "", changes };
 }
 
-/** Whether the address is all that its setting or flag holds. */
+/** Whether the address is the only value of its setting or flag. */
 function isAllOfEntry({ at, inList }: Join, texts: Texts): boolean {
   if (inList === undefined) return true;
   const text = texts.text(at.path);
@@ -85,7 +85,10 @@ function isAllOfEntry({ at, inList }: Join, texts: Texts): boolean {
   return /^[\s,[\]"'-]*$/.test(others);
 }
 
-/** Inserts a new setting before another one: HCL or JSON, with a line of its own or without; or a flag before a flag. */
+/**
+ * Inserts a new setting before another one: HCL or JSON, with a line of its own or without; or a flag before
+ * a flag.
+ */
 export function addBefore(
   { entry, written }: SettingPlace,
   key: string,
@@ -109,7 +112,10 @@ export function addBefore(
   return insert(`${setting}${gap}`);
 }
 
-/** Inserts settings before the one at that place, each on a line of its own; none if that one doesn't begin a line. */
+/**
+ * Inserts settings before the given one, each on its own line. No edits if the given setting doesn't start a
+ * line.
+ */
 export function addYamlSettings(
   { path, span }: Location,
   settings: readonly (readonly [key: string, value: string])[],
@@ -126,7 +132,9 @@ export function addYamlSettings(
   return [{ path, span: at, text: lines.join(""), changes }];
 }
 
-/** What a new WAN join uncovers: two datacenters that are not ready to be federated. */
+/**
+ * Rules that may report after a WAN join is added, because the two datacenters aren't ready for federation.
+ */
 export const REVEALED_BY_WAN_JOIN: readonly string[] = [
   "encryption-key-differs-in-federation",
   "primary-datacenter-mismatch",
@@ -135,7 +143,10 @@ export const REVEALED_BY_WAN_JOIN: readonly string[] = [
 
 type JoinKey = "retry_join" | "retry_join_wan";
 
-/** Moves a join to the other pool's list: to `beside` if that is in the same file; at this port or, without one, at the default. */
+/**
+ * Moves a join entry to the other pool's list, next to `beside` if that is in the same file. Without a port,
+ * the default port applies.
+ */
 export function moveJoin(
   join: Join,
   to: JoinKey,
@@ -162,7 +173,7 @@ export function moveJoin(
       }
       const start = list.span.start + 1;
       const changes: SettingChange[] = [{ kind: "values", from: [], to: [address], key: to }];
-      // A line of its own where the others have one.
+      // If the other items are on separate lines, the new one gets its own line too.
       const line = /^\n[ \t]*/.exec(texts.text(path).slice(start))?.[0];
       const text = line === undefined ? `${JSON.stringify(address)}, ` : `${line}${JSON.stringify(address)},`;
       return [{ path, span: { start, end: start }, text, changes }, removeJoin(join, texts)];
@@ -204,23 +215,23 @@ function nameOf({ entry: { path, span } }: SettingPlace, texts: Texts): Location
   return { path, span: { start, end: start + name.length } };
 }
 
-/** Words that mean themselves in every syntax here, with quotes or without. */
+/** Whether the value needs no quoting or escaping in any supported syntax. */
 function isPlain(value: string): boolean {
   return /^[\w./][\w.:/@+=-]*$/.test(value) && !value.endsWith(":");
 }
 
-/** The value as it has to be written at this place: in quotes, if there are none and it needs some. */
+/** The value as it must be written at this location: quoted if it needs quotes and there are none yet. */
 function inPlace(value: string, { path, span }: Location, texts: Texts): string {
   if (isPlain(value)) return value;
   const text = texts.text(path);
   const before = text.slice(text.lastIndexOf("\n", span.start - 1) + 1, span.start);
   const quote = openQuote(before);
   if (quote === '"') return JSON.stringify(value).slice(1, -1);
-  // A flag that is an item of a YAML list is one word with all its blanks.
+  // A flag that is an item of a YAML list is one argument, even if it contains spaces.
   return quote !== undefined || /^[ \t]*-[ \t]+-[\w-]+=$/.test(before) ? value : JSON.stringify(value);
 }
 
-/** The quote that is open at the end of a line's beginning. */
+/** The quote character that is still open at the end of `before`, if any. */
 function openQuote(before: string): string | undefined {
   let open: string | undefined;
   for (const [mark] of before.matchAll(/\\.|["']/g)) {
@@ -236,13 +247,16 @@ function withQuotes(text: string, { start, end }: Range): Range {
   return isQuoted ? { start: start - 1, end: end + 1 } : { start, end };
 }
 
-/** All that goes with an item, a setting or a flag: its quotes, its comma, and its line if nothing else is on it. */
+/**
+ * The range to delete for an item, setting or flag: with its quotes, its comma, and its line if nothing else
+ * is on it.
+ */
 function removal(text: string, range: Range): Range {
   const { start, end } = withItemMark(text, withQuotes(text, range));
   const item = withComma(text, start, end);
   const lines = withLine(text, item);
   if (lines !== item || item.start !== start || item.end !== end) return lines;
-  // A word among others leaves one blank behind.
+  // Between other words, remove one of the two surrounding spaces.
   const blank = /[ \t]$/.test(text.slice(0, start)) && /^(?:\s|["']|$)/.test(text.slice(end));
   return blank ? { start: start - 1, end } : item;
 }
@@ -264,8 +278,8 @@ function withComma(text: string, start: number, end: number): Range {
 }
 
 /**
- * Extends the range to whole lines, if they hold nothing else but blanks and a comment. Where a `\` continues the line
- * before and not this one, that mark goes instead of the line's end.
+ * Extends the range to whole lines if they contain only whitespace and a comment besides. If the last line of
+ * a continued command is removed, the `\` before it is removed too.
  */
 function withLine(text: string, range: Range): Range {
   const { start, end } = range;
@@ -283,7 +297,7 @@ export interface FixedTexts {
   /** Only the files that changed. */
   readonly texts: ReadonlyMap<string, string>;
   readonly applied: readonly Fix[];
-  /** Left for the next round, since they touch what another fix has changed. */
+  /** Fixes that overlap an applied fix, and wait for the next round. */
   readonly postponed: number;
 }
 
@@ -325,7 +339,7 @@ function isSame(a: TextEdit, b: TextEdit): boolean {
   return a.span.start === b.span.start && a.span.end === b.span.end && a.text === b.text;
 }
 
-/** Two insertions at one place collide as well: their order would be chance. */
+/** Two insertions at the same offset collide too, because their order would be arbitrary. */
 function collides({ span: a }: TextEdit, { span: b }: TextEdit): boolean {
   return (a.start < b.end && b.start < a.end) || a.start === b.start;
 }

@@ -1,6 +1,6 @@
 /**
- * What edits change in one file, seen as its readers see it: whether it still parses, whether an agent's settings change
- * as announced and in nothing else, and whether all that stands beside the edits reads as before.
+ * Checks the edits of a fix against one file: the file must still parse, the agent's settings must change
+ * exactly as declared, and the surrounding text must mean the same as before.
  */
 import { readFacts } from "./sources/readFacts.ts";
 import { scriptCommands } from "./sources/words.ts";
@@ -15,13 +15,13 @@ import { Source } from "./model/source.ts";
 import { languageOf, parseConfig } from "./parse/language.ts";
 import { overlaps, type ConfigNode, type Span } from "./parse/tree.ts";
 
-/** A file as it reads now, kept for all edits that are tried on it. */
+/** A parsed file before any edit, reused for all fixes that are tried on it. */
 export interface FileReading {
   readonly source: Source;
-  /** Whether its own reader, and that of each config text in it, finds no mistake. */
+  /** Whether the file, and every config embedded in it, parses without errors. */
   readonly isWhole: boolean;
   readonly settings: readonly Setting[];
-  /** Scalars of its tree, and words as a shell splits them. */
+  /** Two views of the file: the scalars of its tree, and its words as a shell splits them. */
   readonly parts: readonly (readonly Part[])[];
 }
 
@@ -30,7 +30,7 @@ interface Setting {
   readonly value: string;
 }
 
-/** A piece of the text with its place in the whole: the keys above a scalar, or the command that a word belongs to. */
+/** A scalar with the keys above it, or a shell word with the command that it belongs to. */
 interface Part {
   readonly text: string;
   readonly span: Span;
@@ -50,7 +50,7 @@ export function readingOf(source: Source): FileReading {
   };
 }
 
-/** Whether the edits, all of this file, do what they announce and nothing else. */
+/** Whether the edits, all in this file, make the declared changes and no others. */
 export function isAsAnnounced(before: FileReading, edits: readonly TextEdit[]): boolean {
   if (!before.isWhole) return false;
   const after = readingOf(new Source(before.source.path, applyEdits(before.source.text, edits)));
@@ -72,7 +72,7 @@ function assignmentsOf({ fragments, launches }: FileFacts): Assignment[] {
   ];
 }
 
-/** The config texts in strings of the file. */
+/** The configs that are embedded in strings of the file. */
 function insideOf(assignments: readonly Assignment[], source: Source): string[] {
   const texts = new Set(assignments.map(({ document }) => document.text));
   return [...texts].filter((text) => text !== "" && text !== source.text);
@@ -100,7 +100,7 @@ function without(settings: readonly Setting[], others: readonly Setting[]): Sett
   return settings.filter((setting) => take(left, setting) === undefined);
 }
 
-/** Takes the first setting with that value, under that key if one is given. */
+/** Removes and returns the first setting with that value, and with that key if one is given. */
 function take(
   settings: Setting[],
   { key, value }: { readonly key?: string | undefined; readonly value: string },
@@ -111,13 +111,13 @@ function take(
   return at === -1 ? undefined : settings.splice(at, 1)[0];
 }
 
-/** Whether the changes account for all that went and all that came. */
+/** Whether the declared changes account for every removed and every added setting. */
 function explain(changes: readonly SettingChange[], gone: Setting[], come: Setting[]): boolean {
   const rest = changes.filter((change) => change.kind !== "values");
   for (const change of changes) {
     if (change.kind !== "values") continue;
     let { key } = change;
-    // A value that stays, as where one of several is taken out, is on neither side.
+    // A value that is in both `from` and `to` was neither removed nor added.
     for (const value of change.from.filter((each) => key !== undefined || !change.to.includes(each))) {
       const found = take(gone, { value });
       if (found === undefined) return false;
@@ -165,7 +165,10 @@ function wordsOf(source: Source): Part[] {
   );
 }
 
-/** Whether all parts that no edit touches are there as before, in the same places and commands, and no others. */
+/**
+ * Whether every part outside the edits is unchanged, under the same keys or in the same command, and no part
+ * was added.
+ */
 function staysBeside(edits: readonly TextEdit[], before: readonly Part[], after: readonly Part[]): boolean {
   const sorted = [...edits].sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
   const written: Span[] = [];
@@ -202,7 +205,7 @@ function touches(one: Span, other: Span): boolean {
   return one.start <= other.end && other.start <= one.end;
 }
 
-/** Whether the edit gives an agent a setting that it has already. `readings` are those of all files in the edited one's folder. */
+/** Whether the edit adds a setting that the agent already has. `readings` returns the files of a folder. */
 export function isSettingTaken(
   edit: TextEdit,
   fleet: Fleet,
@@ -218,13 +221,13 @@ export function isSettingTaken(
     const { path } = reading.source;
     const others = keysOf(reading);
     if (path === edit.path || !keys.some((key) => others.has(key))) return false;
-    // Files of one agent complete each other: what says the same things again is another agent's.
+    // The files of one agent don't repeat settings, so a file that does belongs to another agent.
     const isOthers = fleet.agents.some(({ files, isClosed }) => isClosed && files.includes(path));
     return !isOthers && ![...own].some((key) => others.has(key));
   });
 }
 
-/** Lists take in what comes to them. */
+/** List settings are merged, so adding one again is no duplicate. */
 const LIST = /join|cidrs$/;
 
 function newKeys({ changes = [] }: TextEdit): string[] {

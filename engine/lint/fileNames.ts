@@ -1,4 +1,7 @@
-/** Names of the files that the linter reads; their texts decide the rest. No imports: an editor loads this at its start. */
+/**
+ * The file names that the linter reads; a file's content then decides whether it matters. This module has no
+ * imports, because the extension loads it at activation.
+ */
 
 /** The language of a config file by its ending. */
 export const LANGUAGES: ReadonlyMap<string, "hcl" | "json" | "yaml"> = new Map([
@@ -9,10 +12,10 @@ export const LANGUAGES: ReadonlyMap<string, "hcl" | "json" | "yaml"> = new Map([
   ["yml", "yaml"],
   ["sls", "yaml"],
 ]);
-/** Languages that compute, of which only literals are read. */
+/** General-purpose or computed config languages, of which only literals are read. */
 export const COMPUTING_ENDINGS = ["tf", "pp", "nix", "jsonnet", "libsonnet"];
 export const SCRIPT_ENDINGS = ["service", "conf", "sh", "bash", "cmd", "bat", "ps1", "env", "mk", "upstart"];
-/** Scripts whose names have no ending, or any. */
+/** Name prefixes of scripts that have no fixed extension. */
 export const SCRIPT_BEGINNINGS = [
   "Procfile",
   "Dockerfile",
@@ -22,12 +25,12 @@ export const SCRIPT_BEGINNINGS = [
   "Jenkinsfile",
   "upstart",
 ];
-/** Endings that say nothing, so that the text has to. */
+/** Extensions that don't identify a format, so the content decides. */
 export const VAGUE_ENDINGS = ["cfg", "txt", "ini", "init"];
 export const TEMPLATE_ENDINGS = [
   ...["tpl", "tmpl", "tftpl", "gotmpl", "ctmpl", "j2", "jinja", "jinja2", "erb", "template"],
 ];
-/** They follow the real ending: `consul.hcl.example`. */
+/** Suffixes that follow the real extension, as in `consul.hcl.example`. */
 export const SAMPLE_ENDINGS = ["example", "sample", "dist"];
 
 /** Every file that is read has one of these endings or beginnings. */
@@ -45,7 +48,7 @@ export const LINTED_BEGINNINGS = [
   ...SCRIPT_BEGINNINGS,
 ];
 
-/** Folders whose files other tools put there. */
+/** Folders with generated or downloaded files. */
 export const FOLDERS_IGNORED = [
   ...["node_modules", ".git", ".hg", ".svn", ".terraform", ".vagrant", ".vscode-test"],
 ];

@@ -1,16 +1,21 @@
-/** What a rule has to say about a place in a file, as plain data: the same for the editor, the terminal and CI. */
+/** The types of findings and fixes: plain data that the editor, the terminal and CI share. */
 import type { Span } from "./parse/tree.ts";
 
 /**
- * error: merges two pools, or can never work. warning: removes a barrier, or merges under a further condition.
- * information: hygiene, not shown in CI unless asked. hint: a file and a live pool agree.
+ * - error: merges two pools, or can never work.
+ * - warning: removes a barrier, or merges pools under a further condition.
+ * - information: hygiene; not shown in CI unless asked for.
+ * - hint: a file and a live pool agree.
  */
 export type Severity = "error" | "warning" | "information" | "hint";
 
 /** `unnecessary`: may be drawn faded, such as a suppression that suppresses nothing. */
 export type FindingTag = "unnecessary";
 
-/** A place in a file as it was saved; lines and columns count from 1, columns in UTF-16 code units, the end is exclusive. */
+/**
+ * A range in a file as it was saved. Lines and columns count from 1, columns in UTF-16 code units, and the
+ * end is exclusive.
+ */
 export interface FindingPlace {
   /** Relative to the workspace, with `/`. */
   readonly path: string;
@@ -26,7 +31,7 @@ export interface RelatedPlace extends FindingPlace {
 }
 
 export interface LintFinding extends FindingPlace {
-  /** The rule's id, such as `lan-join-wan-port`; `syntax` for what a parser says. */
+  /** The rule's id, such as `lan-join-wan-port`; `syntax` for parser errors. */
   readonly rule: string;
   /** The rule's code, such as `GM201`. */
   readonly code: string;
@@ -34,7 +39,7 @@ export interface LintFinding extends FindingPlace {
   readonly message: string;
   readonly related: readonly RelatedPlace[];
   readonly fix?: PlacedFix;
-  /** Where only the author knows which is right: each title says what it means. Offered in the editor only. */
+  /** Alternative fixes, where only the author knows which is right. Offered in the editor only. */
   readonly choices?: readonly PlacedFix[];
   readonly tags?: readonly FindingTag[];
 }
@@ -55,8 +60,8 @@ export interface Fix {
    */
   readonly isSafe: boolean;
   /**
-   * Rules that may find something after this fix: the fault hid it from them, or the fix is one step of several. What any
-   * other rule finds then was caused by the fix, which is withheld for that.
+   * Rules that may report after this fix, because the mistake masked their findings or the fix is one of
+   * several steps. A new finding of any other rule rejects the fix.
    */
   readonly reveals?: "any" | readonly string[];
 }
@@ -66,26 +71,28 @@ export interface TextEdit {
   readonly path: string;
   readonly span: Span;
   readonly text: string;
-  /** What changes in an agent's settings by it; nothing for an edit of a comment. `effect.ts` holds it to that. */
+  /**
+   * How the edit changes an agent's settings; empty for an edit of a comment. `checkEdits.ts` verifies it.
+   */
   readonly changes?: readonly SettingChange[];
 }
 
 /** Keys are canonical and dotted, as in `Assignment`. */
 export type SettingChange =
-  /** These values of one setting become those; none on one side: they are added or removed. */
+  /** The values `from` of one setting become `to`. If one list is empty, values are added or removed. */
   | {
       readonly kind: "values";
       readonly from: readonly string[];
       readonly to: readonly string[];
-      /** Where the new ones stand under another key than the old ones, or there are no old ones. */
+      /** Set if the new values have another key than the old ones, or if there are no old ones. */
       readonly key?: string;
     }
-  /** All that the entry says goes. */
+  /** The entry is removed with all its values. */
   | { readonly kind: "removed" }
-  /** The same values under this key. */
+  /** The values move to this key. */
   | { readonly kind: "renamed"; readonly key: string };
 
-/** A fix as a finding has it: for the files as they were saved. */
+/** A fix whose edits refer to the files as they were saved, with lines and columns. */
 export interface PlacedFix extends Fix {
   readonly edits: readonly PlacedEdit[];
 }

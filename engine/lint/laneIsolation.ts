@@ -1,6 +1,6 @@
 /**
- * Makes the agents of two lanes a fleet for firewall rules, before any of them runs. An address that only a join list
- * names gets no side: the user must assign it, because a wrong seed may be the very mistake.
+ * Builds a roster for firewall rules from the configs of two lanes, before any agent runs. An address that
+ * appears only in a join list gets no side: the user must assign it, because that seed may be the mistake.
  */
 import { listed, msg, t, textOf } from "../base/message.ts";
 import { lineText } from "../remediate/firewall/plainText.ts";
@@ -20,7 +20,7 @@ export interface LaneIsolation {
   readonly sides: SidesRule;
 }
 
-/** The sides of a cut between lanes of one product. */
+/** The two sides to isolate from each other, from lanes of one product. */
 export function rosterOfLanes(
   configs: Fleet,
   a: readonly ConfigLane[],
@@ -65,7 +65,7 @@ export function rosterOfLanes(
 
 interface Placed {
   readonly member: Omit<RosterMember, "id">;
-  /** undefined: no file tells its lane. */
+  /** Undefined if no file shows the member's lane. */
   readonly lane: ConfigLane | undefined;
 }
 
@@ -74,7 +74,10 @@ function isMember({ product, isServer }: Agent): boolean {
   return product !== "nomad" || isServer !== false;
 }
 
-/** One member for each literal address, since a host may send from any of them; without any, one without an address. */
+/**
+ * One member for each literal address, since a host may send from any of them; without any, one without an
+ * address.
+ */
 function membersOf(agent: Agent, lane?: ConfigLane): Placed[] {
   const ips = literalIps(agent);
   // An agent that may be a server counts as one: better to close too many of its ports than too few.

@@ -1,7 +1,7 @@
 /**
- * No fix without proof: each is tried in memory before it is offered or applied. It holds if every file that it edits
- * parses as before and changes as announced with no setting twice (`effect.ts`), its finding is
- * gone, and it caused no other.
+ * Verifies each quick fix in memory before it is offered or applied. A fix passes if the edited files still
+ * parse and change only as declared (`checkEdits.ts`), no setting is duplicated, its finding is gone, and no
+ * new finding appears.
  */
 import { applyEdits, applyFixes } from "./edits.ts";
 import { refined, type Refine } from "./config/judge.ts";
@@ -29,7 +29,7 @@ export class FixProof {
   private readonly readings = new Map<string, FileReading>();
   private readonly before: ReadonlyMap<string, number>;
 
-  /** Of a session that is up to date, and stays as it is for as long as this is used. */
+  /** The session must be up to date, and must not change while this verifier is in use. */
   constructor(
     private readonly session: FleetSession,
     private readonly refine: Refine,
@@ -38,12 +38,12 @@ export class FixProof {
     this.before = countsOf(refined(session, [], refine), new Map());
   }
 
-  /** The findings whose fix holds if it is applied alone. */
+  /** The findings whose fix passes when it is applied alone. */
   each(findings: readonly LintFinding[]): ReadonlySet<Fixable> {
     return new Set(this.halved(this.candidates(findings)));
   }
 
-  /** Findings whose fixes hold if all of them are applied in one go. Others may hold after these. */
+  /** Findings whose fixes pass when they are applied together. Others may pass in a later round. */
   together(findings: readonly LintFinding[]): readonly Fixable[] {
     return this.added([], this.candidates(findings));
   }
@@ -52,7 +52,7 @@ export class FixProof {
     return findings.filter(isFixable).filter((finding) => this.areAnnounced(editsOf([finding])));
   }
 
-  /** Mostly all hold, so they are tried at once; a batch with a wrong one is halved until that is found. */
+  /** Most fixes pass, so they are tried in one batch. A batch that fails is bisected. */
   private halved(batch: readonly Fixable[]): readonly Fixable[] {
     const fitting = this.fitting(batch);
     const others = batch.filter((finding) => !fitting.includes(finding));
@@ -75,7 +75,7 @@ export class FixProof {
     return this.added(this.added(accepted, batch.slice(0, middle)), batch.slice(middle));
   }
 
-  /** Those that do not touch what an earlier one changes. */
+  /** The findings whose fixes don't overlap an earlier one. */
   private fitting(batch: readonly Fixable[]): Fixable[] {
     const { applied } = applyFixes(
       batch.map(({ fix }) => fix),
@@ -152,7 +152,7 @@ function editsOf(batch: readonly Fixable[]): Edits {
   return found;
 }
 
-/** How many findings a rule has at each place. Places in edited files are those before the edits. */
+/** Counts findings by rule and location. Offsets in edited files are mapped back to before the edits. */
 function countsOf(findings: readonly LintFinding[], edits: Edits): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const finding of findings) {
@@ -166,7 +166,7 @@ function keyOf({ rule, path }: LintFinding, start: number): string {
   return `${rule}\n${path}\n${start}`;
 }
 
-/** The place that an offset had before the edits; the start of the edit for what it inserted. */
+/** Maps an offset back to before the edits. Inserted text maps to the start of its edit. */
 function placeBefore(offset: number, edits: readonly PlacedEdit[]): number {
   let shift = 0;
   for (const { span, text } of edits) {

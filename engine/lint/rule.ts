@@ -1,4 +1,7 @@
-/** What a rule is: a few facts and one function. The page beside it tells people the rest, and has its first tests. */
+/**
+ * The interface of a lint rule: some metadata and one `check` function. Each rule's Markdown page documents
+ * it, and its examples are tests.
+ */
 import type { Message } from "../base/message.ts";
 import type { FindingTag, Fix, Severity } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
@@ -7,17 +10,17 @@ import type { ConfigLane } from "./model/lane.ts";
 import type { Relation } from "./model/relation.ts";
 import type { Location } from "./model/source.ts";
 
-/** What a rule yields: a place and a sentence. The session adds the rule's name, line and column. */
+/** What a rule yields: a location and a message. The session adds the rule's name, line and column. */
 export interface Report {
   readonly at: Location;
   readonly message: string;
-  /** What it takes the agents to have to do with each other. It is an error only if all of that is certain. */
+  /** The relations between agents that the report assumes. It is an error only if all of them are certain. */
   readonly restsOn?: readonly Relation[];
   /** Set where this report is more or less severe than the rule. */
   readonly severity?: Severity;
   readonly related?: readonly RelatedReport[];
   readonly fix?: Fix;
-  /** In place of a fix, where the fault has several explanations; each title says which one it stands for. */
+  /** Alternative fixes, if the mistake has several explanations. Each title names its explanation. */
   readonly choices?: readonly Fix[];
   readonly tags?: readonly FindingTag[];
 }
@@ -38,21 +41,21 @@ interface RuleFacts {
   readonly code: string;
   /** `lan-join-other-datacenter`; the file's name too. */
   readonly id: string;
-  /** One line without a full stop. */
+  /** One line, without a final period. */
   readonly summary: Message;
   readonly severity: Severity;
 }
 
 /**
- * How much a rule looks at, which decides when it runs again:
+ * A rule's scope is what it may look at, which decides when it runs again:
  *
- *     agent   one agent, of one file or many  when one of its files changes
- *     joins   one agent, and those at its     when one of them changes, and always while the rule reports the agent:
- *             join addresses                  only its words and fixes may depend on the rest of the fleet
- *     lane    the agents meant to be one pool when one of them changes, joins the lane or leaves it
- *     fleet   everything                      after every change
+ *     agent  one agent                      when one of its files changes
+ *     joins  one agent and those it joins   when one of them changes, and always while it has a finding
+ *     lane   the agents of one lane         when one of them changes, is added or is removed
+ *     fleet  everything                     after every change
  *
- * The first two kinds are not run for `-dev` agents.
+ * In a `joins` rule, only messages and fixes may depend on the rest of the fleet. The first two scopes are not
+ * run for `-dev` agents.
  */
 export type Rule = RuleFacts &
   (

@@ -10,7 +10,10 @@ import type { Report, Rule } from "./rule.ts";
 
 interface AgentReports {
   readonly own: readonly Reported[];
-  /** Its contacts when no rule found anything in its joins. */
+  /**
+   * The agent's contacts when its joins last had no findings. The join rules are skipped while these are
+   * unchanged.
+   */
   soundContacts: readonly JoinContact[] | undefined;
 }
 
@@ -123,10 +126,10 @@ function severityOf(rule: Rule, { severity = rule.severity, restsOn = [] }: Repo
   return severity === "error" && !areCertain(restsOn) ? "warning" : severity;
 }
 
-/** The fix for the files as they were saved; undefined if one of them isn't open. */
+/** Maps the fix to the files as they were saved; undefined if one of them isn't open. */
 function placed(fix: Fix | undefined, sources: SourceOf): PlacedFix | undefined {
   const edits = (fix?.edits ?? []).flatMap((edit) => sources(edit.path)?.edit(edit) ?? []);
-  // Where a template's tag stands, the value is in another file.
+  // Don't overwrite a template tag: its value is in another file.
   const overTag = (fix?.edits ?? []).some(({ path, span }) =>
     /\{\{(?!\s*Get[A-Z])/.test(sources(path)?.slice(span) ?? ""),
   );

@@ -1,6 +1,6 @@
 /**
- * A workspace of agent configs that is being edited: files go in, findings come out. Only what a
- * change touches is read and checked again. Knows no disk, no network and no editor.
+ * An incremental lint session: files go in, findings come out. Only what a change affects is read and checked
+ * again. It does no I/O.
  */
 import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./sources/ansible.ts";
 import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./sources/fileContext.ts";
@@ -24,9 +24,12 @@ import { RuleRunner } from "./runRules.ts";
 export interface SessionOptions {
   readonly rules: readonly Rule[];
   readonly settings?: FleetSettings;
-  /** Files that the user named one by one. They count as agent configs even if they are too broken to tell. */
+  /**
+   * Files that the user named explicitly. They count as agent configs even if they are too broken to
+   * recognize.
+   */
   readonly named?: ReadonlySet<string>;
-  /** How the reader of a report finds a file; by default its path as it is. */
+  /** Converts a path for display in messages. By default it is unchanged. */
   readonly shownPath?: (path: string) => string;
 }
 
@@ -40,7 +43,7 @@ export interface LintedFile {
 
 export { isToldByText } from "./sources/readFacts.ts";
 
-/** Whether the first line has to tell what a file is, since its name has no ending. */
+/** Whether the file's name has no extension, so that its first line decides its type. */
 export function isUnnamed(path: string): boolean {
   return fileKind(path) === "unnamed";
 }
@@ -50,7 +53,7 @@ export function mayMatter(path: string): boolean {
   return fileKind(path) !== undefined && !isUnnamed(path);
 }
 
-/** A session with these files, read and checked. */
+/** Creates a session with these files, and lints them. */
 export function sessionOf(
   files: Iterable<readonly [path: string, text: string]>,
   options: SessionOptions,
@@ -68,7 +71,7 @@ export function lintFleet(
   return sessionOf(files, options).findings();
 }
 
-/** What the files meant at the last `update`. */
+/** The result of the last `update`. */
 interface Understood {
   /** By their draft's id. An agent is reused while its assignments are the same objects. */
   readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
@@ -81,7 +84,7 @@ interface Understood {
 export class FleetSession {
   private readonly runner: RuleRunner;
   private readonly openFiles = new Map<string, OpenFile>();
-  /** Those of `openFiles` in order, until a file is added or closed. */
+  /** The sorted keys of `openFiles`, cached until a file is added or closed. */
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = memoizeLast(sitesOf);
@@ -145,7 +148,7 @@ export class FleetSession {
     this.last = { agents, fleet, reported, findings };
   }
 
-  /** What `look` sees if these files had these texts; afterwards the session is as before. Needs an `update` first. */
+  /** Runs `look` as if these files had these texts, then restores the session. Needs an `update` first. */
   tryOut<T>(texts: ReadonlyMap<string, string>, look: () => T): T {
     const { last, isDue } = this;
     const files = [...texts.keys()].map((path) => [path, this.openFiles.get(path)] as const);
@@ -163,7 +166,7 @@ export class FleetSession {
     }
   }
 
-  /** All findings of all files, by path, then place. `judge` decides which of them are shown, and how loudly. */
+  /** All findings, by path and position. `filterFindings` decides which are shown, and at what severity. */
   findings(): readonly LintFinding[] {
     return this.last.findings;
   }
@@ -177,7 +180,7 @@ export class FleetSession {
     }));
   }
 
-  /** What may configure an agent and has no reader, by path, then place. */
+  /** Locations that may configure an agent but could not be read, by path and position. */
   unread(): readonly { readonly path: string; readonly line: number; readonly what: string }[] {
     return this.inOrder().flatMap(({ source, read }) =>
       (read?.facts.unread ?? []).map(({ at, what }) => ({
@@ -188,7 +191,7 @@ export class FleetSession {
     );
   }
 
-  /** What the files mean, for hovers, lenses and the Agent Configs view; as of the last `update`. */
+  /** The fleet as of the last `update`, for hovers, lenses and the Agent Configs view. */
   get fleet(): Fleet {
     return this.last.fleet;
   }
@@ -203,7 +206,10 @@ export class FleetSession {
       .filter((file) => file !== undefined);
   }
 
-  /** All agents, those of a role once for each inventory, with the place whose environment they are in. */
+  /**
+   * The drafts of all agents, each with the path that decides its environment. An Ansible role gives one
+   * draft per inventory.
+   */
   private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; places: string[] } {
     const ofRoles = index.those(isAgentOfRole);
     const ofInventories = ofRoles.length === 0 ? [] : index.those(isOfInventory);
@@ -299,19 +305,19 @@ function partsOf(agents: readonly Agent[], facts: readonly FileFacts[]): Parts {
 
 interface OpenFile {
   readonly source: Source;
-  /** What it does to others. */
+  /** How the file affects other files. */
   readonly influence: Influence;
-  /** What it says for each inventory, by the inventory's folder. */
+  /** The file's facts with each inventory's variables filled in, by the inventory's folder. */
   readonly forInventories: Map<string, { inventory: Inventory; template: Source; facts: FileFacts }>;
-  /** With the key of what was around it then. */
+  /** The cached reading, with the key of the context that it was made in. */
   read: (ReadFile & { readonly around: string }) | undefined;
-  /** The last one for which `read` was found to hold. */
+  /** The last neighborhood for which `read` was found to be valid. */
   readIn: Neighbourhood | undefined;
 }
 
 function filledFacts(filled: Source): FileFacts {
   const { facts } = readFacts(filled);
-  // What no tag can add is really absent.
+  // If no tag can add settings, a missing setting is really absent.
   const isWhole = !hasStatements(filled.text) && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(filled.text);
   const fragments = facts.fragments.map((one) => (isWhole ? { ...one, isTemplate: false } : one));
   return { ...facts, source: filled, fragments };
@@ -321,7 +327,9 @@ function syntaxFindings({ source, read }: OpenFile): LintFinding[] {
   return (read?.facts.problems ?? []).map(({ message, span }) => findingAt(source, SYNTAX, span, message));
 }
 
-/** A file's assignments are new objects only after it was read again, so equal objects mean equal settings. */
+/**
+ * A file's assignments are new objects only after it was read again, so equal objects mean equal settings.
+ */
 function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
   if (one === other) return true;
   return (

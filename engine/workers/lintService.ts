@@ -104,8 +104,8 @@ export class LintService {
         return this.scheduleRound();
       case "compare":
         return this.compare(command.id, command.pools);
-      case "cut":
-        return this.cut(command.id, command.lanes);
+      case "isolation":
+        return this.sendIsolation(command.id, command.lanes);
       case "joinLines": {
         this.session.update();
         const found = joinLines(this.session.fleet, command.pool, this.session.sourceOf);
@@ -272,11 +272,11 @@ export class LintService {
     this.reply({ kind: "comparison", id, markdown: liveMarkdown(this.session.fleet, pools, Date.now()) });
   }
 
-  private cut(id: number, [a, b]: readonly [string, string]): void {
+  private sendIsolation(id: number, [a, b]: readonly [string, string]): void {
     const { fleet } = this.session;
     const [one, other] = [a, b].map((lane) => fleet.lanes.find((each) => each.id === lane));
-    const cut = one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
-    this.reply({ kind: "cut", id, cut });
+    const isolation = one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
+    this.reply({ kind: "isolation", id, isolation });
   }
 
   private rehearse(id: number): void {

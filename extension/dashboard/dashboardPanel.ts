@@ -1,4 +1,7 @@
-/** The dashboard of one pool or recording, or the page of all pools: sends data to its page and answers its requests. */
+/**
+ * The dashboard of one pool or recording, or the page of all pools: sends data to its page and answers its
+ * requests.
+ */
 import * as vscode from "vscode";
 import type {
   AgentMetricsAnswer,
@@ -39,7 +42,7 @@ export class DashboardPanel {
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
   private pastMs: number | undefined;
 
-  /** The data comes from there, or else from the pool, which may be attached later. */
+  /** The recording that the panel shows. Otherwise it shows the pool, which may be attached later. */
   private readonly recording: RecordingInEditor | undefined;
 
   constructor(
@@ -55,7 +58,8 @@ export class DashboardPanel {
     this.recording = services.recordings.open.get(poolId);
     const asset = (name: string): string =>
       webview.asWebviewUri(vscode.Uri.joinPath(extensionUri, "dist", "webview", name)).toString();
-    // Two icons, because VS Code does not recolour a tab's icon for the theme, as it does in the activity bar.
+    // Two icons, because VS Code does not recolour a tab's icon for the theme, as it does in the activity
+    // bar.
     const icon = (name: string): vscode.Uri => vscode.Uri.joinPath(extensionUri, "extension", "media", name);
     panel.iconPath = { light: icon("panel-light.svg"), dark: icon("panel-dark.svg") };
     const all = dashboardHandlers(this, services);
@@ -156,9 +160,9 @@ export class DashboardPanel {
     else this.push(news);
   }
 
-  /** Shows how all pools are: in the tab's title, and on the page. */
+  /** Sends the status of all pools to the page, and updates the tab's title. */
   sendPools(): void {
-    // The tab of a recording keeps the name of its file, and its past has no other pools.
+    // A recording's tab keeps its file name, and shows no other pools.
     if (this.recording !== undefined) return;
     const pools = this.services.statuses.list();
     this.showTitle(pools.find(({ id }) => id === this.poolId));
@@ -175,7 +179,7 @@ export class DashboardPanel {
     const how = statusText(status, Date.now());
     const isAlarm = isSilent || (merge !== undefined && !merge.isOver);
     const title = isAlarm ? `⚠ ${name}${badge}: ${how}` : `${name}${badge} — Lanekeeper`;
-    // VS Code draws the tab again each time.
+    // Setting the title redraws the tab, even if it is unchanged.
     if (this.panel.title !== title) this.panel.title = title;
   }
 

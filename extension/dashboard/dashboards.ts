@@ -1,4 +1,7 @@
-/** All dashboards of this window: opens them, restores them after a reload, and passes them news of their pool. */
+/**
+ * All dashboards of this window: opens them, restores them after a reload, and passes them their pool's
+ * updates.
+ */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS } from "../../webview/protocol.ts";
@@ -8,11 +11,14 @@ import { onSettingsChange } from "../settings.ts";
 import type { DashboardPanel, DashboardTarget } from "./dashboardPanel.ts";
 
 export class Dashboards implements vscode.Disposable {
-  /** A pool may have two: VS Code restores an old tab only when it is looked at, and by then another may be open. */
+  /**
+   * A pool may have two: VS Code restores an old tab only when it is looked at, and by then another may be
+   * open.
+   */
   private readonly panels = new Set<DashboardPanel>();
   private readonly listening: vscode.Disposable;
 
-  /** `load` brings the code of a panel, which activation doesn't need. */
+  /** `load` imports the panel's code, which activation doesn't need. */
   constructor(
     private readonly services: Services,
     private readonly load: () => Promise<{ readonly DashboardPanel: typeof DashboardPanel }>,

@@ -1,4 +1,4 @@
-/** What the page may ask for, one function per request. A missing one does not compile. */
+/** Handles the requests of the dashboard's page, one function per request. */
 import * as vscode from "vscode";
 import {
   memberRow,
@@ -100,7 +100,9 @@ const READ_ONLY: ReadonlySet<string> = new Set<RequestName>([
   "play",
 ]);
 
-/** The same handlers, but requests that act on a pool are refused: a recording is past, and may be redacted. */
+/**
+ * The same handlers, but requests that act on a pool are refused: a recording is past, and may be redacted.
+ */
 export function readOnlyHandlers(handlers: Handlers): Handlers {
   const refuse = (): Promise<never> =>
     Promise.reject(
@@ -148,7 +150,7 @@ function runbookHandlers(poolId: string, services: Services) {
   } satisfies Partial<Handlers>;
 }
 
-/** What the page of a test cluster's pool may do to that cluster. Other pools have none, so they refuse all of it. */
+/** Requests that control a test cluster. They are refused for any other pool. */
 function clusterHandlers(
   poolId: string,
   clusters: TestClusters,
@@ -189,7 +191,7 @@ function clusterHandlers(
         throw new Error(
           t`A test cluster can only apply rules, force-leave, and remove rules, in a LAN pool.`,
         );
-      // Puts it on record, and throws if the runbook no longer allows it.
+      // Records that the commands were shown, and throws if the runbook no longer allows the action.
       await actions.showCommands(runbook, key, true);
       await apply?.();
     },
@@ -200,7 +202,7 @@ function partition(from: readonly string[], to: readonly string[]): Fault {
   return { kind: "partition", from, to, isOneWay: false };
 }
 
-/** Undefined for what its members can't do, such as recovering Raft. */
+/** Undefined for actions that a test cluster can't simulate, such as recovering Raft. */
 function practiceOf(
   action: Action,
   { id, members, poolType }: RunbookCase,

@@ -1,4 +1,6 @@
-/** The page's HTML: a strict CSP with one nonce, no inline script or style, and no files from other places. */
+/**
+ * The page's HTML: a strict CSP with one nonce, no inline script or style, and no files from other places.
+ */
 import type { Bundle } from "../../webview/l10n.ts";
 
 export interface PageAssets {

@@ -1,4 +1,6 @@
-/** The history of attached pools, so that a dashboard can go back in time. In memory, with a limit per pool. */
+/**
+ * The history of attached pools, so that a dashboard can go back in time. In memory, with a limit per pool.
+ */
 import { History, type PoolView, type RecordedUpdate } from "../../engine/index.ts";
 import type { PoolSession, SessionNews } from "../pools/poolSession.ts";
 

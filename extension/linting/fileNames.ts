@@ -1,7 +1,7 @@
-/** Which files the linter gets, and what it calls their folders. No VS Code here. */
+/** Selects the files to send to the linter, and names the workspace folders for it. No VS Code here. */
 import { endsIn, FOLDERS_IGNORED, LINTED_BEGINNINGS, LINTED_ENDINGS } from "../../engine/index.ts";
 
-/** One flat group: VS Code's watcher knows no groups within groups. */
+/** One flat group, because VS Code's watcher doesn't support nested groups. */
 export const WATCHED = `**/{${[...LINTED_ENDINGS.map((ending) => `*.${ending}`), ...LINTED_BEGINNINGS.map((name) => `${name}*`)].join(",")}}`;
 
 const ENDING = endsIn(LINTED_ENDINGS);
@@ -16,7 +16,7 @@ export function isLintedName(path: string): boolean {
   );
 }
 
-/** A single folder needs none; of several with the same name, all but the first get a number. */
+/** The path prefix of each workspace folder. A single folder needs none, and duplicate names get a number. */
 export function folderPrefixes(names: readonly string[]): string[] {
   if (names.length === 1) return [""];
   const given = new Set<string>();

@@ -16,7 +16,10 @@ const SEVERITIES: Readonly<Record<LintFinding["severity"], vscode.DiagnosticSeve
   hint: vscode.DiagnosticSeverity.Hint,
 };
 
-/** Findings as diagnostics: the value is underlined, the other lane's file is related, the rule's page is one click away. */
+/**
+ * Findings as diagnostics: the value is underlined, the other lane's file is related, the rule's page is one
+ * click away.
+ */
 export function registerDiagnostics(linting: Linting): vscode.Disposable {
   const collection = vscode.languages.createDiagnosticCollection("lanekeeper");
   const listening = linting.onFindings((paths) => {
@@ -119,7 +122,7 @@ const HCL_FILE = /\.(?:hcl|nomad|consul)$/i;
 
 /** Colours HCL where no installed extension does: VS Code itself shows it as plain text. */
 export function registerHclLanguage(): vscode.Disposable {
-  // Each document once: whoever then chooses Plain Text means it. A file that is opened again is another document.
+  // Handle each document once, so that a user who switches back to Plain Text keeps it.
   const seen = new WeakSet<vscode.TextDocument>();
   const take = (document: vscode.TextDocument): void => {
     if (document.languageId !== "plaintext" || !HCL_FILE.test(document.uri.path) || seen.has(document))

@@ -111,7 +111,9 @@ async function createConfig(): Promise<void> {
   await vscode.window.showTextDocument(uri);
 }
 
-/** Writes a new baseline, or adds the findings at one place to it. If no setting names a baseline, sets it. */
+/**
+ * Writes a new baseline, or adds the findings at one place to it. If no setting names a baseline, sets it.
+ */
 async function createBaseline(linting: Linting, add?: FindingStart): Promise<void> {
   mustBeOn();
   const text = (await linting.ask({ kind: "baseline", add }))?.text;
@@ -132,7 +134,7 @@ async function createBaseline(linting: Linting, add?: FindingStart): Promise<voi
   linting.restart();
 }
 
-/** A workspace's settings are often shared with a team. */
+/** Asks before changing the workspace's settings, which are often shared with a team. */
 async function maySetBaseline(name: string): Promise<boolean> {
   const create = {
     label: t`Create ${name}`,
@@ -147,14 +149,17 @@ function writeFile(uri: vscode.Uri, text: string, replaces?: string): Promise<vo
   return writeInFolder(vscode.Uri.joinPath(uri, ".."), [{ name, text, replaces }]);
 }
 
-/** Why the file must stay: it is no baseline that this release wrote, or adding to it would lose its entries. */
+/**
+ * Why the file must not be replaced: it isn't a baseline that this release can read, or adding to it would
+ * lose its entries.
+ */
 async function keptBaseline(text: string, isAddedTo: boolean): Promise<string | undefined> {
   const { whyKeepBaseline, readBaseline } = await loadTools();
   const known = readBaseline(text);
   return isAddedTo && !known.ok ? known.error : whyKeepBaseline(text);
 }
 
-/** Plays the workspace in the linter's thread; the page opens beside the editor. */
+/** Rehearses the workspace in the linter's thread, and opens the result next to the editor. */
 async function rehearse(linting: Linting, reports: ReportPages): Promise<void> {
   mustBeOn();
   linting.start();
@@ -196,7 +201,7 @@ async function addOverride(path: string, rule: string): Promise<void> {
   await vscode.window.showTextDocument(uri);
 }
 
-/** Both places side by side. */
+/** Opens both locations side by side. */
 async function showConflict({ here, there }: LaneConflict): Promise<void> {
   await show(here, vscode.ViewColumn.One);
   await show(there, vscode.ViewColumn.Two);

@@ -1,6 +1,6 @@
 /**
- * Keeps the linter's findings for diagnostics, quick fixes, lenses and the Agent Configs view. The linter runs in a
- * thread, which reads files itself; open documents are sent to it.
+ * Keeps the linter's findings for diagnostics, quick fixes, lenses and the Agent Configs view. The linter
+ * runs in a thread, which reads files itself; open documents are sent to it.
  */
 import path from "node:path";
 import * as vscode from "vscode";
@@ -21,7 +21,7 @@ import { readLintSettings } from "../settings.ts";
 import { Questions, Thread } from "../thread.ts";
 import { folderPrefixes, isLintedName, WATCHED } from "./fileNames.ts";
 
-/** Larger texts are no agent's config. */
+/** Longer texts aren't agent configs. */
 const TEXT_LENGTH_MAX = 2_097_152;
 /** How many files are read through VS Code if the workspace is not on disk. */
 const VIRTUAL_FILES_MAX = 5_000;
@@ -41,7 +41,7 @@ export class Linting implements vscode.Disposable {
   private thread: LintWorker | undefined;
   private crashes = 0;
   private settings = readLintSettings();
-  /** What attached pools show; none while the setting is off. */
+  /** The current state of the attached pools; empty while the setting is off. */
   private livePools: readonly LivePool[] = [];
   fleet: FleetSummary | undefined;
 
@@ -125,7 +125,7 @@ export class Linting implements vscode.Disposable {
     return this.thread?.ask(question);
   }
 
-  /** Plays a runbook, by the text of its journal, in the thread, or in one of its own while linting is off. */
+  /** Rehearses a runbook from the text of its journal. Starts a temporary thread if linting is off. */
   async rehearseUnmix(journal: string): Promise<Answer<"rehearse"> | undefined> {
     this.start();
     const onCrash = (reason: string): void => this.log.error(`The rehearsal stopped: ${reason}.`);
@@ -135,7 +135,10 @@ export class Linting implements vscode.Disposable {
     return played;
   }
 
-  /** Undefined if the workspace has no agent configs. `document` counts as it is now, whatever `lint.run` says. */
+  /**
+   * Undefined if the workspace has no agent configs. `document` counts as it is now, whatever `lint.run`
+   * says.
+   */
   async joinLines(
     pool: MergedPool,
     document?: vscode.TextDocument,
@@ -146,7 +149,10 @@ export class Linting implements vscode.Disposable {
       : (await this.ask({ kind: "joinLines", pool }))?.found;
   }
 
-  /** Lints a document as it is now, whatever `lint.run` says; false for one that is no agent's config by its name or size. */
+  /**
+   * Lints a document's current text, regardless of `lint.run`. False if its name or size rules it out as an
+   * agent config.
+   */
   async lint(document: vscode.TextDocument): Promise<boolean> {
     this.start();
     if (!this.take(document)) return false;
@@ -238,7 +244,7 @@ export class Linting implements vscode.Disposable {
 
   private fileChanged(uri: vscode.Uri, kind: "read" | "gone"): void {
     const isOpen = vscode.workspace.textDocuments.some((one) => one.uri.toString() === uri.toString());
-    // VS Code has separate events for changes of open documents; only their deletion on disk is news here.
+    // VS Code has separate events for changes to open documents, so only their deletion matters here.
     if (kind === "gone" || !isOpen) this.sendPath(uri, kind);
   }
 
@@ -262,12 +268,12 @@ async function sendVirtualFile(thread: LintWorker, uri: vscode.Uri): Promise<voi
   else thread.send({ kind: "text", path, text: new TextDecoder().decode(bytes), version: undefined });
 }
 
-/** A message that has a number, without it. */
+/** A request to the thread, without its id. */
 type Question<Command = LintCommand> = Command extends { id: number } ? Omit<Command, "id"> : never;
 type AnswerKinds = { rehearse: "rehearsal"; rehearseUnmix: "rehearsal"; compare: "comparison" };
 type Answer<Kind> = Extract<LintReply, { kind: Kind extends keyof AnswerKinds ? AnswerKinds[Kind] : Kind }>;
 
-/** The linter's thread; a reply has the number of its question. */
+/** The linter's thread. Each reply carries the id of its request. */
 class LintWorker extends Thread<LintCommand, LintReply> {
   private readonly questions: Questions<LintReply | undefined>;
 

@@ -1,4 +1,4 @@
-/** Text edits of `lanekeeper.yaml` that keep everything else of it as it stands. */
+/** Text edits that disable a rule: an override in `lanekeeper.yaml`, or a suppression comment. */
 import type { Tools } from "../tools.ts";
 
 type YamlTree = ReturnType<Tools["parseYaml"]>;
@@ -6,7 +6,7 @@ type YamlTree = ReturnType<Tools["parseYaml"]>;
 const ITEM = (indent: string, path: string, rule: string): string =>
   `${indent}- files: [${JSON.stringify(path)}]\n${indent}  rules:\n${indent}    ${rule}: off\n`;
 
-/** A new file's text, with what most people look for. */
+/** The content of a new `lanekeeper.yaml`, with the most common settings. */
 export const NEW_CONFIG = `# What Lanekeeper checks here, and how loudly.
 extends: recommended # or strict
 
@@ -50,8 +50,8 @@ export function withOverride(text: string, { root }: YamlTree, path: string, rul
 }
 
 /**
- * Whether a comment may stand above a line. JSON has none, nor has JSON that a script or a playbook writes; after a `\`, a
- * comment would end a shell's command.
+ * Whether a comment can be inserted above a line. Not in JSON, even inside a script or playbook, and not
+ * after a `\`, where it would end the shell command.
  */
 export function takesComment(fileName: string, languageId: string, above: string, line: string): boolean {
   if (languageId === "json" || fileName.endsWith(".json") || above.endsWith("\\")) return false;

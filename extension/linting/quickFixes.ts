@@ -1,4 +1,4 @@
-/** Code actions for findings: the rule's own fix first, then ways to silence it. Only for the linted text. */
+/** Code actions for findings: the rule's own fix first, then ways to suppress it. */
 import * as vscode from "vscode";
 import type { LintFinding, FixedFinding } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -48,7 +48,7 @@ class QuickFixes implements vscode.CodeActionProvider {
     });
   }
 
-  /** None if a file that they edit has changed since. */
+  /** Returns no fixes if a file that they edit has changed since it was linted. */
   private async fixes(
     document: vscode.TextDocument,
     path: string,

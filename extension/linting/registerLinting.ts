@@ -1,4 +1,4 @@
-/** Everything that linting adds to VS Code, and where configs meet observed pools. */
+/** Registers the linter's features with VS Code, including the comparison of configs with observed pools. */
 import * as vscode from "vscode";
 import { keyFingerprint, livePool, type LivePool } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -99,7 +99,7 @@ function actionsAt(
   const path = pathOf(document.uri);
   const seeds = linting.fleet?.lanes.flatMap((lane) => lane.seeds) ?? [];
   const seed = seeds.find((each) => each.path === path && toRange(each).intersection(range) !== undefined);
-  // Templates and auto-join strings are no addresses.
+  // Templates and auto-join strings aren't addresses.
   if (seed === undefined || /[=\s{}$]/.test(seed.text)) return [];
   const title = t`Would joining ${seed.text} merge two clusters?`;
   const action = new vscode.CodeAction(title, vscode.CodeActionKind.Empty);
@@ -107,9 +107,11 @@ function actionsAt(
   return [action];
 }
 
-/** *Check Join…* runs `lanekeeper check-join`, which asks both sides once and joins nothing. */
+/**
+ * The command *Check Join…* runs `lanekeeper check-join`, which queries both sides once and joins nothing.
+ */
 async function checkJoin({ sessions, secrets, program }: Services, address: unknown): Promise<void> {
-  // A config of a stranger's workspace may name any address.
+  // A config in an untrusted workspace may name any address.
   requireNetwork();
   const gossip = sessions.list().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
   if (gossip.length === 0 && sessions.list().length > 0)

@@ -1,6 +1,6 @@
 /**
- * *Join Pool as Observer…*: checks that joining is allowed, asks for a name, says what joining means, and lets the user
- * type the pool's name as consent. Until then we only ask as a guest; then a member replaces the guest.
+ * The command *Join Pool as Observer…*: checks that joining is allowed, asks for a name, explains the
+ * consequences, and has the user type the pool's name as consent. Only then does a member replace the guest.
  */
 import { hostname } from "node:os";
 import { MEMBER_NAME, refusalOfPool } from "../../engine/index.ts";
@@ -59,7 +59,9 @@ function askName(pool: KnownPool): Thenable<string | undefined> {
   });
 }
 
-/** Two steps that nobody takes by accident: a modal dialog with all consequences, then typing the pool's name. */
+/**
+ * Asks twice, so that no one joins by accident: a modal dialog with all consequences, then the pool's name.
+ */
 async function hasConsent(
   pool: KnownPool,
   plan: { readonly name: string; readonly consequences: string },

@@ -23,7 +23,9 @@ export interface ObserveDraft {
   choice: PoolChoice;
   /** The kind of pool came with the address, and the user chose to observe it at once. */
   isChosen: boolean;
-  /** The gossip key that was typed; undefined keeps the stored one. It is stored when the pool is observed. */
+  /**
+   * The gossip key that was typed; undefined keeps the stored one. It is stored when the pool is observed.
+   */
   key: string | undefined;
   /** The ACL token or RPC auth key that was typed; undefined keeps the stored one. */
   token: string | undefined;
@@ -112,7 +114,7 @@ export function poolOf(draft: ObserveDraft): KnownPool {
   };
 }
 
-/** The secrets that were typed, for the one question that is sent before the pool is observed. */
+/** The secrets that were typed, for the preflight request. */
 export function typedSecrets({ key, token }: ObserveDraft): Partial<AttachSecrets> {
   const read = parseGossipKey(key ?? "");
   return {

@@ -1,6 +1,7 @@
 /**
- * *Observe Pool…*. An address with a well-known gossip port is all that it asks for, and the key if the pool needs one.
- * Step by step it is: address and kind of pool → key or token → the pool's answer → attached.
+ * The command *Observe Pool…*. For an address with a well-known gossip port, it asks only for the key, if one
+ * is needed. Otherwise it asks for the kind of pool and the key or token, shows the pool's answer, and
+ * attaches.
  */
 import { unreachable } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -30,9 +31,9 @@ import {
 } from "./steps.ts";
 
 /**
- * Runs the steps and returns the attached pool's id, or undefined if the user cancelled. `asBefore` starts at the last
- * step: the pool is asked at once, and the user only confirms again what watching costs. Before that comes its secret, if
- * the user was never asked for it: a question without the right key leaves an error in a member's log.
+ * Runs the steps and returns the attached pool's id, or undefined if the user canceled. With `asBefore`, it
+ * starts at the last step, where the user only confirms the traffic. It first asks for the secret if it never
+ * has, because a request with the wrong key leaves an error in a member's log.
  */
 export async function observePool(
   sessions: Sessions,
@@ -56,7 +57,9 @@ export async function observePool(
   return pool.id;
 }
 
-/** *Add Pool…*: asks the user for its address and kind, and sends it nothing; undefined if the user cancelled. */
+/**
+ * The command *Add Pool…*: asks for an address and kind, and sends nothing. Undefined if the user canceled.
+ */
 export async function describePool(
   title: string,
   sessions: Sessions,
@@ -128,7 +131,7 @@ const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) => {
   else if (choice?.source !== undefined) setSource(draft, address, choice.source);
   else if (choice !== undefined)
     Object.assign(draft, { address: "", source: undefined, sourceKind: choice.kind });
-  // Ranges that were never shown are no answer to the question about them.
+  // Clear default ranges that the user never saw.
   if (draft.isChosen && pool === undefined) draft.cidrs = "";
   draft.isChosen = choice?.pool !== undefined;
   draft.choice = choice?.pool ?? draft.choice;

@@ -1,4 +1,4 @@
-/** What a typed address can mean, the kinds of pool, and the seeds in the workspace. No VS Code here. */
+/** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
 import {
   coveringRanges,
   formatAddress,
@@ -92,7 +92,7 @@ export function poolName(
 
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";
 
-/** Where a pool can be seen from. */
+/** An address at which a pool can be observed. */
 export interface PoolAddress {
   readonly kind: SourceKind;
   readonly host: string;
@@ -170,7 +170,10 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
   });
 }
 
-/** The network of a typed IP address; none for a name. Unlike the ranges in an answer, no member can choose it. */
+/**
+ * The network of a typed IP address; none for a name. Unlike the ranges in an answer, no member can choose
+ * it.
+ */
 export function ownRanges(host: string): string[] {
   return parseCidr(host).ok ? coveringRanges([host]) : [];
 }

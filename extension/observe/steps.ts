@@ -63,12 +63,15 @@ async function typeKey(frame: StepFrame, draft: ObserveDraft, prompt: string, is
   return result;
 }
 
-/** Asks the pool with its stored key, or with none. Members are contacted where the user's own address says. */
+/**
+ * Queries the pool with its stored key, if any. Only members in the network of the typed address are
+ * contacted.
+ */
 export const askAtOnce: ObserveStep = (frame, draft, services) => {
   const { id, host } = poolOf(draft);
   const { sessions } = services;
   draft.known = sessions.ownPools().find((pool) => pool.id === id);
-  // The ranges of a workspace's settings may be a stranger's.
+  // Ranges from a workspace's settings are untrusted.
   const allowed = sessions.originOf(id) === undefined ? (draft.known?.confirmedCidrs ?? []) : [];
   draft.cidrs = (allowed.length > 0 ? allowed : ownRanges(host)).join(", ");
   return askPool(frame, draft, services);
@@ -103,7 +106,10 @@ const askPool: ObserveStep = async (frame, draft, services) => {
   return showProblem(frame, problem, again, ways);
 };
 
-/** After observing has begun without a look at the answer: its warnings, and the members that aren't contacted. */
+/**
+ * For a pool that was attached without a preview: shows the answer's warnings, and offers ranges for the
+ * members that aren't contacted.
+ */
 export async function offerRanges(
   sessions: Sessions,
   pool: KnownPool,
@@ -288,10 +294,12 @@ export interface WayOut {
   readonly take: () => Promise<StepResult<unknown>>;
 }
 
-/** Problems of the network or the agent. Once somebody has fixed them, asking again helps. */
+/** Problems of the network or the agent, for which a retry can help once they are fixed. */
 const MENDED_ELSEWHERE: ReadonlySet<string> = new Set(["noListener", "unreachable", "timeout", "stalled"]);
 
-/** Shows a problem as a list: first what happened, then what the user can do. `again` repeats the question. */
+/**
+ * Shows a problem as a list: first what happened, then what the user can do. `again` repeats the question.
+ */
 async function showProblem(
   frame: StepFrame,
   problem: PoolProblem,

@@ -1,4 +1,6 @@
-/** Reads the pools in `lanekeeper.pools`. Checks them all, since a stranger may have written them. No VS Code here. */
+/**
+ * Reads and validates the pools in the setting `lanekeeper.pools`, which may be untrusted. No VS Code here.
+ */
 import * as v from "valibot";
 import { parseCidr, POOL_KINDS, type PoolType } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -6,7 +8,7 @@ import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
 import { readSource, type PoolAddress } from "../observe/sources.ts";
 
 const POOL_TYPES = ["lan", "wan"] as const satisfies readonly PoolType[];
-/** What the people who run a pool say it is for. */
+/** The environments that a pool can be declared to be in. */
 export const ENVIRONMENTS = ["production", "staging", "development"] as const;
 
 /** A function, because most windows have no entries, and activation need not build it for them. */

@@ -33,7 +33,7 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
     if (attached !== undefined) {
       // Revealing a row of a hidden view would open the side bar.
       if (tree.view.visible) void tree.reveal(attached, { select: false });
-      // It would cover an open file; then the tree is enough.
+      // Don't open the dashboard if it would cover an open file.
       const tab = vscode.window.tabGroups.activeTabGroup.activeTab;
       if (!(tab?.input instanceof vscode.TabInputText)) await dashboards.open(attached);
     }
@@ -45,7 +45,7 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
   });
   onCommand(COMMANDS.openDashboard, async (row?: TreeRow & DashboardTarget) => {
     const pools = attachedPools(sessions);
-    // From the palette, the page of all pools is the answer to "which one?".
+    // From the palette with several pools, open the page of all pools instead of asking.
     const poolId = row?.poolId ?? (pools.length > 1 ? ALL_POOLS : (await choosePool(pools, row))?.id);
     if (poolId !== undefined) await dashboards.open(poolId, row ?? {});
   });
@@ -93,7 +93,10 @@ function attachedPools(sessions: Sessions): readonly KnownPool[] {
   return sessions.list().map(({ pool }) => pool);
 }
 
-/** Sets the gossip key, or the token if the pool is observed through an API. An observed pool is attached again. */
+/**
+ * Sets the gossip key, or the token if the pool is observed through an API. An observed pool is attached
+ * again.
+ */
 async function setKey({ sessions, secrets }: Services, row: TreeRow | undefined): Promise<void> {
   const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
   if (pool === undefined) return;

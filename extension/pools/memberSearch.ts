@@ -20,14 +20,17 @@ export interface FoundMember {
   readonly name: string;
   readonly address: string;
   readonly state: string;
-  /** What sets it apart besides its state: another datacenter, a finding, its role in Raft. */
+  /** Notes besides its state: another datacenter, a finding, its role in Raft. */
   readonly marks: readonly string[];
 }
 
 /** More items would make a quick pick slow. */
 export const FOUND_MAX = 200;
 
-/** The first members that match, without those that the pool has reaped: trouble first, then by name, as people count. */
+/**
+ * The first matching members, without reaped ones: those in trouble first, then in natural order of their
+ * names.
+ */
 export function findMembers(
   views: readonly PoolView[],
   text: string,

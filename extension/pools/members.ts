@@ -1,4 +1,7 @@
-/** *Find Member…*, over all attached pools, and the two pings, which each send one question when the user asks for it. */
+/**
+ * The command *Find Member…*, over all attached pools, and the two ping commands, which each send one
+ * request.
+ */
 import * as vscode from "vscode";
 import {
   memberRow,

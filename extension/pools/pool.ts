@@ -1,4 +1,4 @@
-/** What is remembered about a pool between sessions: never a key, never a token. */
+/** The stored description of a pool, and the request to attach it. Keys and tokens are stored elsewhere. */
 import {
   formatAddress,
   type AttachRequest,
@@ -30,15 +30,15 @@ export interface KnownPool {
   readonly port: number;
   readonly label: string;
   readonly confirmedCidrs: readonly string[];
-  /** If absent, we ask the gossip port as a guest. */
+  /** If absent, the pool is observed through its gossip port, as a guest. */
   readonly api?: KnownApi;
-  /** What the people who run the pool say it is for; a production pool is never joined. */
+  /** The declared environment. A production pool is never joined. */
   readonly environment?: PoolInfo["environment"];
 }
 
 type Place = Pick<KnownPool, "host" | "port" | "api">;
 
-/** Two pools with the same address, plane, label and API are the same pool. */
+/** Two pools with the same address, pool type, label and API are the same pool. */
 export function poolId(pool: Place & Pick<KnownPool, "poolType" | "label">): string {
   const way = pool.api === undefined ? "" : pool.api.kind === "serfRpc" ? "rpc/" : "api/";
   return `${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
@@ -50,7 +50,7 @@ export function seedText({ host, port, api }: Place): string {
   return formatAddress({ ip: host, port });
 }
 
-/** Secrets for the pool's worker; nobody else gets them. */
+/** Secrets that only the pool's worker gets. */
 export interface AttachSecrets {
   /** Gossip keys, the primary one first. */
   readonly keys: readonly Uint8Array[];

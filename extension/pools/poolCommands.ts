@@ -1,4 +1,6 @@
-/** The commands that change what we remember about pools, check one, or copy its metrics. Only the check sends anything. */
+/**
+ * The commands that add, edit, remove or check a pool, or copy its metrics. Only the check sends anything.
+ */
 import * as vscode from "vscode";
 import { keyFingerprint, unreachable } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -131,7 +133,10 @@ async function openOrigin({ name }: KnownPool, origin: string): Promise<void> {
   await vscode.commands.executeCommand("workbench.action.openSettings", POOLS_SETTING);
 }
 
-/** *Copy Metrics as OpenMetrics*: the metrics of `lanekeeper observe --metrics`, for the pools of this window. */
+/**
+ * The command *Copy Metrics as OpenMetrics*: the metrics of `lanekeeper observe --metrics`, for this window's
+ * pools.
+ */
 export function registerPoolMetrics(sessions: Sessions): void {
   onCommand(COMMANDS.copyMetrics, async (row?: TreeRow) => {
     const chosen = sessions.list().filter(({ pool }) => row === undefined || pool.id === row.poolId);
@@ -152,8 +157,8 @@ export function registerPoolMetrics(sessions: Sessions): void {
 const KEY_BYTES = 32;
 
 /**
- * *Generate a New Gossip Key*: copies it to the clipboard only. It is written to no config, because agents' configs cannot
- * refer to a secret that is kept elsewhere, and the linter warns of keys in versioned files.
+ * *Generate a New Gossip Key*: copies it to the clipboard only. It is written to no config, because agents'
+ * configs cannot refer to a secret that is kept elsewhere, and the linter warns of keys in versioned files.
  */
 export function registerGossipKeys(): void {
   onCommand(COMMANDS.newGossipKey, async () => {

@@ -1,4 +1,7 @@
-/** The pool that a command is about: the row's, the one in front, the only one, or the one that the user picks. */
+/**
+ * The pool that a command is about: the row's, the one in front, the only one, or the one that the user
+ * picks.
+ */
 import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";

@@ -24,7 +24,7 @@ import { t } from "../../webview/l10n.ts";
 import { Questions, Thread } from "../thread.ts";
 import type { KnownPool } from "./pool.ts";
 
-/** What a session tells its listeners. */
+/** What a session emits to its listeners. */
 export type SessionNews =
   | PoolUpdate
   | { readonly kind: "problem"; readonly problem: PoolProblem }
@@ -42,7 +42,9 @@ export interface WorkerPort {
 /** How long a guest may take to detach before its thread is killed, ms. */
 const DETACH_MS_MAX = 3_000;
 
-/** Each pool has its own thread, so pools share nothing. `onEnd` has a reason if the thread ended by itself. */
+/**
+ * Each pool has its own thread, so pools share nothing. `onEnd` has a reason if the thread ended by itself.
+ */
 export function startPoolWorker(
   script: string,
   onReply: (reply: WorkerReply) => void,
@@ -58,8 +60,8 @@ export function startPoolWorker(
 }
 
 /**
- * `member`: we joined the pool, and must leave before detaching. `followed`: the worker is that of a test cluster or a
- * recording, so the pool cannot be attached again.
+ * `member`: Lanekeeper joined the pool, and must leave before detaching. `followed`: the worker belongs to a
+ * test cluster or a recording, so the pool cannot be attached again.
  */
 export type SessionRole = "guest" | "member" | "followed";
 
@@ -75,15 +77,18 @@ const NO_API = { kind: "unknown", reason: t`No agent's API is read for this pool
 
 export class PoolSession {
   readonly mirror = new MeteredPool(() => this.worker.send({ kind: "snapshot" }));
-  /** By how much, ms, the pool's clock is ahead of the system's: it never goes back, and the system's may be set back. */
+  /**
+   * How far the pool's clock is ahead of the system's, ms. The system clock may be set back; the pool's never
+   * is.
+   */
   aheadMs = 0;
   /** The members that were selected last, in the dashboard or the tree. A hidden dashboard forgets them. */
   selection: readonly MemberId[] = [];
   /** Called with a line for each message on the pool's sockets, if the setting `trace` is on. */
   onTrace: (line: string) => void = () => undefined;
-  /** What the user said is no merge. */
+  /** The groups that the user declared to be one pool. */
   meant: readonly MeantPool[] = [];
-  /** Without what is meant; undefined before the first answer. */
+  /** The view without the merges that the user declared as intended; undefined before the first answer. */
   view: PoolView | undefined;
   private state: SessionState = { kind: "watching" };
   private readonly probes = new Questions<ProbeAnswer>(NOT_ASKED);
@@ -92,7 +97,10 @@ export class PoolSession {
   private readonly wishes = new Questions<WireAnswer>(NOT_OBSERVED);
   private readonly listeners = new Set<(news: SessionNews) => void>();
 
-  /** `observation` is shared with the session before, if only the pool's settings changed: its past then goes on. */
+  /**
+   * `observation` is shared with the previous session if only the pool's settings changed, so that its
+   * history continues.
+   */
   constructor(
     readonly pool: KnownPool,
     readonly role: SessionRole,
@@ -108,7 +116,7 @@ export class PoolSession {
     return this.state.kind === "ended";
   }
 
-  /** Calls the listener with all news until the returned function is called. */
+  /** Calls the listener with every update until the returned function is called. */
   onNews(listener: (news: SessionNews) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -200,7 +208,7 @@ export class PoolSession {
   }
 }
 
-/** A member announces its leave twice and waits for it to spread: at most 20 s (`host/memberPool.ts`). */
+/** A member announces its leave twice and waits for it to spread, which takes at most 20 s. */
 const LEAVE_MS_MAX = 25_000;
 
 /** A plan for joining the pool, or why it cannot be joined. */
@@ -208,7 +216,10 @@ export type JoinPlanAnswer =
   | { readonly ok: true; readonly planned: PendingJoin }
   | { readonly ok: false; readonly problem: PoolProblem };
 
-/** A worker that has looked at a pool as a guest and waits until the user agrees to join. After `drop`, the pool has never heard of it. */
+/**
+ * A worker that has queried a pool as a guest, and waits for the user's consent to join. After `drop`, it has
+ * left no member in the pool.
+ */
 export class PendingJoin {
   private session: PoolSession | undefined;
 

@@ -1,4 +1,7 @@
-/** How each attached pool is, for every surface that shows it. Renewed with its news, and with time: silence brings none. */
+/**
+ * The status of each attached pool, for all views that show it. Refreshed on updates and by a timer, because
+ * a silent pool sends none.
+ */
 import * as vscode from "vscode";
 import { byUrgency, poolStatus, type PoolStatus } from "../../engine/index.ts";
 import { Refresh } from "../trees/tree.ts";

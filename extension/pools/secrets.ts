@@ -1,7 +1,7 @@
 /**
- * Gossip keys and tokens in VS Code's SecretStorage, by pool id. Only that pool's worker gets them: a key is never shown,
- * logged or sent to a page, and people see its fingerprint. Beside each secret stands the version of its format; without
- * one, it is 1.
+ * Stores gossip keys and tokens in VS Code's SecretStorage, by pool id. Only that pool's worker gets them. A
+ * key is never shown, logged or sent to a page; users see its fingerprint. Each secret's format version is
+ * stored next to it, and defaults to 1.
  */
 import type * as vscode from "vscode";
 import { fail, keysIn, ok, type Result } from "../../engine/index.ts";
@@ -21,7 +21,9 @@ export class PoolSecrets {
     return keys.flatMap((key) => (key.ok ? [key.value] : []));
   }
 
-  /** Whether the user was asked for this pool's secrets before; the answer may have been that there are none. */
+  /**
+   * Whether the user was asked for this pool's secrets before; the answer may have been that there are none.
+   */
   async isSettled(poolId: string): Promise<boolean> {
     const stored = await Promise.all(KINDS.map((kind) => this.storage.get(entryOf(kind, poolId))));
     return stored.some((secret) => secret !== undefined);
@@ -81,7 +83,10 @@ function versionEntryOf(kind: Kind, poolId: string): string {
 /** Sizes of AES-128, 192 and 256 keys, bytes. */
 const KEY_SIZES_BYTES: readonly number[] = [16, 24, 32];
 
-/** Reads a base64 key, alone or as it was copied, in quotes or with its setting; the error never repeats what was typed. */
+/**
+ * Reads a base64 key, alone or as it was copied, in quotes or with its setting; the error never repeats what
+ * was typed.
+ */
 export function parseGossipKey(text: string): Result<Uint8Array, string> {
   const trimmed = keysIn(text)[0] ?? text.trim();
   const isBase64 = /^[A-Za-z0-9+/]+={0,2}$/.test(trimmed) && trimmed.length % 4 === 0;

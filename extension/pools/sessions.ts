@@ -29,7 +29,7 @@ import type { PoolSecrets } from "./secrets.ts";
 
 /** Workspace state entry with the remembered pools. */
 const KNOWN_POOLS = "lanekeeper.knownPools";
-/** Workspace state entry: by pool id, what the user said is one pool. */
+/** Workspace state entry: by pool id, the groups that the user declared to be one pool. */
 const MEANT = "lanekeeper.meantPools";
 const POOLS_REMEMBERED_MAX = 50;
 /** The setting in which a team lists its pools. */
@@ -49,7 +49,7 @@ export class Sessions implements vscode.Disposable {
   private readonly attached = new Map<string, PoolSession>();
   private readonly newsEmitter = new vscode.EventEmitter<SessionsNews>();
   private readonly listEmitter = new vscode.EventEmitter<void>();
-  /** The news of all sessions. */
+  /** The updates of all sessions. */
   readonly onNews = this.newsEmitter.event;
   /** A pool was attached, detached or forgotten. */
   readonly onListChange = this.listEmitter.event;
@@ -89,13 +89,19 @@ export class Sessions implements vscode.Disposable {
     return this.knownPools().filter((pool) => !this.attached.has(pool.id));
   }
 
-  /** Pools that can be checked, edited and attached again, attached ones first. Test clusters are not among them. */
+  /**
+   * Pools that can be checked, edited and attached again, attached ones first. Test clusters are not among
+   * them.
+   */
   ownPools(): readonly KnownPool[] {
     const attached = this.list().filter(({ role }) => role !== "followed");
     return [...attached.map(({ pool }) => pool), ...this.detachedPools()];
   }
 
-  /** The setting or the extension that a pool comes from, and where it must be edited; undefined if it was added here. */
+  /**
+   * The setting or the extension that a pool comes from, and where it must be edited; undefined if it was
+   * added here.
+   */
   originOf(id: string): string | undefined {
     const isThis = (pool: KnownPool): boolean => pool.id === id;
     if (this.declared.some(isThis)) return POOLS_SETTING;
@@ -150,7 +156,9 @@ export class Sessions implements vscode.Disposable {
     return session;
   }
 
-  /** Observes an API for a caller that ends the session itself. The token is the one stored under `tokenId`. */
+  /**
+   * Observes an API for a caller that ends the session itself. The token is the one stored under `tokenId`.
+   */
   async observeUnlisted(pool: KnownPool, tokenId: string): Promise<PoolSession> {
     requireNetwork();
     return this.startSession(pool, await this.secretsOf({ ...pool, id: tokenId }));
@@ -188,7 +196,7 @@ export class Sessions implements vscode.Disposable {
     const others = session.meant.filter((each) => each.finding !== finding);
     session.meant = isMeant && sides ? [...others, { finding, sides }] : others;
     session.worker.send({ kind: "snapshot" });
-    // A test cluster's next pool of this id is another one.
+    // Not stored for a test cluster, whose next pool with this id is a different one.
     if (session.role !== "followed")
       await this.memento.update(MEANT, { ...this.meant(), [poolId]: session.meant });
   }
@@ -200,7 +208,10 @@ export class Sessions implements vscode.Disposable {
     return PendingJoin.ask(this.workerPath, request, name, cancel);
   }
 
-  /** Replaces the guest by a member. This is not remembered, so observing the pool later does not join it again. */
+  /**
+   * Replaces the guest by a member. This is not remembered, so observing the pool later does not join it
+   * again.
+   */
   async join(pool: KnownPool, planned: PendingJoin): Promise<void> {
     await this.detach(pool.id);
     this.adopt(planned.join(pool));
@@ -227,7 +238,9 @@ export class Sessions implements vscode.Disposable {
     this.listEmitter.fire();
   }
 
-  /** Saves an edited pool. A guest is attached again with it; a member keeps the old values until it detaches. */
+  /**
+   * Saves an edited pool. A guest is attached again with it; a member keeps the old values until it detaches.
+   */
   async update(pool: KnownPool): Promise<void> {
     await this.remember(pool);
     const before = this.attached.get(pool.id);
@@ -337,7 +350,9 @@ function secretsText({ keys, token }: AttachSecrets): string {
   return `${keys.length} keys, ${token === undefined ? "no token" : "a token"}`;
 }
 
-/** Detaches from a pool: a guest at once; a member leaves the pool first, which takes seconds and can be cut short. */
+/**
+ * Detaches from a pool: a guest at once, a member after it has left, which takes seconds and can be canceled.
+ */
 export async function detachPool(sessions: Sessions, id: string): Promise<void> {
   const session = sessions.get(id);
   if (session?.role !== "member") return sessions.detach(id);
@@ -351,7 +366,10 @@ export async function detachPool(sessions: Sessions, id: string): Promise<void> 
 /** Workspace state entry with the ids of attached pools. */
 const ATTACHED = "lanekeeper.attachedPools";
 
-/** Keeps a list of the attached pools, and attaches those of the last session again if `observe.onStartup` says so. */
+/**
+ * Keeps a list of the attached pools, and attaches those of the last session again if `observe.onStartup`
+ * says so.
+ */
 export function registerLastSession(
   sessions: Sessions,
   memento: vscode.Memento,

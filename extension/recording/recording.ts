@@ -21,7 +21,9 @@ export interface ThreadPort {
 
 export type StartThread = (onReply: (reply: RecordingReply) => void) => ThreadPort;
 
-/** Each recording has its own thread, whether it is written or shown. If that crashes, it replies `failed`. */
+/**
+ * Each recording has its own thread, whether it is written or shown. If that crashes, it replies `failed`.
+ */
 export function recordingThreads(script: string): StartThread {
   return (onReply) => {
     const thread = new Thread<RecordingCommand, RecordingReply>(script, onReply, (reason) => {
@@ -32,13 +34,13 @@ export function recordingThreads(script: string): StartThread {
   };
 }
 
-/** How a recording ended. `problem` says why, unless somebody stopped it. */
+/** How a recording ended. `problem` says why, unless it was stopped on purpose. */
 export interface RecordingEnd {
   readonly length: number;
   readonly problem: string | undefined;
 }
 
-/** Passes a session's news to the thread that writes the file. */
+/** Passes a session's updates to the thread that writes the file. */
 export class SessionRecording {
   /** Characters written so far. */
   length = 0;
@@ -48,7 +50,10 @@ export class SessionRecording {
   /** Resolves when the file is closed. */
   readonly ended = new Promise<RecordingEnd>((resolve) => (this.resolveEnd = resolve));
 
-  /** `session` must have a view. Starts at once; if the file cannot be created, `ended` resolves with the problem. */
+  /**
+   * `session` must have a view. Starts at once; if the file cannot be created, `ended` resolves with the
+   * problem.
+   */
   constructor(
     readonly session: PoolSession,
     readonly request: RecordingRequest,
@@ -99,7 +104,7 @@ export function nameAtMoment(atMs: number): string {
 }
 const NAME_AT_MOMENT = /-at-(\d{13})\.lkrec$/;
 
-/** Pages use its session like a live one. It is in no list of pools, because it says nothing about the present. */
+/** An open recording. Pages use its session like a live one, but it is in no list of pools. */
 export class RecordingInEditor {
   playback: Playback | undefined;
   /** Replaced by a new one after every jump in time. */

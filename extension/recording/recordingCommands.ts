@@ -53,7 +53,7 @@ async function start(
   if (session.view === undefined) throw new Error(t`This pool has not answered yet.`);
   const { recording } = readSettings();
   const { directory, lengthMax, durationMsMax } = recording;
-  // The names in a test cluster are ours, so there is nothing to hide.
+  // A test cluster's names are made up, so there is nothing to redact.
   const isRedacted = recording.isRedacted && !isTest(session.view);
   const uri = await vscode.window.showSaveDialog({
     title: isRedacted
@@ -163,7 +163,10 @@ function fileName(pool: string, now: Date): string {
   return `${pool.replace(/[^\p{L}\p{N}.-]+/gu, "-")}-${stamp}.${EXTENSION}`;
 }
 
-/** *Save Incident Report…*: a folder with a summary, a picture and a recording, all made of the pool's kept past. */
+/**
+ * The command *Save Incident Report…*: a folder with a summary, a picture and a recording, made from the
+ * pool's history.
+ */
 export function registerIncidentReport({ sessions, pasts, remediations }: Services): void {
   onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
     const pools = sessions.list().map(({ pool }) => pool);

@@ -83,7 +83,7 @@ export class OpenRecordings implements vscode.Disposable {
     return this.open.get(id);
   }
 
-  /** Starts to read the file; problems with it arrive as news. */
+  /** Starts to read the file. Problems with it arrive as updates. */
   read(uri: vscode.Uri): RecordingInEditor {
     const id = `recording/${uri.toString()}`;
     const isOnDisk = uri.scheme === "file";

@@ -59,7 +59,7 @@ export function registerClusterCommands(clusters: TestClusters, dashboards: Dash
   onCommand(CLUSTER_COMMANDS.attachAgent, onOne(copyAttach, "sockets"));
 }
 
-/** What a command needs of a cluster: that it runs, or how. */
+/** What a command requires of a cluster: that it runs, or runs in a certain mode. */
 type Need = "running" | "simulated" | "sockets";
 
 function noClusterText(needs: Need | undefined): string {
@@ -68,7 +68,10 @@ function noClusterText(needs: Need | undefined): string {
   return t`No test cluster is running.`;
 }
 
-/** The row's cluster; or of those that can do it, the one in front, the only one, or the one that the user picks. */
+/**
+ * The row's cluster. Otherwise, of the suitable clusters, the one in front, the only one, or the one that the
+ * user picks.
+ */
 async function chooseCluster(
   clusters: TestClusters,
   row: ClusterRow | undefined,

@@ -1,4 +1,7 @@
-/** One test cluster of this window: its worker thread, its status, and a session for each of its pools. No VS Code here. */
+/**
+ * One test cluster of this window: its worker thread, its status, and a session for each of its pools. No VS
+ * Code here.
+ */
 import {
   unreachable,
   type ClusterAnswer,
@@ -17,13 +20,16 @@ import { Questions, Thread } from "../thread.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
 const END_MS_MAX = 2_000;
-/** Thousands of simulated members make much garbage that is soon gone: with room for it, they run faster. */
+/**
+ * Thousands of simulated members create much short-lived garbage, and run faster with a larger young
+ * generation.
+ */
 export const ROOMY = { maxYoungGenerationSizeMb: 96 };
 
 export interface ClusterStart {
   readonly spec: ClusterSpec;
   readonly scenario: string | undefined;
-  /** What happens to it as soon as it runs. */
+  /** A command to run as soon as the cluster has started. */
   readonly accident?: ClusterCommand | undefined;
 }
 
@@ -81,14 +87,14 @@ export class TestCluster {
     return this.commands.ask((id) => worker.send({ kind: "command", id, command }));
   }
 
-  /** Like `tell`, but throws with the reason if it cannot be done. */
+  /** Like `send`, but throws with the reason if the command fails. */
   async order(command: ClusterCommand): Promise<string> {
     const { isDone, text } = await this.tell(command);
     if (!isDone) throw new Error(text);
     return text;
   }
 
-  /** Replaces the rules of a runbook, without a moment in which none hold; or removes them. */
+  /** Replaces a runbook's rules without a gap, or removes them. */
   async setRules(runbook: string, fault: Fault | undefined): Promise<void> {
     const answer = fault && (await this.tell({ kind: "fault", request: { fault } }));
     if (answer?.isDone === false) throw new Error(answer.text);

@@ -9,7 +9,7 @@ export interface ConfigRow extends BaseRow<
 > {
   /** What a click opens. */
   readonly open?: { readonly conflict: LaneConflict } | { readonly place: FindingPlace };
-  /** Ids of the two lanes that a conflict is about: the sides of a cut. */
+  /** Ids of the two lanes in a conflict: the sides for firewall rules. */
   readonly lanes?: readonly [a: string, b: string];
 }
 

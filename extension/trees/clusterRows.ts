@@ -70,7 +70,10 @@ function speedOf({ speed, reachedSpeed }: ClusterStatus): string {
   return reachedSpeed > 0.8 * speed ? `${speed}×` : t`${reachedSpeed}× of ${speed}×`;
 }
 
-/** The current step comes first, because a narrow view cuts off the end; the cluster's name tells the scenario. */
+/**
+ * The current step comes first, because a narrow view cuts off the end; the cluster's name tells the
+ * scenario.
+ */
 function scenarioRows(name: string, { scenario }: ClusterStatus): ClusterRow[] {
   if (scenario === undefined) return [];
   const { title, step, steps, words, verdict } = scenario;

@@ -69,7 +69,8 @@ export function poolRow(facts: PoolFacts): TreeRow {
   const way =
     view === undefined ? [] : [WAYS[view.info.attach]].map(({ word, means }) => `${word}: ${means}`);
   return {
-    // VS Code keeps rows collapsed by id. With the detached pool's id, an attached pool would start collapsed.
+    // VS Code keeps rows collapsed by id. With the detached pool's id, an attached pool would start
+    // collapsed.
     id: isAttached ? pool.id : `${pool.id}/detached`,
     label,
     description,
@@ -89,7 +90,7 @@ export function poolRow(facts: PoolFacts): TreeRow {
 
 /** A collapsed pool has only this row to show that something is wrong with it. */
 function iconOf(status: PoolStatus | undefined): RowIcon {
-  if (status?.merge !== undefined && !status.merge.isOver) return "mix";
+  if (status?.merge !== undefined && !status.merge.isOver) return "merge";
   return status?.isSilent === true ? "problem" : "pool";
 }
 
@@ -155,7 +156,7 @@ function attentionRows(facts: PoolFacts, view: PoolView): TreeRow[] {
   const large = new Map([...crowds].filter(([, members]) => members.length > CROWD_MIN));
   const groups = [...large].map(([datacenter, members]) => {
     const label = t`${countText(members.length, "member")} of ${datacenter}`;
-    return group(facts, `attention/${encodeURIComponent(datacenter)}`, "mix", label, t`in this pool`);
+    return group(facts, `attention/${encodeURIComponent(datacenter)}`, "merge", label, t`in this pool`);
   });
   const single = ids.filter((id) => !isForeign(view, id) || !large.has(memberDatacenter(view, id)));
   return [
@@ -187,7 +188,10 @@ export function stateCountsText(view: PoolView): string {
   return shown.map((state) => `${counts[state]} ${STATE_WORDS[state]}`).join(" · ");
 }
 
-/** Lines of a member's tooltip: plain text, since names may be a stranger's, and no ages, since it never updates. */
+/**
+ * The lines of a member's tooltip: plain text, since names are untrusted, and without ages, since it never
+ * updates.
+ */
 export function memberFacts(
   view: PoolView,
   id: MemberId,
@@ -226,7 +230,7 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
     rows.push(group(facts, `problem/${index}`, "problem", textOf(message), textOf(advice)));
   for (const other of facts.sameAs ?? []) {
     const words = t`${seedText(other)}: each lists the other as alive`;
-    rows.push(group(facts, `sameAs/${other.id}`, "mix", t`Same pool as ${other.name}`, words));
+    rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, words));
   }
   if (view === undefined) return rows;
   rows.push(
@@ -241,7 +245,7 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
     const row = group(facts, key, "group", datacenterText(datacenter), countText(count, "member"));
     const description = `${row.description} · ${t`other datacenter`}`;
     const contextValue = isRingView(view) ? "ring" : "dc.foreign";
-    rows.push(foreign.has(datacenter) ? { ...row, icon: "mix", description, contextValue } : row);
+    rows.push(foreign.has(datacenter) ? { ...row, icon: "merge", description, contextValue } : row);
   }
   const edges = edgesGroup(pool.id, view);
   return edges === undefined ? rows : [...rows, edges];
@@ -291,7 +295,7 @@ function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: st
     id: `${pool.id}/${place}/m${id}`,
     label: member.name,
     description,
-    icon: isOdd && member.state === "alive" ? "mix" : member.state,
+    icon: isOdd && member.state === "alive" ? "merge" : member.state,
     contextValue: ["member", member.state, role, ...(isOther ? ["foreign"] : [])]
       .filter((f) => f !== "")
       .join("."),

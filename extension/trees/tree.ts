@@ -8,10 +8,13 @@ export type Icon = readonly [icon: string, colour?: string];
 interface TreeSource<Shown extends BaseRow> {
   /** The rows at the top. */
   readonly rows: () => readonly Shown[];
-  /** For rows whose children are made only when they are opened. Ids of those begin with their parent's and a slash. */
+  /**
+   * For rows whose children are made only when they are opened. Ids of those begin with their parent's and a
+   * slash.
+   */
   readonly below?: (parent: Shown) => readonly Shown[];
   readonly icons: Readonly<Record<Shown["icon"], Icon>>;
-  /** After each of these, the rows may be others. */
+  /** Events after which the rows may have changed. */
   readonly changes: readonly ((listener: () => void) => vscode.Disposable)[];
   /** What the item has besides the row's texts, such as a command. */
   readonly item?: (row: Shown) => Partial<vscode.TreeItem>;

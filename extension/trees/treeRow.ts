@@ -34,7 +34,7 @@ export type RowIcon =
   | "attention"
   | "group"
   | "problem"
-  | "mix"
+  | "merge"
   | "finding"
   | "edge"
   | "record"

@@ -92,7 +92,10 @@ function poolFacts({ sessions, statuses, recordings }: Services, session: PoolSe
   return { pool, view, problem, isAttached: true, sameAs, recording, status: statuses.get(pool.id) };
 }
 
-/** Whether two sessions turn out to watch one pool. Test clusters are left out: we know their pools. */
+/**
+ * Whether two sessions turn out to watch the same pool. Test clusters are skipped, because their pools are
+ * known.
+ */
 function isSamePool(
   { pool: { name }, view }: PoolSession,
   { pool: other, view: otherView }: PoolSession,
@@ -179,7 +182,7 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   attention: ["bell"],
   group: ["server-environment"],
   problem: ["warning", "problemsWarningIcon.foreground"],
-  mix: ["warning", COLOURS.foreign],
+  merge: ["warning", COLOURS.foreign],
   finding: ["info", COLOURS.suspect],
   edge: ["arrow-swap", COLOURS.edge],
   record: ["record", COLOURS.failed],

@@ -114,7 +114,7 @@ async function writeRules(
  */
 async function subjectOf({ sessions, linting }: Services, click: Click) {
   if (click.kind === "lanes") {
-    const lanes = (await linting.ask({ kind: "cut", lanes: click.lanes }))?.cut;
+    const lanes = (await linting.ask({ kind: "isolation", lanes: click.lanes }))?.isolation;
     if (lanes === undefined)
       throw new Error(t`One of the two lanes no longer exists. Lint the workspace again.`);
     return { poolId: "", ...lanes };

@@ -1,6 +1,7 @@
 /**
- * Replaces VS Code when the dashboard runs in a plain browser: sends the page's messages to `lanekeeper dashboard`, and
- * delivers the answers as webview messages. Loaded before the page's own script. All texts here stay English.
+ * Replaces VS Code when the dashboard runs in a plain browser: sends the page's messages to `lanekeeper
+ * dashboard`, and delivers the answers as webview messages. Loaded before the page's own script. All texts
+ * here stay English.
  */
 import { readTypedJson } from "./typedJson.ts";
 import "./theme.css";

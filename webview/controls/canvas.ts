@@ -1,12 +1,12 @@
-/** What all pictures share: the theme's colours, when they are drawn again, and a frame that the mouse draws. */
+/** Helpers for all canvas charts: theme colors, redraw pacing, and selecting a rectangle with the mouse. */
 
 const VISIBLE_MS = 2_000;
 
-/** A picture of moving time is drawn again when its content has changed, or else after this time, ms. */
+/** A chart over time is redrawn when its content has changed, or else after this time, ms. */
 export class Pace {
   private shown: { readonly atMs: number; readonly words: string } | undefined;
 
-  /** Whether to draw the picture of `atMs`; `words` describe its content. */
+  /** Whether to draw the chart for `atMs`. `contentKey` changes whenever its content does. */
   isDue(atMs: number, words: string): boolean {
     const { shown } = this;
     if (shown?.words === words && Math.abs(atMs - shown.atMs) < VISIBLE_MS) return false;
@@ -15,7 +15,10 @@ export class Pace {
   }
 }
 
-/** Calls `listener` when the theme changes: VS Code then changes the body's class. Returns a function that stops it. */
+/**
+ * Calls `listener` when the theme changes: VS Code then changes the body's class. Returns a function that
+ * stops it.
+ */
 export function onThemeChange(listener: () => void): () => void {
   const observer = new MutationObserver(listener);
   observer.observe(document.body, { attributes: true, attributeFilter: ["class"] });
@@ -62,8 +65,8 @@ export function brushOf(
   return { ...theme, context };
 }
 
-/** A frame that is drawn with the mouse over a picture; px from the picture's top left corner. */
-/** px from the top left corner of the picture. */
+/** Selecting a rectangle with the mouse. */
+/** A rectangle in px from the chart's top left corner. */
 export interface Band {
   readonly left: number;
   readonly top: number;
@@ -79,7 +82,9 @@ export interface Point {
 /** A movement that is shorter than this is a click, px. */
 const HAND_PX = 4;
 
-/** The frame from where the button was pressed to where the mouse is; undefined while it may still be a click. */
+/**
+ * The frame from where the button was pressed to where the mouse is; undefined while it may still be a click.
+ */
 export function bandBetween(a: Point, b: Point): Band | undefined {
   if (Math.hypot(a.x - b.x, a.y - b.y) < HAND_PX) return undefined;
   return {

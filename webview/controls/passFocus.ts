@@ -1,4 +1,4 @@
-/** x */
+/** Keeps the keyboard focus in the page when the focused element is removed. */
 import type { Action } from "svelte/action";
 
 /** When an element disappears that has the focus, moves the focus to the page's grid, or else to its tab. */

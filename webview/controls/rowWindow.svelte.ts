@@ -1,10 +1,15 @@
-/** Which rows of a long list are on screen: the virtualizer as reactive state. All rows have the same height. */
+/**
+ * Which rows of a long list are on screen: the virtualizer as reactive state. All rows have the same height.
+ */
 import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } from "@tanstack/virtual-core";
 import { untrack } from "svelte";
 
 /** Extra rows that are drawn above and below the visible ones. */
 const OVERSCAN = 8;
-/** A screen full of new rows blocks the page for too long, so the first ones appear in tasks of so many. */
+/**
+ * A full screen of new rows blocks the page for too long, so the first rows are drawn in batches of this
+ * size.
+ */
 const ROWS_A_TASK = 12;
 
 export class RowWindow {

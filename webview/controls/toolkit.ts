@@ -1,6 +1,6 @@
 /**
- * The only file that imports the toolkit: registers the elements that the page uses. The toolkit is deprecated;
- * a successor with the same looks is vscode-elements (@vscode-elements/elements).
+ * The only file that imports the toolkit: registers the elements that the page uses. The toolkit is
+ * deprecated; a successor with the same looks is vscode-elements (@vscode-elements/elements).
  */
 import { provideVSCodeDesignSystem, vsCodeButton, vsCodeTextField } from "@vscode/webview-ui-toolkit";
 

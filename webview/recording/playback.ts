@@ -1,4 +1,6 @@
-/** Moving in the time of a recording: the moment to ask for, what to say of it, and the events that lie ahead. Pure. */
+/**
+ * Navigates a recording: which moment to request, how to describe it, and the events that lie ahead. Pure.
+ */
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
@@ -16,7 +18,9 @@ export function keyStep(key: string, isFar: boolean): number | undefined {
   return steps[key];
 }
 
-/** Requests one moment at a time, and then only the newest: a pointer moves faster than moments can be loaded. */
+/**
+ * Requests one moment at a time, and then only the newest: a pointer moves faster than moments can be loaded.
+ */
 export class MomentQueue {
   private isAsked = false;
   private wanted: number | undefined;

@@ -1,4 +1,6 @@
-/** What all parts of the page share: the pool, what the user chose, and the way to ask the extension. A page has one. */
+/**
+ * The state that all parts of the page share: the pool, the user's choices, and the channel to the extension.
+ */
 import { onMount } from "svelte";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import type { MemberId } from "../../engine/view/view.ts";
@@ -95,7 +97,7 @@ class Dashboard {
     if (push.kind === "detached") this.selection.restore([]);
     if (pool.view !== undefined && pool.isLive) this.announcer.hear(pool.view, Date.now(), isFirst);
     if (push.kind === "snapshot") {
-      // For a recording, the `playback` push below tells the moment.
+      // For a recording, the `playback` push below carries the moment.
       if (pool.playback === undefined) moment.heard();
       this.page ??= PAGES.find((page) => page === push.settings.defaultPage) ?? "overview";
     } else if (push.kind === "playback" || push.kind === "detached") moment.heard();

@@ -21,7 +21,7 @@ export class PoolState {
   pastMs = $state<number | undefined>();
   /** The latest moment of which anything is known, ms since 1970. */
   lastMs = $state(0);
-  /** What stands in the place of a current view, if anything does. */
+  /** Why there is no current view, if there is none. */
   lack = $state.raw<Extract<PostedPush, { kind: "detached" | "waiting" }> | undefined>();
   private knownUntilMs = -Infinity;
   private readonly mirror: PoolMirror;
@@ -75,7 +75,9 @@ export class MomentState {
   private wantedMs = $state<number | undefined>();
   private readonly queue: MomentQueue;
 
-  /** `ask` requests a moment from the extension, and rejects if there is none; `live` requests the present. */
+  /**
+   * `ask` requests a moment from the extension, and rejects if there is none; `live` requests the present.
+   */
   constructor(
     private readonly pool: PoolState,
     ask: (atMs: number) => Promise<unknown>,

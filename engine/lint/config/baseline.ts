@@ -1,9 +1,6 @@
 /**
- * The baseline: known findings, so that only new ones are reported:
- *
- *     {"version": 1, "findings": [{"path", "rule", "message", "fingerprint"}]}
- *
- * The message is for people who review the file; only path, rule and fingerprint are compared.
+ * Reads, writes and applies the baseline: a file of known findings, so that only new ones are reported. Each
+ * entry has a path, a rule, a fingerprint and a message. The message is for reviewers and is never compared.
  */
 import { jsonText } from "../../base/json.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
@@ -21,7 +18,7 @@ export interface BaselineEntry {
   readonly fingerprint: string;
 }
 
-/** The text of a baseline that holds all the findings, after the entries that it had `before`. */
+/** The text of a baseline with the entries of `before`, followed by all the findings. */
 export function writeBaseline(
   findings: readonly LintFinding[],
   fingerprints: ReadonlyMap<LintFinding, string>,
@@ -73,9 +70,9 @@ function isEntry(value: unknown): value is BaselineEntry {
 }
 
 export interface Baselined {
-  /** What the baseline does not know. */
+  /** Findings that are not in the baseline. */
   readonly fresh: readonly LintFinding[];
-  /** Entries that nothing matches any more; those about live pools may match again when a pool is compared. */
+  /** Entries that match no finding. Entries about live pools may match again when a pool is compared. */
   readonly stale: readonly BaselineEntry[];
 }
 
@@ -109,7 +106,8 @@ export function fingerprints(
   const result = new Map<LintFinding, string>();
   for (const finding of findings) {
     const identity = [
-      // A live pool says more and less alarming things with one rule: accepting one must not hide the other.
+      // One rule reports live pools at several severities. Accepting a mild finding must not hide a severe
+      // one.
       finding.rule === DIFFERS_FROM_LIVE_POOL.id ? `${finding.rule} ${finding.severity}` : finding.rule,
       finding.path,
       lineAt(textOf(finding.path) ?? "", finding.span.start),
@@ -121,7 +119,7 @@ export function fingerprints(
   return result;
 }
 
-/** The line an offset stands in, without indentation. */
+/** The line that contains the offset, without indentation. */
 function lineAt(text: string, offset: number): string {
   const end = text.indexOf("\n", offset);
   return text.slice(text.lastIndexOf("\n", offset - 1) + 1, end === -1 ? undefined : end).trim();

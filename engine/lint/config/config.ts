@@ -1,4 +1,7 @@
-/** What `lanekeeper.yaml` may say, and its reader: every mistake is a problem with its place; what is right still counts. */
+/**
+ * The schema of `lanekeeper.yaml` and its reader. Each mistake is reported with its location, and the valid
+ * settings still apply.
+ */
 import { newerFormat } from "../../base/newerFormat.ts";
 import { t } from "../../base/message.ts";
 import { NO_SETTINGS, type FleetSettings } from "../model/facts.ts";
@@ -34,7 +37,7 @@ export interface LintConfig {
   /** Globs of files that are not read at all. */
   readonly ignore: readonly string[];
   readonly comments: CommentPolicy;
-  /** What the operator knows and no file says; names in lower case. */
+  /** Facts about the fleet that no agent config contains. Names are in lower case. */
   readonly settings: FleetSettings;
 }
 
@@ -48,7 +51,7 @@ export const DEFAULT_CONFIG: LintConfig = {
   settings: NO_SETTINGS,
 };
 
-/** `strict` wants a reason for every comment that disables a rule. */
+/** The preset `strict` requires a reason in every comment that disables a rule. */
 export function commentPolicyOf(preset: Preset): CommentPolicy {
   return { requireReason: preset === "strict", noInlineConfig: false, reportUnusedDisables: true };
 }
@@ -76,14 +79,16 @@ export interface ConfigReading {
   readonly problems: readonly SyntaxProblem[];
 }
 
-/** The version of the file's format, and why this release doesn't read it; a file without one has version 1. */
+/**
+ * A problem if the file's format is newer than this release can read. A file without a version has version 1.
+ */
 export function newerConfig({ root }: Pick<Parsed, "root">): SyntaxProblem | undefined {
   const value = root.entries.find(({ keys }) => keys[0]?.text === "version")?.value;
   const message = value?.kind === "number" ? newerFormat(value.value, VERSION) : undefined;
   return value === undefined || message === undefined ? undefined : { message, span: value.span };
 }
 
-/** An empty file is the default, and so is one of a newer format. */
+/** An empty file, or one in a newer format, gives the default config. */
 export function readConfig({ root, problems }: Parsed, names: RuleNames): ConfigReading {
   const newer = newerConfig({ root });
   if (newer !== undefined) return { config: DEFAULT_CONFIG, problems: [newer] };
@@ -165,12 +170,12 @@ class ConfigReader {
     return settings;
   }
 
-  /** The entries of an object by key; keys that mean nothing here are problems. */
+  /** The entries of an object by key. Unknown keys are reported as problems. */
   private entries(node: ObjectNode, known: readonly string[]): ReadonlyMap<string, ConfigEntry> {
     const found = new Map<string, ConfigEntry>();
     for (const entry of node.entries) {
       const [key] = entry.keys;
-      // After a syntax mistake, which is reported already, YAML leaves an empty key.
+      // After a syntax error, which is already reported, YAML leaves an empty key.
       if (key === undefined || key.text === "") continue;
       if (known.includes(key.text)) found.set(key.text, entry);
       else this.problem(key, unknownKey(key.text, known));
@@ -181,7 +186,7 @@ class ConfigReader {
   private word<T extends string>(entry: ConfigEntry | undefined, words: readonly T[]): T | undefined {
     if (entry === undefined) return undefined;
     const { value } = entry;
-    // YAML 1.1 reads a bare `off` as false; whatever the parser says, the operator wrote off.
+    // YAML 1.1 reads a bare `off` as false, but the user meant the level `off`.
     const text =
       value.kind === "boolean" && !value.value ? "off" : value.kind === "string" ? value.value : "";
     const word = words.find((candidate) => candidate === text);
@@ -210,7 +215,7 @@ class ConfigReader {
     return this.textsOf(entry.value, t`\`${entry.keys[0]?.text ?? ""}\` must be a list of strings`);
   }
 
-  /** A single text is a list of one. */
+  /** A single string counts as a list of one. */
   private textsOf(node: ConfigNode, wanted: string): readonly string[] {
     const items = node.kind === "list" ? node.items : [node];
     return items.flatMap((item) => {

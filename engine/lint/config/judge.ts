@@ -1,4 +1,7 @@
-/** What becomes of all findings, in an editor and on the command line alike. */
+/**
+ * Decides which findings are shown and at what severity: applies `lanekeeper.yaml`, suppression comments and
+ * the baseline. The editor and the command line both use it.
+ */
 import picomatch from "picomatch";
 import { hideSecrets, secretHider, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
@@ -14,14 +17,14 @@ import type { RuleNames } from "./ruleNames.ts";
 import { hasDirective, suppress } from "./suppress.ts";
 
 export interface Judgement extends Baselined {
-  /** What `lanekeeper.yaml` and comments leave, by path, then place; the baseline may know some of them. */
+  /** The findings that are not suppressed, by path and position, including those in the baseline. */
   readonly all: readonly LintFinding[];
   readonly fingerprints: ReadonlyMap<LintFinding, string>;
-  /** How many findings `lanekeeper.yaml` and comments took away. */
+  /** How many findings `lanekeeper.yaml` and comments suppressed. */
   readonly excused: number;
 }
 
-/** Judges the findings of the rules together with those of live pools: severities and comments first, then the baseline. */
+/** Filters the findings of the rules and of live pools: severities and comments first, then the baseline. */
 export function judge(
   session: FleetSession,
   live: readonly LintFinding[],
@@ -39,7 +42,7 @@ function identityOf({ path, span, rule }: LintFinding): string {
   return `${path}\n${span.start}\n${rule}`;
 }
 
-/** The findings of the rules and of live pools that `lanekeeper.yaml` and comments leave. */
+/** The findings of the rules and of live pools, after `lanekeeper.yaml` and comments are applied. */
 export function refined(
   session: FleetSession,
   live: readonly LintFinding[],
@@ -51,11 +54,11 @@ export function refined(
   return files.flatMap((file) => refine(file, found.get(file.path) ?? []));
 }
 
-/** After an edit, most files and most sentences are the same as before. */
+/** Memoized, because most files and messages are unchanged after an edit. */
 const secretsOf = memoize(({ saved }: Source) => secretsIn(saved));
 const hiddenOnce = memoizeByText(20_000, hideSecrets);
 
-/** The sentences quote the files, and go to terminals, build logs and services that keep them. Edits stay as they are. */
+/** Hides secrets in messages, which quote the files and end up in build logs. Edits stay unchanged. */
 function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   const places = [finding, ...finding.related];
   const sources = new Set(places.flatMap(({ path }) => sourceOf(path) ?? []));
@@ -70,11 +73,14 @@ function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   };
 }
 
-/** Takes all findings of a file, even if there are none: then a comment that disables a rule is unused. */
+/**
+ * Applies severities and suppressions to one file. Call it even without findings, so that unused suppressions
+ * are reported.
+ */
 export type Refine = (file: LintedFile, findings: readonly LintFinding[]) => readonly LintFinding[];
 
 /**
- * Make one for all files, since it compiles the globs. `globPath` turns a finding's path into one relative to the
+ * Create one for all files, since it compiles the globs. `globPath` makes a finding's path relative to the
  * folder of `lanekeeper.yaml`.
  */
 export function refiner(
@@ -119,7 +125,10 @@ export function ignores(config: LintConfig): (path: string) => boolean {
   return globs(config.ignore);
 }
 
-/** `strict` turns information into warnings. A hint stays one: it only says that a file and a live pool agree. */
+/**
+ * The preset `strict` turns information into warnings. Hints never change: they only report that a file and a
+ * live pool agree.
+ */
 function severityOf(
   own: Severity,
   setting: RuleSetting,
@@ -131,8 +140,9 @@ function severityOf(
 }
 
 /**
- * Findings that say the same of the same line in several files of one cluster become one, which names all places; each with the finding that
- * it was made from. Call it last: comments and the baseline excuse each file for itself.
+ * Merges identical findings in several files of one cluster into one finding that lists all locations. Maps
+ * each result to the finding that it was made from. Call it last, because comments and the baseline apply per
+ * file.
  */
 export function oncePerCause(
   findings: readonly LintFinding[],
@@ -161,7 +171,7 @@ export function oncePerCause(
   );
 }
 
-/** Equal for files whose agents are in the same clusters. */
+/** A key for each path. Files whose agents are in the same clusters have the same key. */
 function clustersByPath({ agents, clusters }: Fleet): ReadonlyMap<string, string> {
   const numbers = new Map<AgentCluster, number>();
   const found = new Map<string, Set<number>>();
@@ -175,8 +185,8 @@ function clustersByPath({ agents, clusters }: Fleet): ReadonlyMap<string, string
 }
 
 /**
- * Whether any of the patterns covers a path. A pattern without a slash means a file of that name anywhere, one with a
- * slash starts at the folder of `lanekeeper.yaml`, one that ends in a slash means all below, as in .gitignore.
+ * Compiles patterns as .gitignore reads them: without a slash, a file of that name anywhere; with a slash,
+ * relative to the folder of `lanekeeper.yaml`; with a trailing slash, everything below.
  */
 export function globs(patterns: readonly string[]): (path: string) => boolean {
   if (patterns.length === 0) return () => false;

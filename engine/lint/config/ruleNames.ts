@@ -1,4 +1,7 @@
-/** Rules by id and by code, and those without a `check` of their own: syntax, comments that disable, live pools. */
+/**
+ * Looks up rules by id or code, and defines the rules that have no `check` function: syntax, suppressions and
+ * live pools.
+ */
 import { msg, t } from "../../base/message.ts";
 import type { LintFinding } from "../finding.ts";
 import type { Source } from "../model/source.ts";
@@ -30,10 +33,10 @@ export class RuleNames {
   }
 }
 
-/** More changes than this and the guess is noise. */
+/** A suggestion that is more edits away than this is unlikely to be what was meant. */
 const CHANGES_MAX = 3;
 
-/** The candidate that is the fewest changes away, or undefined when none is near. */
+/** The candidate with the smallest edit distance, or undefined if none is close. */
 export function nearest(
   text: string,
   candidates: readonly string[],

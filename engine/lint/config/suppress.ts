@@ -1,5 +1,5 @@
 /**
- * A comment that switches rules off or on, in any language's comment marks:
+ * Applies suppression comments, which switch rules off or on in any language that has comments:
  *
  *     lanekeeper-disable-next-line <rule>[, <rule>…] [-- reason]
  *     lanekeeper-disable-line      <rule>[, <rule>…] [-- reason]
@@ -26,7 +26,7 @@ export type DirectiveKind = "disable-next-line" | "disable-line" | "disable" | "
 
 export interface Directive {
   readonly kind: DirectiveKind;
-  /** As written. */
+  /** The rule names, as written. */
   readonly rules: readonly DirectiveRule[];
   /** `undefined` when there is none, or an empty one. */
   readonly reason: string | undefined;
@@ -41,7 +41,7 @@ export interface DirectiveRule {
 
 const FORM = /^(\W*lanekeeper-(disable-next-line|disable-line|disable|enable)(?=\s|\*|$))([\s\S]*)$/;
 
-/** The directive of a comment; undefined for every other comment. */
+/** Parses a suppression comment; undefined for any other comment. */
 export function directiveOf(text: string, { span }: Comment): Directive | undefined {
   const match = FORM.exec(text.slice(span.start, span.end));
   if (match === null) return undefined;
@@ -80,7 +80,7 @@ export function hasDirective({ comments }: LintedFile): boolean {
   return comments.some(({ text }) => text.includes("lanekeeper-"));
 }
 
-/** The findings that no comment excuses, and findings about the comments themselves; in no particular order. */
+/** Removes suppressed findings, and adds findings about the comments themselves. The result is unordered. */
 export function suppress(
   file: LintedFile,
   findings: readonly LintFinding[],
@@ -118,7 +118,7 @@ class CommentReading {
     return fitting.length > 0;
   }
 
-  /** Never a comment about live pools or DNS answers: it is needed whenever they are looked at. */
+  /** Skips comments for rules about live pools or DNS answers, because those rules don't run every time. */
   unused(): LintFinding[] {
     return this.suppressions
       .filter(({ isUsed, rule }) => !isUsed && !LOOKS_OUTSIDE.has(rule))
@@ -129,7 +129,8 @@ class CommentReading {
         const fix: PlacedFix = {
           title: t`Remove the unused rule from the comment`,
           edits: [this.source.edit(removal)],
-          // The rule may need files or names that were not looked at, and the reason would be gone too.
+          // The rule may depend on files that were not linted this time, and deleting the comment loses its
+          // reason.
           isSafe: false,
         };
         return {
@@ -188,7 +189,7 @@ class CommentReading {
     }
   }
 
-  /** Whether another rule of the same comment excuses a finding. */
+  /** Whether another rule in the same comment suppresses a finding. */
   private isUsedWith({ directive }: Suppression): boolean {
     return this.suppressions.some((other) => other.directive === directive && other.isUsed);
   }
@@ -198,7 +199,10 @@ class CommentReading {
   }
 }
 
-/** Removes the rule's name where the comment is needed for others; else the comment, with its line if it is alone there. */
+/**
+ * Removes only the rule's name if the comment is needed for other rules. Otherwise removes the comment, and
+ * its line if nothing else is on it.
+ */
 export function removalOf(
   { path, source: { text } }: LintedFile,
   { span }: Directive,
@@ -217,7 +221,7 @@ function commentIn(text: string, { start, end }: Span): Span {
   return { start: start - (before.length - before.trimEnd().length), end };
 }
 
-/** A name in a list, with the comma and blanks that separate it from the next. */
+/** A name in a list, with the comma and spaces that separate it from the next. */
 function nameIn(text: string, { start, end }: Span): Span {
   const after = /^\s*,\s*/.exec(text.slice(end))?.[0];
   if (after !== undefined) return { start, end: end + after.length };

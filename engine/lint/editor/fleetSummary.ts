@@ -1,4 +1,7 @@
-/** The fleet as an editor shows it: lanes, findings that could merge two of them, and the places of code lenses. */
+/**
+ * Summarizes the fleet for an editor: lanes, findings that could merge two lanes, and the positions of code
+ * lenses.
+ */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -53,7 +56,7 @@ interface Shown {
   readonly lenses: readonly LaneLens[];
 }
 
-/** A lane is a new one after each edit of its files. */
+/** Cached per lane object: an edit of a lane's files creates a new object. */
 const SHOWN = new WeakMap<ConfigLane, Shown>();
 
 function shownOf(lane: ConfigLane, sourceOf: SourceOf): Shown {
@@ -86,7 +89,7 @@ function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
   };
 }
 
-/** A finding that names a place of another lane is about the two of them. */
+/** A finding with a related location in another lane is a conflict between the two lanes. */
 function conflictsByLane(
   findings: readonly LintFinding[],
   lanesOf: (path: string) => readonly ConfigLane[],

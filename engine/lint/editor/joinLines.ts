@@ -32,7 +32,7 @@ export function joinLines(
   const datacenters = sides.map(
     (side) => new Set(side.members.map(({ datacenter }) => datacenter.toLowerCase())),
   );
-  // By place, because many agents may read one file.
+  // Keyed by location, because many agents may read one file.
   const crossings = new Map<string, Crossing>();
   const unchecked = new Set<string>();
   const unseen = new Set(sides);
@@ -70,7 +70,10 @@ function membersOf(sides: readonly MergedSide[]): Members {
   return found;
 }
 
-/** The members that this config may be of. Other clusters use the same names, so an address counts first. */
+/**
+ * The members that this config may belong to. Addresses match before names, because other clusters reuse
+ * names.
+ */
 function selvesOf({ addresses, nodeName, ports, cluster }: Agent, members: Members): readonly Member[] {
   const ips = addresses.flatMap(({ host, isName }) => (isName ? [] : [host]));
   const keys = ips.length > 0 ? ips : [known(nodeName)?.toLowerCase() ?? []].flat();
@@ -83,7 +86,10 @@ function selvesOf({ addresses, nodeName, ports, cluster }: Agent, members: Membe
     );
 }
 
-/** Undefined if only DNS, a cloud, or a template's values can say. Without a port, an agent joins at its own. */
+/**
+ * The members that the join reaches; undefined if that depends on DNS, a cloud provider or template values. A
+ * join without a port uses the agent's own.
+ */
 function reachedBy(
   { target, list }: Join,
   { ports }: Agent,

@@ -1,6 +1,6 @@
 /**
- * The messages between an editor and its linter thread. Structured-clone safe. Paths are the session's;
- * findings and places are those that the terminal gets too.
+ * The messages between an editor and its linter thread. They are structured-clone safe, and use the session's
+ * paths.
  */
 import type { JoinLine, JoinLines, MergedPool } from "../../view/remediation.ts";
 import type { LintFinding, FindingPlace, PlacedFix, Severity } from "../finding.ts";
@@ -9,7 +9,7 @@ import type { LiveLane, LivePool } from "../live/comparison.ts";
 
 export type { LintFinding, FindingPlace, LaneIsolation, LiveLane, LivePool };
 
-/** A finding with one fix that was tried and holds; it may be one of its choices. */
+/** A finding with one verified fix, which may be one of its choices. */
 export type FixedFinding = LintFinding & { readonly fix: PlacedFix };
 
 /** Where a finding begins. */
@@ -35,7 +35,7 @@ export interface LaneSummary {
   readonly product: string;
   /** Environment, `""` where there is only one. */
   readonly site: string;
-  /** Of its gossip keys, never a key itself. */
+  /** Fingerprints of the lane's gossip keys, never the keys themselves. */
   readonly keyFingerprints: readonly string[];
   readonly serverCount: number;
   readonly agentCount: number;
@@ -45,7 +45,7 @@ export interface LaneSummary {
   readonly conflicts: readonly LaneConflict[];
 }
 
-/** A finding that could merge two lanes, with its place in each. */
+/** A finding that could merge two lanes, with its location in each. */
 export interface LaneConflict {
   readonly otherId: string;
   readonly otherName: string;
@@ -117,25 +117,33 @@ export type LintCommand =
       readonly kind: "hover";
       readonly id: number;
       readonly path: string;
-      /** Counted from 0, both. */
+      /** Line and character both count from 0. */
       readonly line: number;
       readonly column: number;
     }
-  /** Asks for the fixes of these findings of a file; without any, for those that need no choice, to be applied together. */
+  /**
+   * Asks for the fixes of these findings of a file; without any, for those that need no choice, to be applied
+   * together.
+   */
   | {
       readonly kind: "fixes";
       readonly id: number;
       readonly path: string;
       readonly findings: readonly Pick<LintFinding, "rule" | "line" | "column">[] | undefined;
     }
-  /** Asks for a new baseline with all errors and warnings, or for the present one plus the findings at one place. */
+  /**
+   * Asks for a new baseline with all errors and warnings, or for the current one plus the findings at one
+   * location.
+   */
   | { readonly kind: "baseline"; readonly id: number; readonly add: FindingStart | undefined }
   /** Asks for a rehearsal of the workspace, as a page of Markdown. */
   | { readonly kind: "rehearse"; readonly id: number }
-  /** Asks for a rehearsal of a runbook, by the text of its journal; the workspace's join lists are part of it. */
+  /**
+   * Asks for a rehearsal of a runbook, by the text of its journal; the workspace's join lists are part of it.
+   */
   | { readonly kind: "rehearseUnmix"; readonly id: number; readonly journal: string }
-  /** Asks for the agents of two lanes as the sides of a cut, by the lanes' ids. */
-  | { readonly kind: "cut"; readonly id: number; readonly lanes: readonly [a: string, b: string] }
+  /** Asks for the agents of two lanes, by lane id, as the two sides for firewall rules. */
+  | { readonly kind: "isolation"; readonly id: number; readonly lanes: readonly [a: string, b: string] }
   /** Asks for the join entries that lead from one side of a pool to another. */
   | { readonly kind: "joinLines"; readonly id: number; readonly pool: MergedPool }
   /** The attached pools. The linter compares files with them until the next such message. */
@@ -153,7 +161,7 @@ export type LintReply =
   | { readonly kind: "comparison"; readonly id: number; readonly markdown: string }
   | { readonly kind: "rehearsal"; readonly id: number; readonly markdown: string; readonly verdict: string }
   | { readonly kind: "joinLines"; readonly id: number; readonly found: JoinLines<EditorJoinLine> }
-  /** undefined: one of the lanes is gone. */
-  | { readonly kind: "cut"; readonly id: number; readonly cut: LaneIsolation | undefined }
+  /** Undefined if one of the lanes no longer exists. */
+  | { readonly kind: "isolation"; readonly id: number; readonly isolation: LaneIsolation | undefined }
   /** Something about the workspace that isn't a finding, such as a baseline that can't be read. */
   | { readonly kind: "trouble"; readonly message: string };

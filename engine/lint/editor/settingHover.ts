@@ -1,4 +1,7 @@
-/** What a hover says about a setting: its merged value, the file that won, the files that share the key, its lane. */
+/**
+ * The hover for a setting: its merged value, the file that sets it last, other files that set it, and its
+ * lane.
+ */
 import { hideSecrets, isSecretName } from "../../base/hideSecrets.ts";
 import { joinMessages, msg, series, t, textOf } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";

@@ -1,4 +1,7 @@
-/** A fleet compared with live pools: as facts, as findings, for each lane, and as a page. */
+/**
+ * Compares the configured fleet with live pools. The result is available as facts, as findings, per lane, and
+ * as a Markdown page.
+ */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
@@ -310,7 +313,7 @@ export interface LivePoolMember {
   readonly lastSeenMs: number;
 }
 
-/** Structured-clone safe. */
+/** A snapshot of an observed pool. Structured-clone safe. */
 export interface LivePool {
   readonly id: string;
   readonly name: string;
@@ -321,7 +324,10 @@ export interface LivePool {
   readonly isWhole: boolean;
   /** The agents that answered, such as `10.1.0.1:8301`. */
   readonly askedOf: readonly string[];
-  /** Of the keys that the observer used, never a key. Empty if the pool has none, or was seen through an API. */
+  /**
+   * Fingerprints of the keys that the observer used. Empty if the pool has no key, or was read through an
+   * API.
+   */
   readonly keyFingerprints: readonly string[];
   readonly members: readonly LivePoolMember[];
 }

@@ -1,7 +1,7 @@
 /**
- * One agent as its files say it will run: a process of Consul, Nomad, Serf or of memberlist (Loki, Tempo, Mimir,
- * Cortex). Every setting knows where it was written; one that nobody wrote is `undefined`. Only `cluster`, `isServer`
- * and `ports` include the product's defaults.
+ * The model of one configured agent: a process of Consul, Nomad, Serf or memberlist (Loki, Tempo, Mimir,
+ * Cortex). Every setting carries its location, and one that isn't set is `undefined`. Only `cluster`,
+ * `isServer` and `ports` include the product's defaults.
  */
 import { t } from "../../base/message.ts";
 import { scalarOf, type Assignments } from "./assignments.ts";
@@ -19,7 +19,7 @@ export interface Agent {
   readonly system: string;
   /** In the order in which they are merged; later files win. */
   readonly files: readonly string[];
-  /** Stands for the agent as a whole: the start of its first file, or its command line. */
+  /** Where to report about the agent as a whole: the start of its first file, or its command line. */
   readonly home: Location;
   /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
   readonly isClosed: boolean;
@@ -27,14 +27,19 @@ export interface Agent {
   readonly isDev: boolean;
   /** Environment, see `site.ts`; agents of different sites are compared by few rules only. */
   readonly site: string;
-  /** Where its short host names are valid: a Compose project, a Kubernetes namespace; `""` for the workspace. */
+  /**
+   * Where its short host names are valid: a Compose project, a Kubernetes namespace; `""` for the workspace.
+   */
   readonly nameScope: string;
-  /** The machine it runs on, where the files tell: a Compose project counts as one, and so does `hosts/NAME`. */
+  /**
+   * The machine that it runs on, if the files show that: a Compose project counts as one, and so does
+   * `hosts/NAME`.
+   */
   readonly host: string | undefined;
 
   /** Consul: datacenter; Nomad: region; Serf: the tag that names the cluster; memberlist: the label. */
   readonly cluster: ClusterName;
-  /** `undefined` if no setting says it and the agent isn't closed. */
+  /** `undefined` if it isn't set and the agent's config may be incomplete. */
   readonly isServer: boolean | undefined;
   readonly serverSetting: Located<boolean> | undefined;
   readonly segment: Located<string> | undefined;
@@ -55,7 +60,7 @@ export interface Agent {
   readonly addresses: readonly AgentAddress[];
   /** Files and volumes that its container sees, such as the one that holds its data directory. */
   readonly mounts: readonly Mount[];
-  /** What else its files say, by canonical name, merged: `serf_lan_allowed_cidrs`, `data_dir`, `tags.dc`. */
+  /** All merged settings by canonical name, such as `serf_lan_allowed_cidrs`, `data_dir` and `tags.dc`. */
   readonly settings: Assignments;
 }
 
@@ -63,7 +68,7 @@ export interface Agent {
  * The name of the cluster that the agent wants to be in.
  *
  *     named     written down; `name` is what the product compares (Consul lower-cases)
- *     implicit  nobody wrote it and the agent is closed, so it is the product's default: dc1, global
+ *     implicit  not set although the config is complete, so the product's default: dc1, global
  *     unknown   a placeholder, a fragment, or a product without such a name
  */
 export type ClusterName =
@@ -76,7 +81,7 @@ export interface AgentPorts {
   readonly lan: number | undefined;
   /** -1 or 0: the WAN pool is off. */
   readonly wan: number | undefined;
-  /** Ports on which something else than gossip answers, with its name. */
+  /** Ports of services other than gossip, with each service's name. */
   readonly others: ReadonlyMap<number, string>;
 }
 
@@ -95,14 +100,16 @@ export interface AgentAddress {
 
 /** A file or folder of the workspace that the agent sees under another path. */
 export interface Mount {
-  /** A path in the workspace if the Compose file has a relative one; else as written, such as a volume's name. */
+  /**
+   * A path in the workspace if the Compose file has a relative one; else as written, such as a volume's name.
+   */
   readonly from: string;
   readonly isVolume: boolean;
   readonly to: string;
   readonly at: Location;
 }
 
-/** Its node name, else a name under which others find it, else its file's name with its folder. */
+/** A name for messages: the node name, else a host name, else the file name with its folder. */
 export function agentName({ nodeName, addresses, files, product }: Agent): string {
   const written = known(nodeName) ?? addresses.find(({ isName }) => isName)?.host;
   if (written !== undefined) return written;
@@ -123,7 +130,7 @@ export function clusterNoun(product: GossipProduct): string {
   return product === "consul" ? "datacenter" : product === "nomad" ? "region" : "cluster";
 }
 
-/** The name that the agent's cluster has for its product; `undefined` where nobody can know it. */
+/** The name of the agent's cluster; `undefined` if the files don't show it. */
 export function clusterOf({ cluster }: Agent): string | undefined {
   return cluster.kind === "unknown" ? undefined : cluster.name;
 }
@@ -152,7 +159,7 @@ export function keyPlace({ entry, written }: SettingPlace): Location {
   return { path: entry.path, span: { start, end: Math.min(end, start + name.length) } };
 }
 
-/** Names that differ in nothing but capitals, `-` and `_`: a person means one, a product reads two. */
+/** Whether the names differ only in case, `-` and `_`: probably meant as one name, but two to the product. */
 export function isSpellingVariant(one: string, other: string): boolean {
   return one !== other && bare(one) === bare(other);
 }

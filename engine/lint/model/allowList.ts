@@ -1,4 +1,7 @@
-/** `serf_lan_allowed_cidrs` and its WAN sibling: which addresses a pool lets in. Source: memberlist config.go. */
+/**
+ * Reads `serf_lan_allowed_cidrs` and `serf_wan_allowed_cidrs`: the addresses that a pool admits. Source:
+ * memberlist config.go.
+ */
 import { ipToBytes, parseIp } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import type { Agent } from "./agent.ts";
@@ -10,9 +13,9 @@ export type AllowListKey = "serf_lan_allowed_cidrs" | "serf_wan_allowed_cidrs";
 export interface AllowList {
   readonly key: AllowListKey;
   readonly entries: readonly AllowListEntry[];
-  /** False if a placeholder hides some of it: then nobody knows what it covers. */
+  /** False if a placeholder hides part of the list, so that what it covers is unknown. */
   readonly isComplete: boolean;
-  /** The place for findings about the whole list: its first entry, or the setting if it is empty. */
+  /** Where to report about the whole list: its first entry, or the setting if it is empty. */
   readonly origin: SettingPlace;
 }
 
@@ -33,7 +36,7 @@ interface AllowedRange {
 /** Agents never change, so their lists are read once. */
 const LISTS = new WeakMap<Agent, Map<AllowListKey, AllowList | undefined>>();
 
-/** The agent's list; undefined where it has none, which allows everybody. */
+/** The agent's list; undefined if it has none, which allows every address. */
 export function allowListOf(agent: Agent, key: AllowListKey): AllowList | undefined {
   if (!agent.settings.has(key)) return undefined;
   const lists = LISTS.get(agent) ?? new Map<AllowListKey, AllowList | undefined>();
@@ -42,7 +45,7 @@ export function allowListOf(agent: Agent, key: AllowListKey): AllowList | undefi
   return lists.get(key);
 }
 
-/** Whether it is a real agent of Consul with an allow list for either pool. */
+/** Whether it is a Consul agent, without `-dev`, that has an allow list for either pool. */
 export function hasAllowList({ product, isDev, settings }: Agent): boolean {
   const hasList = settings.has("serf_lan_allowed_cidrs") || settings.has("serf_wan_allowed_cidrs");
   return product === "consul" && !isDev && hasList;
@@ -72,7 +75,7 @@ export function allows({ entries }: AllowList, ip: string): boolean {
   return entries.some(({ range }) => range !== undefined && covers(range, bytes));
 }
 
-/** Whether the range holds the address, both in bytes; families never mix. */
+/** Whether the range contains the address. An IPv4 range never contains an IPv6 address, or the reverse. */
 export function covers({ base, prefixBits }: AllowedRange, ip: Uint8Array): boolean {
   if (base.length !== ip.length) return false;
   const whole = prefixBits >> 3;

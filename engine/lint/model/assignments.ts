@@ -1,10 +1,16 @@
-/** All settings of one agent after merging: the last scalar wins, lists grow. Source: consul agent/config/merge.go. */
+/**
+ * All settings of one agent after merging: the last scalar wins, lists grow. Source: consul
+ * agent/config/merge.go.
+ */
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
 import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 import type { Located, Scalar, SettingPlace, Source, Location } from "./source.ts";
 
-/** A tree with the place of each part in the file; it is made from a whole file, a string in it, or a command line. */
+/**
+ * A parsed tree that can map its spans to locations in the file. It comes from a whole file, an embedded
+ * string or a command line.
+ */
 export interface Document {
   /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
   readonly text: string;
@@ -17,7 +23,7 @@ export function fileDocument(source: Source, root: ObjectNode): Document {
   return { text: source.text, root, place: (span) => source.at(span) };
 }
 
-/** The span without the quotes around it, or without the mark and first line of a heredoc or a YAML block. */
+/** The span without the quotes around it, or without the opening line of a heredoc or YAML block. */
 export function innerSpan(text: string, { start, end }: Span): Span {
   const first = text[start];
   const isQuoted = (first === '"' || first === "'") && end - start >= 2 && text[end - 1] === first;
@@ -53,7 +59,10 @@ export function scalarOf(
 
 /** One setting as one file, flag or variable gives it. */
 export interface Assignment extends SettingPlace {
-  /** Canonical and dotted, in lower case as the agents compare names: `ports.serf_lan`, `server.server_join.retry_join`. */
+  /**
+   * Canonical and dotted, in lower case as the agents compare names: `ports.serf_lan`,
+   * `server.server_join.retry_join`.
+   */
   readonly key: string;
   readonly node: ConfigNode;
   readonly document: Document;
@@ -115,7 +124,7 @@ function itemsOf({ node, document, entry, written, from }: Assignment): ListItem
   });
 }
 
-/** In these lists each object is a thing of its own; any other list of objects is JSON's way to repeat a block. */
+/** Lists whose objects are separate items. Any other list of objects is JSON's way to repeat a block. */
 const LISTS_OF_OBJECTS = new Set([
   "segments",
   "services",
@@ -129,7 +138,7 @@ const LISTS_OF_OBJECTS = new Set([
 /** Blocks about services, not about the agent. A file may hold thousands of them, so they are not read. */
 const NOT_OF_AGENT = new Set(["service", "services", "check", "checks"]);
 
-/** Nobody nests blocks deeper than this; what is below is left out. */
+/** Blocks that are nested deeper than this are ignored. */
 const DEPTH_MAX = 12;
 
 /** Every setting of a tree by its dotted key, in the order of the file; blocks themselves included. */

@@ -1,4 +1,7 @@
-/** A cloud auto-join string of go-discover in a form that can be compared. Source: hashicorp/go-discover config.go. */
+/**
+ * Parses a cloud auto-join string of go-discover into a form that can be compared. Source:
+ * hashicorp/go-discover config.go.
+ */
 import { hasPlaceholder } from "./placeholder.ts";
 
 export interface AutoJoin {
@@ -8,11 +11,13 @@ export interface AutoJoin {
   readonly values: ReadonlyMap<string, string>;
   /** Keys that were given more than once. */
   readonly repeated: readonly string[];
-  /** Words that are no setting, such as the second one of `tag_value=a b`. */
+  /** Words that aren't `key=value`, such as the `b` in `tag_value=a b`. */
   readonly stray: readonly string[];
   /** Whether a template hides some of it. */
   readonly hasPlaceholder: boolean;
-  /** Provider and what selects instances: no credentials, no order. Equal selectors find the same machines. */
+  /**
+   * Provider and what selects instances: no credentials, no order. Equal selectors find the same machines.
+   */
   readonly selector: string;
 }
 
@@ -27,7 +32,7 @@ export function readAutoJoin(text: string): AutoJoin {
   return { ...autoJoinOf(all.map(splitPair), hasPlaceholder(text)), stray };
 }
 
-/** From pairs, as the old blocks `retry_join_ec2 { … }` have them. */
+/** Builds an auto-join from key-value pairs, as in the legacy block `retry_join_ec2 { … }`. */
 export function autoJoinOf(pairs: readonly (readonly [string, string])[], isTemplate: boolean): AutoJoin {
   const values = new Map<string, string>();
   const repeated: string[] = [];
@@ -40,7 +45,7 @@ export function autoJoinOf(pairs: readonly (readonly [string, string])[], isTemp
   return { provider, values, repeated, stray: [], hasPlaceholder: isTemplate, selector };
 }
 
-/** Keys that say who asks the provider, not which machines are found. */
+/** Keys that hold credentials, and don't select machines. */
 const CREDENTIALS =
   /^(?:access_key_id|secret_access_key|access_key_secret|secret_id|secret_key|token|auth_token|password|user.*|credentials_file|api_.*|kubeconfig|client_id|tenant_id|endpoint|addr_type|address_type)$/;
 
@@ -50,7 +55,7 @@ function selectorOf(provider: string, values: ReadonlyMap<string, string>): stri
   return [`provider=${provider}`, ...sorted].join(" ");
 }
 
-/** Splits at blanks outside of quotes; Consul 0.9.1 to 0.9.3 wrote `+` for a blank. */
+/** Splits at spaces outside of quotes. Consul 0.9.1 to 0.9.3 wrote `+` for a space. */
 function words(text: string): string[] {
   const spaced = /\s/.test(text.trim()) ? text : text.replaceAll("+", " ");
   return spaced.match(/(?:\{\{.*?\}\}|\$\{.*?\}|"(?:[^"\\]|\\.)*"|[^\s"])+/g) ?? [];
@@ -103,11 +108,11 @@ const ECS_SELECTORS = [["ecs_cluster"], ["ecs_family"]];
 /** Providers whose answer depends on the region, which defaults to the machine's own. */
 const REGIONAL = new Set(["aws", "aliyun", "tencentcloud", "digitalocean", "linode", "scaleway"]);
 
-/** Keys that say who asks, or which address of a machine is wanted, but not which machines. */
+/** Keys that don't select machines: credentials, and the choice of address type. */
 const NO_SELECTOR =
   /^(?:provider|access_key_id|access_key_secret|secret_access_key|secret_key|secret_id|token|auth_token|password|user.*|account.*|credentials_file|api_.*|kubeconfig|client_id|tenant_id|endpoint|addr_type|address_type|auth_url|url|key_id|insecure_ssl|host_network|timeout|insecure|host|v6|v4|port|environment|network_interface)$/;
 
-/** Keys that keep a selector to one place even without the datacenter's name in a tag. */
+/** Keys that limit a selector to one location, even if no tag names the datacenter. */
 const SCOPING = new Set([
   "region",
   "zone_pattern",
@@ -123,7 +128,10 @@ const SCOPING = new Set([
   "subscription_id",
 ]);
 
-/** Consul adds these two to go-discover's own. Sources: consul agent/retry_join.go; nomad command/agent/command.go. */
+/**
+ * Consul adds these two to go-discover's own. Sources: consul agent/retry_join.go; nomad
+ * command/agent/command.go.
+ */
 const OF_CONSUL = new Set(["k8s", "hcp"]);
 
 export function isKnownProvider(provider: string, product: string): boolean {
@@ -148,8 +156,8 @@ export function selectingValues({ values }: AutoJoin): [key: string, value: stri
 }
 
 /**
- * Whether equal strings may mean different machines: some of it is still to be filled in (a template, or
- * `tag_value=TAG_VALUE`), or nothing but the credentials says which machines are meant.
+ * Whether equal strings may mean different machines: part of the string is a placeholder (a template, or
+ * `tag_value=TAG_VALUE`), or only the credentials select the machines.
  */
 export function isIncomparable(autoJoin: AutoJoin): boolean {
   const { hasPlaceholder, values } = autoJoin;
@@ -161,7 +169,7 @@ export function isScoped({ values }: AutoJoin): boolean {
   return selectingValues({ values } as AutoJoin).some(([key]) => SCOPING.has(key));
 }
 
-/** Whether equal strings may still mean different machines, since the place where it runs decides. */
+/** Whether equal strings may find different machines, depending on where the agent runs. */
 export function dependsOnPlace({ provider, values }: AutoJoin): boolean {
   return provider === "k8s" || (REGIONAL.has(provider) && (values.get("region") ?? "") === "");
 }

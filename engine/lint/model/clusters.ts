@@ -1,7 +1,8 @@
 /**
- * Which agents are meant to be one cluster, whatever their join lists make of them. Agents of one name that joins connect
- * belong together, except for sets that stand by themselves: those of two environments, two sets of servers that each
- * elect a leader without the other, Serf pools in folders of their own, and who cannot read the other's gossip.
+ * Groups agents into the clusters that they are meant to form, so that rules can report joins between
+ * clusters. Agents with the same cluster name that are connected by joins form one cluster, unless they are
+ * in two environments, are two sets of servers that each elect their own leader, are Serf pools in separate
+ * folders, or can't decrypt each other's gossip.
  */
 import { folderOf } from "../fileNames.ts";
 import { agentName, type Agent } from "./agent.ts";
@@ -34,25 +35,30 @@ interface GrowingCluster extends AgentCluster {
 export interface Crossing {
   readonly agent: Agent;
   readonly join: Join;
-  /** Who is there; for a seed that no file describes, the first agent that names it. */
+  /**
+   * The agent at the join's address. For a seed that no file describes, the first agent that uses the seed.
+   */
   readonly other: Agent;
   readonly isDescribed: boolean;
 }
 
-/** Two agents of one name, by their places in a list, that something connects. */
+/** A connection between two agents with the same cluster name, given by their indexes. */
 interface Edge {
   readonly ends: readonly [number, number];
-  /** Only their folder does. */
+  /** True if only a shared folder connects them. */
   readonly isByFolder: boolean;
 }
 
-/** How the agents of one name fall apart. It stays the same object while they and their contacts do. */
+/**
+ * How the agents with one cluster name divide into clusters. The object is reused while the agents and their
+ * contacts are unchanged.
+ */
 export interface Division {
   readonly contacts: readonly (readonly JoinContact[])[];
   readonly sets: readonly (readonly Agent[])[];
-  /** In the order of the agents. */
+  /** The id of each agent's connected component, in the order of the agents. */
   readonly components: ReadonlyMap<Agent, string>;
-  /** The same for agents that join lists connect, not only a folder. */
+  /** Like `components`, but counts only joins as connections, not shared folders. */
   readonly joined: ReadonlyMap<Agent, string>;
 }
 
@@ -81,7 +87,7 @@ export class Clusters {
     this.follow(new Set(index.those(isFollower)));
   }
 
-  /** One for each name. */
+  /** One division for each cluster name. */
   get divisions(): readonly Division[] {
     return [...this.byMembers.values()];
   }
@@ -90,12 +96,12 @@ export class Clusters {
     return this.byAgent.get(agent) ?? { agents: [agent] };
   }
 
-  /** The same for agents of one name that joins connect, even across environments, and for no others. */
+  /** An id shared by agents with one cluster name that are connected, even across environments. */
   componentOf(agent: Agent): string {
     return this.byAgent.get(agent)?.division?.components.get(agent) ?? agent.id;
   }
 
-  /** What connects two agents, so that they would meet. */
+  /** How certain it is that the two agents are connected. */
   relation(one: Agent, other: Agent): Relation {
     if (this.componentOf(one) !== this.componentOf(other)) return { certainty: "unknown" };
     const [own, theirs] = [one, other].map((agent) => this.byAgent.get(agent)?.division?.joined.get(agent));
@@ -116,7 +122,7 @@ export class Clusters {
     return (this.found = agents.flatMap((agent) => this.crossingsOf(agent)));
   }
 
-  /** Thousands of agents may name one seed, and mostly all who name it are of one cluster. */
+  /** Whether no join leaves the division. A shortcut, because thousands of agents may share a seed. */
   private isByItself(division: Division): boolean {
     const { seeds, isClosed } = reachOf(division);
     const [first] = division.components.keys();
@@ -167,10 +173,11 @@ export class Clusters {
     const bonds: Edge[] = [];
     const bind = (at: number, other: number, isByFolder: boolean): void => {
       const last = bonds.at(-1);
-      // The seeds of one list mostly bind an agent to the same other one, and so does its folder.
+      // Skip repeats: the seeds of one list usually connect an agent to the same other agent.
       if (last?.ends[0] !== at || last.ends[1] !== other) bonds.push({ ends: [at, other], isByFolder });
     };
-    // Agents with one mark are bound to the first of each environment, since those of two may be strange to each other.
+    // Connect agents with the same key to the first one of each environment, because edges between
+    // environments may be dropped later.
     const mark = (text: string, agent: Agent, at: number, isByFolder: boolean): void => {
       const bySite = first.get(text);
       if (bySite === undefined) return void first.set(text, new Map([[agent.site, at]]));
@@ -202,7 +209,7 @@ export class Clusters {
     );
   }
 
-  /** Servers in the folders of two environments that can elect a leader only together are one cluster. */
+  /** Joins servers from two environments into one cluster if they can only elect a leader together. */
   private joinHalves(members: readonly Agent[], bonds: readonly Edge[], links: UnionFind): void {
     const groups = new Map<number, Agent[]>();
     members.forEach((agent, at) => addTo(groups, links.find(at), agent));
@@ -217,7 +224,10 @@ export class Clusters {
     }
   }
 
-  /** Whether there are fewer servers than one of them waits for. Literal addresses show that each server has a file. */
+  /**
+   * Whether the group has fewer servers than it expects. Only known if each server has a literal address, and
+   * so its own file.
+   */
   private lacksServers(group: readonly Agent[]): boolean {
     const servers = group.filter(isElector);
     const expected = Math.max(0, ...servers.map(expectedServers));
@@ -234,7 +244,10 @@ export class Clusters {
     return seeds;
   }
 
-  /** Splits agents that joins connect into sets that stand by themselves; anyone else is in the set that it joins most. */
+  /**
+   * Splits connected agents into independent sets. Every other agent goes to the set that it joins most
+   * often.
+   */
   private apart(group: readonly Agent[]): readonly (readonly Agent[])[] {
     const sets =
       group.length < 2 ? [] : group[0]?.product === "serf" ? this.serfPools(group) : this.serverSets(group);
@@ -267,7 +280,10 @@ export class Clusters {
     return [...setOf].find(([other]) => joins(other) || placeOf(other) === placeOf(agent))?.[1];
   }
 
-  /** Sets of servers that elect a leader without the others: all reach each other, and they are as many as they wait for. */
+  /**
+   * Sets of servers that can elect a leader alone: they all reach each other, and there are as many as they
+   * expect.
+   */
   private serverSets(group: readonly Agent[]): Agent[][] {
     const servers = group.filter(isElector);
     const circles = stronglyConnectedComponents(servers, (server) =>
@@ -284,7 +300,7 @@ export class Clusters {
     return withoutRivals(complete);
   }
 
-  /** Serf agents that name no cluster: those of one folder that join each other. */
+  /** Pools of Serf agents without a cluster name: agents in one folder that join each other. */
   private serfPools(group: readonly Agent[]): Agent[][] {
     if (group[0]?.cluster.kind !== "unknown") return [];
     const places = new Map<string, Agent[]>();
@@ -298,7 +314,10 @@ export class Clusters {
     );
   }
 
-  /** Agents that name no cluster are in that of an agent that they join, or that joins them, or that has their seed. */
+  /**
+   * Assigns each agent without a cluster name to the cluster of an agent that it joins, is joined by, or
+   * shares a seed with.
+   */
   private follow(followers: ReadonlySet<Agent>): void {
     if (followers.size === 0) return;
     const near = new Map<Agent, Agent[]>();
@@ -331,7 +350,7 @@ export class Clusters {
   }
 }
 
-/** The seeds that its agents name, and whether all the agents that they join are its own. */
+/** The seeds of a division's agents, and whether all agents that they join are in the division. */
 const reachOf = memoize(({ contacts, components }: Division) => {
   const all = flattened(contacts, (each) => each);
   return {
@@ -346,7 +365,10 @@ function linked(members: readonly Agent[], bonds: readonly Edge[]): UnionFind {
   return links;
 }
 
-/** What an agent's own files call its cluster; undefined if they don't say. Serf needs no name, so none is one too. */
+/**
+ * The cluster name in the agent's own files; undefined if there is none. Serf agents without a name share
+ * one.
+ */
 function nameOf({ product, cluster, isDev }: Agent): string | undefined {
   if (isDev) return `${product} -dev`;
   if (cluster.kind !== "unknown") return `${product} ${cluster.name}`;
@@ -358,7 +380,7 @@ function namesOf(agent: Agent): string[] {
   return name === undefined ? [] : [name];
 }
 
-/** It does not say where it belongs, so that a join has to tell it. */
+/** Whether the agent's files name no cluster, so that its joins decide. */
 function isFollower(agent: Agent): boolean {
   return nameOf(agent) === undefined;
 }
@@ -368,7 +390,7 @@ function folderMark({ nameScope, home }: Agent): string {
   return `folder ${nameScope === "" ? folderOf(home.path) : nameScope}`;
 }
 
-/** `mail` of `mail-2`: what names of one pool mostly have in common. */
+/** The node name without its number, such as `mail` for `mail-2`. Members of one pool usually share it. */
 function stemOf(agent: Agent): string {
   return agentName(agent).replace(/(?:[-_.]?\d+|[-_.][a-z])(?:\.\w+)?$/i, "");
 }
@@ -377,12 +399,15 @@ function isElector({ product, isServer }: Agent): boolean {
   return product !== "serf" && isServer === true;
 }
 
-/** For how many servers it waits before it elects a leader; 0 if it only joins others. */
+/** How many servers the agent expects before a leader is elected; 0 if it only joins others. */
 export function expectedServers({ bootstrap, bootstrapExpect }: Agent): number {
   return known(bootstrap) === true ? 1 : (known(bootstrapExpect) ?? 0);
 }
 
-/** Servers that each elect themselves are one set if they are machines of one place: then their number is wrong. */
+/**
+ * Merges self-bootstrapping servers of one config folder into one set: they are one misconfigured cluster,
+ * not several.
+ */
 function withoutRivals(sets: readonly Agent[][]): Agent[][] {
   const alone = new Map<string, Agent[]>();
   return sets.flatMap((set) => {
@@ -395,7 +420,10 @@ function withoutRivals(sets: readonly Agent[][]): Agent[][] {
   });
 }
 
-/** Servers of several places, each with as many as they wait for, are a set each, although their lists name the others. */
+/**
+ * Splits servers by config folder if each folder has as many as they expect, even though their join lists
+ * name the others.
+ */
 function byPlace(circle: readonly Agent[]): Agent[][] {
   if (circle.length < 2) return [[...circle]];
   const expected = Math.max(0, ...circle.map(expectedServers));

@@ -1,6 +1,7 @@
 /**
- * Finds the config files of a command line in the workspace: `-config-dir=/etc/consul.d` of a unit file means
- * `hosts/ams-1/etc/consul.d` beside it. The longest equal end of the path wins, then the nearest folder.
+ * Finds the config files that a command line refers to in the workspace. For example,
+ * `-config-dir=/etc/consul.d` in a unit file may mean `hosts/ams-1/etc/consul.d`. The longest common path
+ * suffix wins, then the nearest folder.
  */
 import { withoutTemplateEnding } from "../parse/template.ts";
 import type { Mount } from "./agent.ts";
@@ -41,10 +42,10 @@ export function placesByName(
   return byName;
 }
 
-/** Folders with such a name are found wherever they are; any other must be the only one, or near the command line. */
+/** Folder names that match anywhere. Any other name must be unique, or near the command line. */
 const TELLING = /^(?:.*\.d|consul|nomad|serf)$/;
 
-/** All places that fit the path equally well, each as its files in the order in which they are read. */
+/** All equally good matches for the path, each as its files in reading order. */
 export function placesOf(path: string, from: string, index: ConfigIndex): Fragment[][] {
   const wanted = segments(path);
   if (wanted.length === 0 || /[${}%<]/.test(path)) return [];
@@ -64,7 +65,7 @@ export function placesOf(path: string, from: string, index: ConfigIndex): Fragme
   );
 }
 
-/** How well the place fits; 0 if the path must mean another one. */
+/** How well the candidate matches; 0 if it can't be the one that is meant. */
 function scoreOf(
   { parts, isFile }: ConfigPlace,
   wanted: readonly string[],
@@ -80,7 +81,10 @@ function scoreOf(
   return isMeant ? equal * 1_000 + near : 0;
 }
 
-/** The files of a folder as Consul reads them: sorted by name, sub-folders left out. Source: agent/config/builder.go. */
+/**
+ * The files of a folder as Consul reads them: sorted by name, sub-folders left out. Source:
+ * agent/config/builder.go.
+ */
 export function filesIn(folder: string, index: ConfigIndex): Fragment[] {
   return [...(index.byFolder.get(folder) ?? [])].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
@@ -108,7 +112,10 @@ export function mountedFiles(dir: string, mounts: readonly Mount[], index: Confi
   return { files: found.sort((a, b) => (a.path < b.path ? -1 : 1)), isWhole };
 }
 
-/** The files at that path of the image in which the command of `from` runs; none unless just one Dockerfile has it. */
+/**
+ * The files at that path in the image that runs the command in `from`. Empty unless exactly one Dockerfile
+ * matches.
+ */
 export function copiedFiles(path: string, from: string, index: ConfigIndex): readonly Fragment[] {
   const [copies, other] = [...index.images]
     .filter(

@@ -1,4 +1,4 @@
-/** Whom each agent contacts by its LAN join lists: agents that files describe, and seeds that none does. */
+/** Resolves join lists: which configured agents each join reaches, and which seeds no file describes. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
@@ -16,13 +16,16 @@ interface Claim {
 
 const NOBODY = [[]] as const;
 
-/** Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services, hosts files. */
+/**
+ * Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services,
+ * hosts files.
+ */
 export class Ownership {
   private readonly claims = new Map<string, readonly Claim[]>();
   private readonly ips = new Map<string, string[]>();
   /** Names for which DNS, or one hosts file, has several addresses: an agent joins all of them. */
   private readonly rounds = new Map<string, readonly string[]>();
-  /** Many rules ask for the same. A join belongs to one agent, so it is key enough. */
+  /** A cache, because many rules ask. A join belongs to one agent, so it is enough as a key. */
   private readonly machines = new Map<Join, readonly (readonly Agent[])[]>();
   /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
   private readonly isolated = new Set<string>();
@@ -43,7 +46,7 @@ export class Ownership {
     for (const host of shared) this.noteIsolation(this.claimsAt(host));
   }
 
-  /** The agents whose joins may reach others than they did in the fleet before, the new ones included. */
+  /** The agents whose joins may resolve differently than in the previous fleet, including new agents. */
   movedSince(before: Ownership): readonly Agent[] {
     const agents = this.index.items;
     const { removed, added } = this.index.changeSince(before.index.items);
@@ -89,7 +92,10 @@ export class Ownership {
     return [...new Set(near.map(({ agent }) => agent))];
   }
 
-  /** How sure it is that the join reaches these agents: a short name may belong to another machine than a full one. */
+  /**
+   * How sure it is that the join reaches these agents: a short name may belong to another machine than a full
+   * one.
+   */
   certaintyOf({ target }: Join, owners: readonly Agent[]): Relation {
     const isExact =
       target.kind !== "host" ||
@@ -99,7 +105,10 @@ export class Ownership {
     return isExact ? { certainty: "certain" } : { certainty: "likely" };
   }
 
-  /** Whether the two sites use the same addresses for different machines, so that no join leads from one to the other. */
+  /**
+   * Whether the two sites use the same addresses for different machines, so that no join leads from one to
+   * the other.
+   */
   areIsolated(site: string, other: string): boolean {
     return site !== other && this.isolated.has(pair(site, other));
   }
@@ -135,7 +144,7 @@ export class Ownership {
     return !this.areIsolated(agent.site, joiner.site);
   }
 
-  /** If agents of two sites have the same address, the networks of these sites are separate. */
+  /** If agents in two sites have the same address, the sites' networks must be separate. */
   private noteIsolation(claims: readonly Claim[]): void {
     const literal = claims.filter(({ address }) => !address.isName && !isLoopbackHost(address.host));
     const sites = [...new Set(literal.map(({ agent }) => agent.site))];
@@ -144,7 +153,7 @@ export class Ownership {
   }
 }
 
-/** Its addresses, and those on which only a segment listens. */
+/** The agent's addresses, including those on which only a segment listens. */
 function claimsOf(agent: Agent): Claim[] {
   const claims = agent.addresses.map((address) => ({ agent, address }));
   for (const { bind, port } of agent.product === "consul" ? segmentsOf(agent) : []) {
@@ -165,7 +174,7 @@ function labelsOf({ addresses }: Agent): string[] {
   return addresses.filter(({ isName }) => isName).map(({ host }) => firstLabel(host));
 }
 
-/** Of a name the first label, by which it may match. */
+/** The hosts in the agent's join lists. A name is reduced to its first label, by which it may match. */
 function joinedHosts({ joins }: Agent): string[] {
   return joins.flatMap(({ target }) =>
     target.kind !== "host" ? [] : target.isName ? firstLabel(target.host) : target.host,
@@ -176,7 +185,9 @@ function areOfSeveralSites(agents: readonly Agent[]): boolean {
   return agents.some(({ site }) => site !== agents[0]?.site);
 }
 
-/** Names and container addresses are valid only inside their project, loopback addresses only on one machine. */
+/**
+ * Names and container addresses are valid only inside their project, loopback addresses only on one machine.
+ */
 function isVisible({ agent, address }: Claim, host: string, joiner: Agent): boolean {
   if (isLoopbackHost(host)) {
     const isHere = agent.site === joiner.site && agent.nameScope === joiner.nameScope;
@@ -210,13 +221,13 @@ function pair(one: string, other: string): string {
 /** One machine that a join reaches. */
 export interface JoinContact {
   readonly join: Join;
-  /** The agents of its product at the address. */
+  /** The agents of the joiner's product at the address. */
   readonly owners: readonly Agent[];
   /** Equal for joins that find the same machines. */
   readonly seed: string | undefined;
 }
 
-/** An agent's LAN joins, with their seeds as marks that are equal only within one product and one fleet. */
+/** An agent's LAN joins, each with a seed key that is unique to its product and fleet. */
 const seedsOf = memoize((agent: Agent): readonly Omit<JoinContact, "owners">[] =>
   agent.joins
     .filter(({ list }) => list !== "wan")
@@ -248,7 +259,10 @@ export class Contacts {
       this.byAgent.set(agent, this.contactsOf(agent));
   }
 
-  /** The very same list as in the fleet before means that all its joins, WAN joins too, reach whom they reached then. */
+  /**
+   * Returns the same array as in the previous fleet if all the agent's joins, including WAN joins, resolve as
+   * before.
+   */
   of(agent: Agent): readonly JoinContact[] {
     return this.byAgent.get(agent) ?? [];
   }
@@ -257,7 +271,7 @@ export class Contacts {
     return seed === undefined ? [] : this.index.marked(seedMarks, seed);
   }
 
-  /** The first agent that names the contact's seed and means the same machine by it, perhaps the agent itself. */
+  /** The first agent for which the contact's seed means the same machine. May be the agent itself. */
   firstUser({ seed, join }: JoinContact, agent: Agent): Agent | undefined {
     return this.usersOf(seed).find((user) => user === agent || this.meansOneMachine(join, user, agent));
   }
@@ -283,7 +297,10 @@ export class Contacts {
   }
 }
 
-/** Equal for joins that mean the same seed. Short names are equal only within one name scope, loopback nowhere. */
+/**
+ * A key that is equal for joins to the same seed. Short names are equal only within one name scope; loopback
+ * addresses have no key.
+ */
 export function seedOf({ target }: Join, agent: Agent): string | undefined {
   if (target.kind === "host") {
     if (isLoopbackHost(target.host)) return undefined;

@@ -1,4 +1,7 @@
-/** An agent before its settings are interpreted: the files that form it, and its settings in merge order. */
+/**
+ * Groups files into agent drafts. A draft has the files of one agent and its settings in merge order, not yet
+ * interpreted.
+ */
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
@@ -80,7 +83,7 @@ export function fileDraft(
   };
 }
 
-/** An agent cannot start without these settings, so files with one of them hold all or most of its config. */
+/** Settings that an agent needs to start. Files with one of them are taken to hold its whole config. */
 const COMPLETE: Readonly<Record<GossipProduct, RegExp>> = {
   consul: /^data_dir$/,
   nomad: /^data_dir$/,
@@ -96,7 +99,10 @@ function unique<T>(items: readonly T[]): T[] {
   return [...new Set(items)];
 }
 
-/** Which files form one agent: command lines first, then config directories, then single files. In the order of paths. */
+/**
+ * Which files form one agent: command lines first, then config directories, then single files. In the order
+ * of paths.
+ */
 export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
@@ -114,8 +120,8 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
 }
 
 /**
- * `compose.override.yaml` and `compose.prod.yaml` beside `compose.yaml` describe the same services again, not further
- * ones, so each file gets a name scope of its own.
+ * `compose.override.yaml` and `compose.prod.yaml` beside `compose.yaml` describe the same services again, not
+ * further ones, so each file gets a name scope of its own.
  */
 function apartVariants(launches: readonly Launch[]): Launch[] {
   const first = new Map<string, string>();
@@ -132,7 +138,9 @@ function apartVariants(launches: readonly Launch[]): Launch[] {
   });
 }
 
-/** One ring for each system that is known by its chart only, unless any file may give it a label. */
+/**
+ * Adds one ring for each system that is known only by its Helm chart, unless some file may give it a label.
+ */
 function chartDefaults(fragments: readonly Fragment[], drafts: readonly AgentDraft[]): AgentDraft[] {
   const defaults = fragments.filter(({ isChartDefault }) => isChartDefault === true);
   if (defaults.length === 0) return [];
@@ -144,7 +152,7 @@ function chartDefaults(fragments: readonly Fragment[], drafts: readonly AgentDra
       .map(({ system }) => system),
   );
   if (drafts.some((draft) => draft.system === "memberlist" && hasLabel(draft))) return [];
-  // The label belongs into the values, so they come before a script that names the chart.
+  // The label belongs in the values file, so that ranks before a script that names the chart.
   const rank = (fragment: Fragment): number =>
     hasLabel(fragment) ? 0 : /(?<!Chart)\.ya?ml$/.test(fragment.path) ? 1 : 2;
   return defaults
@@ -180,7 +188,9 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): C
   return { byPath, byFolder, paths, folders, images, byName: placesByName(folders, byPath.keys()) };
 }
 
-/** One agent for each place where its config may be: a unit file for many hosts starts many agents. */
+/**
+ * One draft for each match of the launch's config path: a unit file shared by many hosts starts many agents.
+ */
 function draftsOf(
   launch: Launch,
   index: ConfigIndex,
@@ -217,7 +227,10 @@ function draftsOf(
   });
 }
 
-/** Files of one folder that name several machines: each machine gets one of them, and all that name none. */
+/**
+ * Splits a folder whose files describe several machines: each machine gets its own file, plus all shared
+ * files.
+ */
 function apartMachines(files: readonly Fragment[]): (readonly Fragment[])[] {
   const isOfOne = ({ assignments }: Fragment): boolean =>
     assignments.some(({ key }) => MACHINES_OWN.has(key));
@@ -238,11 +251,14 @@ function withHost(launch: Launch, files: readonly Fragment[]): Launch {
   return { ...launch, host: launch.host ?? hostFolderOf(files[0]?.path ?? "") };
 }
 
-/** A script that only runs `consul join` belongs to the container it names, or the single agent in its folder, else to an unknown agent. */
+/**
+ * Attaches a script that only runs `consul join` to the container that it names, or else to the only agent in
+ * its folder. Otherwise it becomes a draft of its own.
+ */
 function adopt(launch: Launch, drafts: AgentDraft[]): void {
   const draft = launchedDraft(launch, [], false);
   const folder = folderOf(launch.path);
-  // Another script that joins is no agent.
+  // Other join-only scripts aren't agents.
   const beside = drafts.filter(
     ({ product, home, assignments }) =>
       product === draft.product &&
@@ -278,7 +294,7 @@ function groupFolders(fragments: readonly Fragment[]): AgentDraft[] {
   });
 }
 
-/** The drafts that were last made of a folder's files, by the first of them. */
+/** The cached drafts of a folder, keyed by its first file. */
 const DRAFTS = new WeakMap<
   Fragment,
   { readonly files: readonly Fragment[]; readonly drafts: readonly AgentDraft[] }
@@ -304,7 +320,10 @@ function folderDrafts(folder: string, files: readonly Fragment[]): AgentDraft[] 
   });
 }
 
-/** Each file is an agent; but `server.hcl` and `client.hcl` that can't run alone are read after the `base.hcl` beside them. */
+/**
+ * Each file is an agent; but `server.hcl` and `client.hcl` that can't run alone are read after the `base.hcl`
+ * beside them.
+ */
 function withBase(files: readonly Fragment[]): Fragment[][] {
   const agents = files.filter(({ alone }) => alone !== "part");
   const base = files.find(({ id }) => /(?:^|[/_-])(?:base|common|defaults?|shared)\.[^/#]+$/.test(id));
@@ -318,7 +337,7 @@ function withBase(files: readonly Fragment[]): Fragment[][] {
             !file.assignments.some(({ key }) => key === "data_dir"),
         );
   if (base === undefined || roles.length === 0) return agents.map((file) => [file]);
-  // The file of its role stands for the agent.
+  // List the role's file first, so that it becomes the agent's home.
   return agents
     .filter((file) => file !== base)
     .map((file) => (roles.includes(file) ? [{ ...file, assignments: [] }, base, file] : [file]));
@@ -342,7 +361,7 @@ function productOf(
   );
 }
 
-/** No two machines have the same. */
+/** Settings that are unique to each machine. */
 const MACHINES_OWN = new Set(["node_name", "bind_addr", "advertise_addr"]);
 /** An agent has one value for each of these settings: two values mean two agents. */
 const ONE_EACH = [

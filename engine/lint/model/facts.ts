@@ -28,14 +28,14 @@ export interface Rejoin {
   readonly at: Location;
 }
 
-/** A place that may configure or start an agent, in a form that has no reader. */
+/** A location that may configure or start an agent, in a form that the linter can't read. */
 export interface Unread {
   readonly at: Location;
-  /** Why, for people: `a value that is computed`. */
+  /** The reason, for the user, such as `a value that is computed`. */
   readonly what: string;
 }
 
-/** The settings of a config file: all of an agent's, or some of them. */
+/** The settings in one config file: all or part of an agent's config. */
 export interface Fragment {
   readonly path: string;
   /** `path`, or `path#key` for config inside another file. */
@@ -46,7 +46,10 @@ export interface Fragment {
   readonly system: string;
   readonly assignments: readonly Assignment[];
   readonly home: Location;
-  /** Whether it is an agent without other files: a Helm release is, a ConfigMap's entry needs a pod that mounts it. */
+  /**
+   * Whether it describes an agent by itself. A Helm release does; a ConfigMap entry needs a pod that mounts
+   * it.
+   */
   readonly alone: "agent" | "closedAgent" | "part";
   readonly names?: readonly AgentAddress[];
   readonly nameScope: string;
@@ -56,17 +59,17 @@ export interface Fragment {
   readonly writtenTo?: string;
   /** Whether a template engine runs over it, which may add settings. */
   readonly isTemplate: boolean;
-  /** The ring that a chart brings by itself; it counts only if no other file describes that system. */
+  /** True for the default ring of a Helm chart. It counts only if no other file describes that system. */
   readonly isChartDefault?: boolean;
 }
 
-/** A place where an agent is started, or `consul join` is run. */
+/** A command that starts an agent, or runs `consul join`. */
 export interface Launch {
   readonly path: string;
   readonly lines: readonly CommandLine[];
-  /** Beside the command line: `CONSUL_LOCAL_CONFIG`, as if it were a file. */
+  /** Settings from outside the command line, such as `CONSUL_LOCAL_CONFIG`. They are merged like a file. */
   readonly embedded: readonly Assignment[];
-  /** Directories that the image reads without being told. */
+  /** Directories that the image reads by default. */
   readonly configDirs: readonly string[];
   readonly mounts: readonly Mount[];
   /** ConfigMaps that the pod reads. */
@@ -100,7 +103,7 @@ export interface HeadlessService {
   /** Undefined if the manifest names none; then the command that applies it decides. */
   readonly namespace: string | undefined;
   readonly selector: PodLabels;
-  /** Its selector. */
+  /** The location of its selector. */
   readonly at: Location;
 }
 
@@ -120,13 +123,15 @@ export function selects({ selector, namespace }: HeadlessService, pods: Labelled
   return [...selector].every(([key, value]) => pods.labels.get(key) === value);
 }
 
-/** What a person says about the fleet as a whole; read from lanekeeper.yaml by the caller. */
+/** Facts about the whole fleet, which the caller reads from lanekeeper.yaml. */
 export interface FleetSettings {
-  /** Datacenters that are federated although no file shows it, one group an item. */
+  /** Groups of datacenters that are federated although no file shows it. */
   readonly federations: readonly (readonly string[])[];
   /** DNS names that mean another host in each datacenter, on purpose. */
   readonly splitHorizonNames: readonly string[];
-  /** Whether `remote.keyring` is provisioned by hand, so that LAN keys of federated datacenters may differ. */
+  /**
+   * Whether `remote.keyring` is provisioned by hand, so that LAN keys of federated datacenters may differ.
+   */
   readonly separateWanKeyring: boolean;
   /** DNS answers by name, with `--resolve` only. An empty list: the name has no address. */
   readonly resolved?: ReadonlyMap<string, readonly string[]>;

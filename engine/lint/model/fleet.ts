@@ -1,4 +1,6 @@
-/** All that the files describe: agents, the lanes they form, and which agent has an address. */
+/**
+ * The model of a whole workspace: its agents, the lanes that they form, and which agent has which address.
+ */
 import { clusterOf, type Agent, type AgentAddress } from "./agent.ts";
 import { Clusters } from "./clusters.ts";
 import { Contacts, Ownership } from "./contacts.ts";
@@ -14,7 +16,7 @@ import { known, type Source, type Location } from "./source.ts";
 export interface Fleet {
   /** In the order of their first files' paths; includes `-dev` agents. */
   readonly agents: readonly Agent[];
-  /** A rule about the whole fleet picks its agents here, and so doesn't look at all of them after each edit. */
+  /** Fleet-wide rules select their agents here, so that they don't scan all agents after each edit. */
   readonly index: ListIndex<Agent>;
   /** Agents whose cluster has a name, grouped by product, name and site, then by their joins. */
   readonly lanes: readonly ConfigLane[];
@@ -25,26 +27,30 @@ export interface Fleet {
   /** The Kubernetes services by whose names memberlist finds its members. */
   readonly headlessServices: readonly HeadlessService[];
   readonly labelledPods: readonly LabelledPods[];
-  /** Whom agents join again when they start, by the Serf snapshots among the files. */
+  /** The members that agents rejoin at startup, from the Serf snapshots in the workspace. */
   readonly rejoins: readonly Rejoin[];
   /** Names and addresses from hosts files and inventories. */
   readonly records: readonly NameRecord[];
   laneOf(agent: Agent): ConfigLane | undefined;
   /** The agents at the join's address, perhaps the joiner itself; empty if no file describes one. */
   ownersOf(join: Join, joiner: Agent): readonly Agent[];
-  /** The same for each machine by itself: a name may have several addresses. */
+  /** Like `ownersOf`, but per machine, because a name may have several addresses. */
   machinesOf(join: Join, joiner: Agent): readonly (readonly Agent[])[];
   /** How sure it is that these agents are at the join's address. */
   reaches(join: Join, owners: readonly Agent[]): Relation;
-  /** Whether the two lanes are WAN-joined, directly or through others, or federated by `settings.federations`. */
+  /**
+   * Whether the two lanes are WAN-joined, directly or through others, or federated by `settings.federations`.
+   */
   federates(one: ConfigLane, other: ConfigLane): boolean;
-  /** How many clusters of its product, by name and site, are beside the agent. Another example's are not. */
+  /**
+   * How many clusters of the agent's product are in its fleet, by name and site. Other examples don't count.
+   */
   clusterCount(agent: Agent): number;
-  /** `dc1/server.hcl:4`, for a sentence. */
+  /** A location for a message, such as `dc1/server.hcl:4`. */
   describe(where: Location): string;
-  /** The text at a place, for a fix that copies it. */
+  /** The text at a location, for a fix that copies it. */
   textAt(where: Location): string;
-  /** All of a file, for a fix that must see what stands around a value. */
+  /** The whole text of a file, for a fix that depends on what surrounds a value. */
   text(path: string): string;
 }
 
@@ -59,7 +65,7 @@ export interface FleetParts {
   readonly source: (path: string) => Source | undefined;
 }
 
-/** What has not changed is taken from `before`, which must have the same settings. */
+/** Reuses unchanged parts of `before`, which must have the same settings. */
 export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const { agents, records, settings, source, headlessServices, labelledPods } = parts;
   const index = new ListIndex(agents, before?.index);
@@ -102,7 +108,10 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   };
 }
 
-/** Agents of the same product, cluster name and environment, the agent itself included; empty where its name is unknown. */
+/**
+ * Agents of the same product, cluster name and environment, the agent itself included; empty where its name
+ * is unknown.
+ */
 export function agentsOfDatacenter(agent: Agent, fleet: Fleet): readonly Agent[] {
   const key = datacenterKey(agent);
   return key === undefined ? [] : fleet.index.marked(datacenterMarks, key);
@@ -113,7 +122,7 @@ export function datacenterKey({ product, site, cluster }: Agent): string | undef
   return cluster.kind === "unknown" ? undefined : [product, site, cluster.name].join("\n");
 }
 
-/** Whether these agents are in the datacenter of the first one; undefined where a name is unknown, or some are and some not. */
+/** Whether all `others` are in the agent's datacenter; undefined if a name is unknown, or only some are. */
 export function areInDatacenterOf(agent: Agent, others: readonly Agent[]): boolean | undefined {
   const [own, ...names] = [agent, ...others].map(clusterOf);
   if (own === undefined || names.length === 0 || names.includes(undefined)) return undefined;
@@ -127,8 +136,8 @@ function datacenterMarks(agent: Agent): string[] {
 }
 
 /**
- * The agents at an address in all environments, for rules about clusters that must not meet. Only literal
- * addresses and full names count; a short name means another machine in each place.
+ * The agents at an address in all environments. Only literal addresses and full names count, because a short
+ * name means a different machine in each network.
  */
 export function agentsAnywhereAt(host: string, { index }: Fleet): readonly Agent[] {
   return index.marked(globalHosts, host);
@@ -145,7 +154,9 @@ export function meansOneMachine({ host, isName }: Pick<AgentAddress, "host" | "i
   return !isName || !(isShortName(host) || /\.svc(\.|$)/.test(host));
 }
 
-/** Endings that mean something inside one cluster only: Kubernetes, Consul's own DNS, and what never resolves. */
+/**
+ * Endings that mean something inside one cluster only: Kubernetes, Consul's own DNS, and what never resolves.
+ */
 const LOCAL_ENDING = /\.(?:svc|cluster\.local|consul|internal|local|invalid|localhost)$/;
 
 /** Names in join lists, without repetition, in the order of their agents. */
@@ -163,7 +174,7 @@ export function resolvableNames(fleet: Fleet): readonly string[] {
   return [...names];
 }
 
-/** The places of join addresses that only a template engine or a shell knows. */
+/** The locations of join addresses that a template or a shell computes. */
 export function computedJoins(fleet: Fleet): readonly string[] {
   const joins = fleet.agents.flatMap(({ joins }) =>
     joins.filter(({ target, written }) =>
@@ -175,7 +186,10 @@ export function computedJoins(fleet: Fleet): readonly string[] {
   return [...new Set(joins.map(({ at }) => fleet.describe(at)))];
 }
 
-/** Whether a WAN join between the two would connect, say, staging and production, and nothing says that this is meant. */
+/**
+ * Whether a WAN join between the two would connect, say, staging and production, and nothing says that this
+ * is meant.
+ */
 export function isStrayWanJoin(one: Agent, other: Agent, { settings }: Fleet): boolean {
   const [word, otherWord] = [environmentWord(one.site), environmentWord(other.site)];
   if (word === undefined || otherWord === undefined || word === otherWord) return false;

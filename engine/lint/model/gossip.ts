@@ -1,4 +1,4 @@
-/** How an agent gossips: sealed or not, and from which address. */
+/** An agent's gossip encryption, and the address that it gossips from. */
 import { addressRange, cidrContains, parseHostPort, type Cidr } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
 import { memoize } from "../../base/collections.ts";
@@ -6,9 +6,9 @@ import type { LiteralKey } from "./gossipKey.ts";
 import { ipOfHost, isLoopbackHost, isUnspecified } from "./host.ts";
 import { known, located, type Known, type Located } from "./source.ts";
 
-// How an agent seals its gossip, and whether others can read it. Source: memberlist net.go, readStream and sendMsgStream.
+// Encryption. Source: memberlist net.go, readStream and sendMsgStream.
 
-/** `any`: the key is in no file, so it may fit. */
+/** `any`: the key isn't in the files, so it may match any other. */
 export type GossipSeal =
   | { readonly kind: "none" }
   | { readonly kind: "any" }
@@ -22,8 +22,8 @@ export type GossipSeal =
     };
 
 /**
- * The agent's own key. If that may be in a file that we lack: the only key of its `mates`, or `any`. If all of its config is
- * known and has no key: `none`.
+ * The agent's encryption. If its key may be in a file that is missing: the only key of its `mates`, or else
+ * `any`.
  */
 export function sealOf(agent: Agent, mates: readonly Agent[] = []): GossipSeal {
   const isHidden = isKeyHidden(agent);
@@ -38,7 +38,7 @@ export function sealOf(agent: Agent, mates: readonly Agent[] = []): GossipSeal {
   };
 }
 
-/** Whether `to` reads what `from` sends. */
+/** Whether `to` accepts what `from` sends. */
 function canRead(to: GossipSeal, from: GossipSeal): boolean {
   if (to.kind === "any" || from.kind === "any") return true;
   const isSealed = from.kind === "key" && from.sealsOutgoing;
@@ -46,19 +46,19 @@ function canRead(to: GossipSeal, from: GossipSeal): boolean {
   return to.kind === "key" && to.identity === from.identity;
 }
 
-/** Whether the agent that is joined reads the joiner's first message; if not, they never meet. */
+/** Whether the joined agent accepts the joiner's first message. If not, the join fails. */
 export function letsIn(joined: Agent, joiner: Agent): boolean {
   return canRead(ownSeal(joined), ownSeal(joiner));
 }
 
 const ownSeal = memoize((agent: Agent) => sealOf(agent));
 
-/** Whether each reads what the other says, as members of one pool must. */
+/** Whether each agent accepts the other's messages, as members of one pool must. */
 export function understandEachOther(one: Agent, other: Agent): boolean {
   return letsIn(one, other) && letsIn(other, one);
 }
 
-/** Whether both keys are written down and are not the same. Two clusters mostly have two, even where nobody verifies them. */
+/** Whether both keys are in the files and differ. That suggests two clusters, even if verification is off. */
 export function haveDifferentKeys({ key: one }: Agent, { key: other }: Agent): boolean {
   return one?.kind === "literal" && other?.kind === "literal" && one.identity !== other.identity;
 }
@@ -78,11 +78,11 @@ function onlyKey(agents: readonly Agent[]): string | undefined {
   return keys.size === 1 ? [...keys][0] : undefined;
 }
 
-// The address of an agent in its LAN pool, and what kind of address it is.
+// Addresses in the LAN pool.
 
 /**
- * The settings that name the LAN gossip address, the strongest first.
- * Source: consul agent/config/builder.go; serf cmd/serf/command/agent/config.go; nomad command/agent/config.go.
+ * The settings that name the LAN gossip address, the strongest first. Source: consul agent/config/builder.go;
+ * serf cmd/serf/command/agent/config.go; nomad command/agent/config.go.
  */
 const ADVERTISED: Readonly<Record<GossipProduct, readonly string[]>> = {
   consul: ["advertise_addr", "advertise_addr_ipv4", "advertise_addr_ipv6", "advertise_addrs.serf_lan"],

@@ -1,4 +1,6 @@
-/** A gossip key found in a file: compared, measured, never shown. */
+/**
+ * Reads a gossip key from a config, so that it can be compared and validated. The key itself is never shown.
+ */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromBase64 } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
@@ -18,7 +20,7 @@ export interface LiteralKey {
   readonly identity: string;
   /** Why no agent can use it, such as `decodes to 10 bytes; a key has 16, 24 or 32`. */
   readonly problem: string | undefined;
-  /** Whether a person must still fill it in: `changeme`, `REDACTED`. */
+  /** Whether it is a placeholder, such as `changeme` or `REDACTED`. */
   readonly isPlaceholderWord: boolean;
   /** Whether public documentation prints it. */
   readonly isPublished: boolean;
@@ -59,18 +61,21 @@ function hex(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** Whether a person must still fill it in, by the words that people use for that. */
+/** Whether the text is one of the usual placeholders for a key. */
 function isPlaceholderWord(text: string): boolean {
   return (
     isPlaceholderAddress(text) ||
-    // The name of a variable, or marks around one; no key has such characters.
+    // A variable name, or template delimiters. No key has such characters.
     /_key$|[{}<>[\]()@%$#|]/i.test(text) ||
     /(?:^|\s)[a-z]+\s+[a-z]+(?:\s|$)/i.test(text) ||
     /redacted|change.?me|replace|insert|example|placeholder|keygen|todo|xxxx|\*\*\*|\.\.\.|^your/i.test(text)
   );
 }
 
-/** Keys that public documentation, cookbooks or roles print. They protect nothing, so they may stand here. */
+/**
+ * Keys that are printed in public documentation, cookbooks or roles. They aren't secret, so they can be
+ * listed here.
+ */
 const PUBLISHED_KEYS: ReadonlySet<string> = new Set([
   "cg8StVXbQJ0gPvMd9o7yrg==",
   "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=",

@@ -1,4 +1,4 @@
-/** Brings hosts into one spelling, so that they can be compared. */
+/** Normalizes host names and IP addresses, so that they can be compared. */
 import { parseIp } from "../../base/address.ts";
 import { memoizeByText } from "../../base/collections.ts";
 
@@ -47,7 +47,7 @@ export function isAnsweredNearby(host: string): boolean {
   return ANSWERED_NEARBY.test(host);
 }
 
-/** One fleet has few hosts and names each of them often. */
+/** Memoized, because a fleet has few hosts and names each of them often. */
 const ipOf = memoizeByText(20_000, (text) => {
   const ip = /^[0-9a-fA-F:.[\]]+$/.test(text) ? parseIp(text) : undefined;
   return ip?.ok === true ? ip.value : undefined;

@@ -16,7 +16,7 @@ export type JoinTarget =
     }
   /** A go-discover string, `provider=aws …`. */
   | { readonly kind: "autoJoin"; readonly autoJoin: AutoJoin }
-  /** Nothing that an agent could join; `repair` is what to write instead, where that is certain. */
+  /** An entry that no agent can join. `repair` is what to write instead, if that is certain. */
   | {
       readonly kind: "malformed";
       readonly reason: string;
@@ -40,7 +40,9 @@ export interface Join extends SettingPlace {
   readonly inList: Location | undefined;
 }
 
-/** Reads an item of a join list. `mustBeList`: the product wants a list here, and the file has none. */
+/**
+ * Reads an item of a join list. `mustBeList`: the product requires a list here, but the file has a scalar.
+ */
 export function readJoin({ value, inList, from }: ListItem, list: JoinList, mustBeList: boolean): Join {
   const source = from === "file" ? "setting" : from;
   const { at, entry, written } = value;
@@ -87,7 +89,10 @@ export function portOf({ target }: Join): number | undefined {
   return target.kind === "host" || target.kind === "unknown" ? target.port : undefined;
 }
 
-/** Reads `host` or `host:port` as memberlist would, and says what is wrong with it. Source: memberlist resolveAddr. */
+/**
+ * Reads `host` or `host:port` as memberlist would, and says what is wrong with it. Source: memberlist
+ * resolveAddr.
+ */
 export function readJoinAddress(text: string): JoinTarget {
   const trimmed = text.trim();
   return problemOf(trimmed) ?? split(trimmed);
@@ -121,8 +126,8 @@ function problemOf(text: string): JoinTarget | undefined {
 }
 
 /**
- * The addresses that stand in one string. Undefined where another reading is possible: a note behind an address, or a word
- * with `=`, is no address.
+ * Splits a string that holds several addresses. Undefined if that is ambiguous, as with a note after an
+ * address or a word with `=`.
  */
 export function addressesIn(text: string): readonly string[] | undefined {
   const parts = text.split(/[\s,;]+/).filter((part) => part !== "");

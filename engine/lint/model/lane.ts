@@ -15,7 +15,7 @@ export interface ConfigLane {
   /** Datacenter, region, tag or label. */
   readonly name: string;
   readonly site: string;
-  /** The same for lanes of one name that join each other across sites, and for no others. */
+  /** An id shared by lanes with one name that join each other across sites. */
   readonly component: string;
   /** In path order, without `-dev` agents. */
   readonly agents: readonly Agent[];
@@ -24,7 +24,7 @@ export interface ConfigLane {
   readonly seeds: readonly Join[];
 }
 
-/** The lanes of the agents of one name. */
+/** The lanes formed by the agents with one cluster name. */
 export const lanesOf = memoize(({ components }: Division): readonly ConfigLane[] => {
   const groups = new Map<string, Agent[]>();
   for (const [agent, component] of components)
@@ -49,8 +49,9 @@ function laneOf(agents: readonly Agent[], components: Division["components"]): C
 }
 
 /**
- * Which lanes are WAN-joined, or meant to be: by WAN join addresses, shared WAN seeds and selectors, mesh gateways, an
- * equal primary datacenter, or because the operator says so. Federated lanes share a gossip key; others must not.
+ * Which lanes are WAN-joined, or meant to be: by WAN join addresses, shared WAN seeds and selectors, mesh
+ * gateways, an equal primary datacenter, or because the operator says so. Federated lanes share a gossip key;
+ * others must not.
  */
 export class Federation {
   private readonly index: ReadonlyMap<ConfigLane, number>;
@@ -106,7 +107,9 @@ const wanJoinsOf = memoize(({ product, agents }: ConfigLane) => {
   );
 });
 
-/** Lanes with an equal mark are federated: a WAN seed or selector, or mesh gateways with the same primary. */
+/**
+ * Keys that federated lanes have in common: a WAN seed or selector, or mesh gateways with the same primary.
+ */
 function marksOf(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
   if (lane.product !== "consul" && lane.product !== "nomad") return [];
   const seeds = wanJoinsOf(lane).flatMap(({ join, agent }) => seedOf(join, agent) ?? []);
@@ -124,11 +127,14 @@ const primaryNames = memoize(({ servers }: ConfigLane): readonly string[] => [
   ...new Set(servers.flatMap(({ primary }) => known(primary)?.toLowerCase() ?? [])),
 ]);
 
-/** The lanes that its servers name as primary. Of several clusters with that name, those in the same folder. */
+/**
+ * The lanes that this lane's servers name as primary. If several clusters have that name, those in the same
+ * folder.
+ */
 function primariesOf(lane: ConfigLane, lanes: readonly ConfigLane[]): readonly ConfigLane[] {
   return primaryNames(lane).flatMap((name) => {
     const all = lanes.filter((other) => other.product === lane.product && other.name === name);
-    // Clients whose servers no file joins to them are no cluster of their own.
+    // Clients that no file connects to their servers aren't a separate cluster.
     const serving = all.filter(({ servers }) => servers.length > 0);
     const named = serving.length > 0 ? serving : all;
     const near = named.filter(({ site }) => site === lane.site);

@@ -1,25 +1,25 @@
 /**
- * Picks items of a list, such as the agents of a fleet, by what each says of itself. An index takes over the answers of the
- * one before it and looks only at the items that changed, so that an edit among a thousand files costs little more than
- * among a few.
+ * An incremental index over a list, such as the agents of a fleet. It reuses the results of the previous
+ * index and looks only at items that changed, so an edit among a thousand files stays cheap.
  *
- * An answer is kept by the function that was asked with: that must be a constant, and read nothing but its item.
+ * Results are cached by the identity of the function that is passed in. That function must be a constant,
+ * and must read nothing but its item.
  */
 import { addTo, changeBetween, memoize } from "../../base/collections.ts";
 
 type MarksOf<T> = (item: T) => readonly string[];
 
 interface Answer<T> {
-  /** The list that it is true of; indexes of several lists share it. */
+  /** The list that the groups were computed for. Successive indexes share this object. */
   items: readonly T[];
-  /** By mark, in no order. A group stays the same array until one of its items changes. */
+  /** Items by key, in no order. A group stays the same array until one of its items changes. */
   readonly groups: Map<string, readonly T[]>;
 }
 
 const NONE: readonly never[] = [];
 const PICKED = [""];
 
-/** Items never change, and none is there twice. All lists that it returns are in their order. */
+/** Items must be immutable and unique. All results keep the order of `items`. */
 export class ListIndex<T> {
   private readonly answers: WeakMap<object, Answer<T>>;
   readonly changeSince = memoize((old: readonly T[]) => changeBetween(old, this.items));
@@ -40,17 +40,17 @@ export class ListIndex<T> {
     return this.answer(marksOf, marksOf).get(mark) ?? NONE;
   }
 
-  /** How many different marks there are. */
+  /** The number of distinct keys. */
   count(marksOf: MarksOf<T>): number {
     return this.answer(marksOf, marksOf).size;
   }
 
-  /** The items of each mark, where an item has one mark at most. */
+  /** The items grouped by key. Each item must have at most one key. */
   groups(marksOf: MarksOf<T>): (readonly T[])[] {
     return this.sorted([...this.answer(marksOf, marksOf).values()], (group) => group[0]);
   }
 
-  /** The items that have a mark in common with another one, in a group that `matters`. */
+  /** The items that share a key with another item, in groups for which `matters` is true. */
   sharing(marksOf: MarksOf<T>, matters: (group: readonly T[]) => boolean = () => true): T[] {
     const found = new Set<T>();
     for (const group of this.answer(marksOf, marksOf).values())
@@ -58,7 +58,7 @@ export class ListIndex<T> {
     return this.sorted([...found], (item) => item);
   }
 
-  /** Sorts in place, by the order of their items. */
+  /** Sorts in place, by the position of each thing's item in the list. */
   sorted<Thing>(things: Thing[], itemOf: (thing: Thing) => T | undefined): Thing[] {
     return things.sort((one, other) => this.positionOf(itemOf(one)) - this.positionOf(itemOf(other)));
   }

@@ -1,4 +1,4 @@
-/** Loki, Tempo, Mimir and Cortex side by side: which memberlist blocks are one system, which are two. */
+/** Decides which memberlist configs (Loki, Tempo, Mimir, Cortex and others) belong to the same system. */
 import { t } from "../../base/message.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "./agent.ts";
@@ -15,7 +15,7 @@ function isOfMemberlist({ product, isDev }: Agent): boolean {
   return product === "memberlist" && !isDev;
 }
 
-/** The label that keeps a pool's packets apart; undefined where nobody wrote it, or a placeholder hides it. */
+/** The cluster label; undefined if it isn't set, or is a placeholder. */
 export function clusterLabel({ settings }: Agent): Known<string> | undefined {
   const label = settings.scalar("cluster_label");
   return label?.known === true && label.value !== "" ? { ...label, value: String(label.value) } : undefined;
@@ -37,7 +37,7 @@ function namespacesOf({ joins }: Agent): ReadonlySet<string> {
   return new Set(joins.flatMap(({ text }) => /\.([\w-]+)\.svc(?:[.:]|$)/.exec(text)?.[1] ?? []));
 }
 
-/** The value of `agent.system` if nothing tells which program reads the block. */
+/** The value of `agent.system` if the program is unknown. */
 const UNKNOWN = "memberlist";
 
 /** `Tempo`, with its environment where it has one. */
@@ -52,7 +52,10 @@ export function capitalised(system: string): string {
   return system.charAt(0).toUpperCase() + system.slice(1);
 }
 
-/** Systems with a port and a way to gossip of their own: only another cluster of the same program can merge with them. */
+/**
+ * Systems with their own port and protocol, each with the name of its label setting. They can only merge with
+ * the same program.
+ */
 const APART: ReadonlyMap<string, string> = new Map([
   ["alertmanager", "--cluster.label"],
   ["alloy", "--cluster.name"],
@@ -63,7 +66,7 @@ export function gossipsApart({ system }: Agent): boolean {
   return APART.has(system);
 }
 
-/** What the system calls its label. */
+/** The name of the system's label setting. */
 export function labelName({ system }: Agent): string {
   return APART.get(system) ?? "cluster_label";
 }
@@ -72,27 +75,29 @@ export function labelName({ system }: Agent): string {
 export function systemCount(fleet: Fleet): number {
   const agents = memberlistAgents(fleet).filter((agent) => !gossipsApart(agent));
   const named = agents.filter(({ system }) => system !== UNKNOWN);
-  // Where no program is named, it may be one of the others.
+  // An unidentified program may be one of the identified ones, so it doesn't count.
   return new Set((named.length > 0 ? named : agents).map(({ system, site }) => `${site}\n${system}`)).size;
 }
 
-/** Words in names of hosts that tell replicas apart, or say what runs there, and not whose it is. */
+/** Words in host names that name a replica or a program, not a team. */
 const COMMON =
   /^(?:[a-z]?\d*|alert(?:s|ing|manager)?|prom(?:etheus)?|alloy|grafana|monitoring|cluster|peers?|node\d*|server\d*|replica|master|slave|primary|secondary|tertiary|backup|main|standby|first|second|third|one|two|three|left|right|blue|green|gossip|ring|headless|operated|mesh|ha|localhost)$/;
 
-/** `harbour` of `alerts-harbour-a.example.org`. */
+/** The words in a host name that may name a team, such as `harbour` in `alerts-harbour-a.example.org`. */
 function teamsIn(name: string): readonly string[] {
   const words = (name.split(".", 1)[0] ?? "").toLowerCase().split(/[-_]/);
   return words.filter((word) => !COMMON.test(word));
 }
 
-/** Whose the agent is, by its own names, else by the folder of its file. */
+/** The teams that the agent may belong to, from its host names or else its folder. */
 function teamsOf({ addresses, home }: Agent): readonly string[] {
   const names = addresses.filter(({ isName }) => isName).map(({ host }) => host);
   return (names.length > 0 ? names : [home.path.split("/").at(-2) ?? ""]).flatMap(teamsIn);
 }
 
-/** The agent of the same program that the host belongs to by name, if it is another team's and does not join back. */
+/**
+ * The agent of another team that the host name points to, if it runs the same program and doesn't join back.
+ */
 export function strangerAt(host: string, agent: Agent, agents: readonly Agent[]): Agent | undefined {
   const [own, wanted] = [teamsOf(agent), teamsIn(host)];
   if (!gossipsApart(agent) || own.length === 0 || wanted.some((team) => own.includes(team))) return undefined;
@@ -105,7 +110,9 @@ export function strangerAt(host: string, agent: Agent, agents: readonly Agent[])
   );
 }
 
-/** The host of a join member, without the prefix that says how to look it up. Source: dskit dns/provider.go. */
+/**
+ * The host of a join member, without the prefix that says how to look it up. Source: dskit dns/provider.go.
+ */
 export function joinMemberHost(text: string): string | undefined {
   const host = text
     .trim()

@@ -1,4 +1,7 @@
-/** Nomad servers that find each other in Consul: `server_auto_join` joins whoever registers the same service. */
+/**
+ * Finds Nomad servers that discover each other through Consul: `server_auto_join` joins every server that
+ * registers the same service.
+ */
 import { folderOf } from "../fileNames.ts";
 import { isNomad, type Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
@@ -15,7 +18,7 @@ export interface Registration {
   readonly agent: Agent;
   /** Equal for servers that ask the same Consul. */
   readonly consul: string;
-  /** The agent of Consul on the server's own machine, if it asks that one and files describe it. */
+  /** The Consul agent on the server's machine, if the server uses it and the files describe it. */
   readonly local: Agent | undefined;
   readonly service: string;
   readonly at: Location;
@@ -47,7 +50,7 @@ function hostIn(address: string): string {
     .toLowerCase();
 }
 
-/** Consul's agent on the same machine, or, where no machine has a name, the only one beside the server's own file. */
+/** The Consul agent on the same machine. If the machine is unknown, the only one in the server's folder. */
 function localConsul(agent: Agent, address: string, { index }: Fleet): Agent | undefined {
   if (!isLoopbackHost(hostIn(address))) return undefined;
   if (agent.host !== undefined) return index.marked(placesOfConsul, `host ${agent.host}`)[0];
@@ -60,7 +63,9 @@ function placesOfConsul({ product, isDev, host, home }: Agent): string[] {
   return [`folder ${folderOf(home.path)}`, ...(host === undefined ? [] : [`host ${host}`])];
 }
 
-/** The Consul behind the address. For the local agent, it is known only if files show the agent's datacenter. */
+/**
+ * The Consul behind the address. For the local agent, it is known only if files show the agent's datacenter.
+ */
 function consulOf(address: string, local: Agent | undefined): string | undefined {
   if (isPlaceholderAddress(address)) return undefined;
   if (!isLoopbackHost(hostIn(address))) return hostIn(address);
@@ -69,7 +74,7 @@ function consulOf(address: string, local: Agent | undefined): string | undefined
     : `datacenter ${local.cluster.name}`;
 }
 
-/** Whether the two find each other although they are of two clusters. */
+/** Whether the two servers discover each other although they belong to different clusters. */
 export function meets(one: Registration, other: Registration, fleet: Fleet): boolean {
   if (one.service !== other.service) return false;
   if (one.consul === other.consul) return areApart(one.agent, other.agent, fleet);
@@ -81,14 +86,20 @@ export function meets(one: Registration, other: Registration, fleet: Fleet): boo
   );
 }
 
-/** A server without a leader asks all datacenters that its own Consul knows. Source: nomad/server.go, bootstrapHandler. */
+/**
+ * A server without a leader asks all datacenters that its own Consul knows. Source: nomad/server.go,
+ * bootstrapHandler.
+ */
 function areFederated({ local: one }: Registration, { local: other }: Registration, fleet: Fleet): boolean {
   const lanes = [one, other].flatMap((agent) => (agent === undefined ? [] : (fleet.laneOf(agent) ?? [])));
   const [first, second] = lanes;
   return first !== undefined && second !== undefined && fleet.federates(first, second);
 }
 
-/** Whether they are two clusters: by environment, by key, or by regions that no server joins on purpose. */
+/**
+ * Whether they are separate clusters: in two environments, with different keys, or in regions that no join
+ * connects.
+ */
 function areApart(one: Agent, other: Agent, fleet: Fleet): boolean {
   if (one.cluster.kind === "unknown" || other.cluster.kind === "unknown") return false;
   if (one.site !== other.site) return true;

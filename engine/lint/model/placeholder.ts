@@ -1,6 +1,7 @@
 /**
- * Recognizes placeholders: template tags, shell variables, `_name_`, `<name>`, a bare ALL_CAPS word. Such a value is
- * unknown and equal to nothing, not even to the same text in another file: one template serves many hosts.
+ * Recognizes placeholders: template tags, shell variables, `_name_`, `<name>`, a bare ALL_CAPS word. Such a
+ * value is unknown and equal to nothing, not even to the same text in another file: one template serves many
+ * hosts.
  */
 
 const TAGS: readonly RegExp[] = [
@@ -22,7 +23,9 @@ const TAGS: readonly RegExp[] = [
 
 const SOCKADDR = /^\{\{\s*(?:Get|"|`)/;
 
-/** Whether any part of the text is filled in later. A go-sockaddr template is not: the agent itself reads it. */
+/**
+ * Whether any part of the text is filled in later. A go-sockaddr template is not: the agent itself reads it.
+ */
 export function hasPlaceholder(text: string): boolean {
   if (!/[$%#{<@_([`]/.test(text)) return false;
   const rest = text.replace(/\{\{[^{}]*\}\}/g, (tag) => (SOCKADDR.test(tag) ? "" : "{{"));
@@ -34,7 +37,10 @@ export function isSockaddrTemplate(text: string): boolean {
   return SOCKADDR.test(text.trim());
 }
 
-/** Whether the text is a word to be replaced, where an address, number or key is expected: `IP_ADDRESS`, `server_ip`. */
+/**
+ * Whether the text is a word to be replaced, where an address, number or key is expected: `IP_ADDRESS`,
+ * `server_ip`.
+ */
 export function isPlaceholderAddress(text: string): boolean {
   if (/^[\d.:]*$/.test(text)) return false;
   return (
@@ -50,12 +56,15 @@ export function isPlaceholderAddress(text: string): boolean {
 
 const FILLED_IN = /"(?:[A-Z_]*(?:IP|ADDR|ADDRESS|NODE_?NAME|HOST_?NAME)|[a-z_]+_ip)(?::\d+)?"/;
 
-/** Whether a script replaces words of the file, as `sed s/PRIVATE_IP/…/` does. Then a bare word is one of them. */
+/**
+ * Whether a script replaces words of the file, as `sed s/PRIVATE_IP/…/` does. Then a bare word is one of
+ * them.
+ */
 export function isFilledInByScript(text: string): boolean {
   return FILLED_IN.test(text);
 }
 
-/** Whether the text is a word to be replaced, where a name is expected. `OSL` is a name; `DATACENTER_NAME` is none. */
+/** Whether a name is a placeholder: `DATACENTER_NAME` is, `OSL` isn't. */
 export function isPlaceholderName(text: string): boolean {
   return (
     hasPlaceholder(text) ||

@@ -1,4 +1,4 @@
-/** What two agents have to do with each other, such as sharing a machine, and how sure that is. */
+/** Relations between two agents, such as sharing a machine, and how certain they are. */
 import { folderOf } from "../fileNames.ts";
 import type { Agent } from "./agent.ts";
 import { memoize } from "../../base/collections.ts";
@@ -10,7 +10,7 @@ export interface Relation {
   readonly certainty: "certain" | "likely" | "unknown";
 }
 
-/** Only what rests on certain relations alone is certain. */
+/** A conclusion is certain only if every relation that it depends on is. */
 export function areCertain(relations: readonly Relation[]): boolean {
   return relations.every(({ certainty }) => certainty === "certain");
 }
@@ -20,14 +20,16 @@ const PARENTS = new Set(["hosts", "host_vars", "nodes", "machines", "vms"]);
 const MACHINE =
   /^(?:agent|client|consul|host|machine|master|member|node|nomad|serf|server|srv|vm|worker)(?:[-_]?[a-z0-9]{1,3})?$/i;
 
-/** The machine that a file belongs to, where its path tells: `hosts/ams-1/etc/consul.d` is on ams-1. */
+/** The machine that a file belongs to, if its path shows that: `hosts/ams-1/etc/consul.d` is on ams-1. */
 export function hostFolderOf(path: string): string | undefined {
   const folders = path.split("/").slice(0, -1);
   const parent = parentOfHosts(folders);
   return parent === -1 ? undefined : folders[parent + 1]?.toLowerCase();
 }
 
-/** Where the machines of the agent's cluster have their files: a folder, a Compose project or a Helm release. */
+/**
+ * The folder, Compose project or Helm release that holds the files of all machines in the agent's cluster.
+ */
 export function placeOf({ nameScope, home }: Agent): string {
   if (nameScope !== "") return nameScope;
   const folders = home.path.split("/").slice(0, -1);
@@ -42,7 +44,8 @@ function parentOfHosts(folders: readonly string[]): number {
 }
 
 /**
- * If the ports of two agents at one address are equal too, they are not on one machine: the address was assigned twice.
+ * Whether two agents share a machine. With the same address and the same port they don't: the address was
+ * assigned twice.
  */
 export function machineRelation(one: Agent, other: Agent): Relation {
   const apart: Relation = { certainty: "unknown" };
@@ -56,8 +59,8 @@ export function machineRelation(one: Agent, other: Agent): Relation {
 }
 
 /**
- * Whether the files of two agents with one node name may be variants for one machine, such as a script and its older copy:
- * no address, container or number in their paths tells them apart.
+ * Whether two configs with one node name may be variants for one machine, such as a script and its older
+ * copy. They may if no address, container or number in their paths differs.
  */
 export function mayBeOneAgent(one: Agent, other: Agent): boolean {
   const name = known(one.nodeName);
@@ -67,7 +70,7 @@ export function mayBeOneAgent(one: Agent, other: Agent): boolean {
   return places(one) === places(other) && stem(one) !== stem(other) && one.isServer === other.isServer;
 }
 
-/** Agents on one machine have a mark in common, so only agents with equal marks need to be compared. */
+/** Agents on one machine have a key in common, so only agents with equal keys need to be compared. */
 export const machineMarks = memoize((agent: Agent): readonly string[] => {
   const ip = ipOfSetting(boundAddress(agent));
   const name = agent.host === undefined ? [] : [`${agent.site}|name ${agent.host}`];

@@ -1,6 +1,6 @@
 /**
- * Environments: `environments/prod/…` and `environments/stage/…` hold different clusters on purpose, and may reuse
- * addresses. The first such folder names the site; all files without one are in the site `""`.
+ * Derives an agent's environment (its site) from its path. `environments/prod/…` and `environments/stage/…`
+ * are separate clusters, and may reuse addresses. Files outside such a folder are in the site `""`.
  */
 import { folderOf } from "../fileNames.ts";
 
@@ -9,7 +9,7 @@ const PARENTS = new Set(["environments", "envs", "env", "inventories", "overlays
 /** `stacks/servers` and `stacks/clients` are parts of one cluster. */
 const ROLE = /^(?:(?:consul|nomad)[-_]?)?(?:servers?|clients?|agents?|workers?)?$/i;
 
-/** Different words for one environment. */
+/** Synonyms for environments. */
 const WORDS: ReadonlyMap<string, string> = new Map([
   ["prod", "prod"],
   ["production", "prod"],
@@ -34,8 +34,8 @@ const WORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The site of a file: `prod`, or `""` where no folder names one. `examples` are folders with a fleet of their own: in one,
- * the site is `demos/a/prod` or `demos/a/`.
+ * The site of a file: `prod`, or `""` where no folder names one. `examples` are folders with a fleet of their
+ * own: in one, the site is `demos/a/prod` or `demos/a/`.
  */
 export function siteOf(path: string, examples: ReadonlySet<string>): string {
   const folders = path.split("/").slice(0, -1);
@@ -44,7 +44,7 @@ export function siteOf(path: string, examples: ReadonlySet<string>): string {
   return `${prefix === "" ? "" : `${prefix}/`}${environmentOf(rest)}`;
 }
 
-/** The site of each of these places of agents, in a workspace with these files. */
+/** The site of each agent's path, given the paths of all files in the workspace. */
 export function sitesOf(places: readonly string[], paths: readonly string[]): readonly string[] {
   const examples = exampleFolders(paths);
   const byName = environmentsByName(places);
@@ -64,12 +64,12 @@ export function areTwoEnvironments(one: string, other: string): boolean {
   );
 }
 
-/** Two examples are two fleets, and nobody deploys them together. */
+/** Whether the sites are deployed together. Two example folders never are. */
 export function areOneFleet(one: string, other: string): boolean {
   return exampleOfSite(one) === exampleOfSite(other);
 }
 
-/** The example's folder with a slash, or `""` for what is no example. */
+/** The example's folder with a trailing slash, or `""` if the site isn't in an example. */
 export function exampleOfSite(site: string): string {
   return site.slice(0, site.lastIndexOf("/") + 1);
 }
@@ -79,12 +79,12 @@ function environmentOf(folders: readonly string[]): string {
     const below = folders[index + 1];
     if (PARENTS.has(folder.toLowerCase()) && below !== undefined && !ROLE.test(below)) {
       const name = below.toLowerCase();
-      // `clusters/eu/prod` and `clusters/eu/dev` are two.
+      // `clusters/eu/prod` and `clusters/eu/dev` are two environments.
       const inner = environmentWord(name) === undefined ? WORDS.get(folders[index + 2] ?? "") : undefined;
       return WORDS.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
     }
     const word = environmentWord(folder);
-    // `consul-demo/prod`: a whole project may be called so.
+    // `demo` and `lab` may name a whole project, as in `consul-demo/prod`.
     if (word === "demo" || word === "lab") return environmentOf(folders.slice(index + 1)) || word;
     if (word !== undefined) return word;
   }
@@ -104,7 +104,7 @@ export function environmentWord(name: string): string | undefined {
   return undefined;
 }
 
-/** `prod.hcl` beside `staging.hcl`: the environment of each path, in folders whose agents' files name several. */
+/** Environments from file names, in folders that have several, such as `prod.hcl` and `staging.hcl`. */
 function environmentsByName(paths: readonly string[]): ReadonlyMap<string, string> {
   const named = paths.flatMap((path) => {
     const word = environmentWord(path);
@@ -128,8 +128,8 @@ function exampleOf(folders: readonly string[], examples: ReadonlySet<string>): s
 const EXAMPLES_MIN = 6;
 
 /**
- * The folders of a workspace that are examples beside each other: many with a README, or several with a Vagrantfile, whose
- * machines have a network of their own.
+ * Folders that are independent examples: many siblings with a README, or several with a Vagrantfile, which
+ * has its own network.
  */
 export function exampleFolders(paths: readonly string[]): ReadonlySet<string> {
   const byParent = new Map<string, Set<string>>();
@@ -144,7 +144,7 @@ export function exampleFolders(paths: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/** The folders below the workspace's own that have a file of that name. */
+/** The subfolders that contain a file with that name. */
 function foldersWith(name: RegExp, paths: readonly string[]): ReadonlySet<string> {
   const files = paths.filter((path) => name.test(path.slice(path.lastIndexOf("/") + 1)));
   return new Set(files.map(folderOf).filter((folder) => folder !== ""));

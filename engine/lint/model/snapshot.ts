@@ -1,4 +1,7 @@
-/** Serf's snapshot in an agent's data folder: whom the agent joins again when it starts. Source: serf snapshot.go. */
+/**
+ * Reads Serf's snapshot in an agent's data folder: the members that the agent rejoins at startup. Source:
+ * serf snapshot.go.
+ */
 import { parseHostPort } from "../../base/address.ts";
 import { folderOf } from "../fileNames.ts";
 import { isSerf, type Agent } from "./agent.ts";
@@ -7,7 +10,7 @@ import type { Rejoin } from "./facts.ts";
 import { datacenterKey, type Fleet } from "./fleet.ts";
 import { known, type Known, type Scalar, type Source } from "./source.ts";
 
-/** The places that Consul and Nomad give it; Serf agents have it where `snapshot_path` says. */
+/** The paths that Consul and Nomad use. Serf agents use `snapshot_path`. */
 export const SNAPSHOT_PATH = /(?:^|\/)(?:(?:local|remote|serf)\.snapshot|serf\/snapshot)$/;
 
 export function readSnapshotFile(source: Source): readonly Rejoin[] {
@@ -29,14 +32,17 @@ export function readSnapshotFile(source: Source): readonly Rejoin[] {
 }
 
 export interface Snapshot {
-  /** Whose it is, or one of its cluster. */
+  /** The agent that owns the snapshot, or another agent of its cluster. */
   readonly agent: Agent | undefined;
   readonly rejoins: readonly Rejoin[];
-  /** Those that files show to be of another cluster. */
+  /** The members that belong to another cluster, according to the files. */
   readonly strangers: readonly { readonly rejoin: Rejoin; readonly agent: Agent }[];
 }
 
-/** The snapshots among the files. Consul's WAN pool and Nomad's pool are meant to hold several clusters, so not theirs. */
+/**
+ * The snapshots in the workspace, except those of Consul's WAN pool and Nomad's pool, which are meant to span
+ * clusters.
+ */
 export function snapshotsOf(fleet: Fleet): Snapshot[] {
   const files = new Map<string, Rejoin[]>();
   for (const rejoin of fleet.rejoins)
@@ -54,7 +60,10 @@ export function snapshotsOf(fleet: Fleet): Snapshot[] {
   });
 }
 
-/** Clients whose joins no file explains may well be in the cluster that has their name. */
+/**
+ * Whether the agents are in different clusters. Unconnected clients may still belong to the cluster with
+ * their name.
+ */
 function areApart(one: Agent, other: Agent, { clusters }: Fleet): boolean {
   const [own, theirs] = [clusters.of(one), clusters.of(other)];
   const isAlike = own.agents.some((mate) => datacenterKey(mate) === datacenterKey(other));
@@ -68,7 +77,10 @@ function agentAt({ host, port }: Rejoin, { agents }: Fleet): Agent | undefined {
   );
 }
 
-/** The only agent whose data folder holds the file; else one of the only cluster that has configs nearest above it. */
+/**
+ * The only agent whose data folder holds the file. Otherwise an agent from the nearest parent folder with
+ * configs, if those are all of one cluster.
+ */
 function keeperOf(path: string, { agents, clusters }: Fleet): Agent | undefined {
   const data = `/${folderOf(folderOf(path))}`;
   const local = agents.filter(({ settings }) => {
@@ -88,7 +100,7 @@ interface SnapshotPath {
   readonly setting: Known<Scalar>;
 }
 
-/** Where Serf agents keep their snapshots, each with the agents of other clusters that have theirs at that path. */
+/** The `snapshot_path` of each Serf agent, with the agents of other clusters that use the same path. */
 export function snapshotPaths({ index }: Fleet): (SnapshotPath & { readonly twins: SnapshotPath[] })[] {
   const all = index.those(isSerf).flatMap((agent) => {
     const setting = agent.settings.scalar("snapshot_path");

@@ -1,6 +1,6 @@
 /**
- * The text of a file, and values that know their place in it. All readers and rules see line feeds only, whatever the file
- * was saved with; what leaves the linter stands where it stands in the file.
+ * The text of a file, and values that carry their location in it. Readers and rules see only line feeds,
+ * whatever line endings the file has. Findings and edits are mapped back to the file as it was saved.
  */
 import type { FindingPlace, PlacedEdit, TextEdit } from "../finding.ts";
 import type { Span } from "../parse/tree.ts";
@@ -9,7 +9,10 @@ import type { Span } from "../parse/tree.ts";
 const VARIABLE =
   /(?<!\$)\$(?:(?<bare>[A-Za-z_]\w*)|\{(?<name>[A-Za-z_]\w*)(?::?-(?<fallback>[^{}\n]{0,400}))?\})/g;
 
-/** Back from the filled-in text; within a value, to the start or end of its variable. */
+/**
+ * Maps an offset in the substituted text back to the original. An offset inside a value maps to the start of
+ * its variable.
+ */
 function movedBack(index: number, moves: readonly { readonly from: number; readonly to: number }[]): number {
   let low = 0;
   let high = moves.length;
@@ -20,7 +23,7 @@ function movedBack(index: number, moves: readonly { readonly from: number; reado
   }
   const before = moves[low - 1];
   if (before === undefined) return index;
-  // An even count of passed marks means that the last one closed a value.
+  // After an even number of boundaries, the offset is outside any value.
   return low % 2 === 0 ? before.to + index - before.from : before.to;
 }
 
@@ -28,7 +31,7 @@ function movedBack(index: number, moves: readonly { readonly from: number; reado
 export type SourceOf = (path: string) => Source | undefined;
 
 export class Source {
-  /** `saved` with a line feed for each line end, and a blank for a carriage return that ends no line. */
+  /** `saved` with line feeds as line endings, and a space for any other carriage return. */
   readonly text: string;
   private readonly lineEnd: "\n" | "\r\n" | "\r";
   private lineStarts: number[] | undefined;
@@ -36,9 +39,9 @@ export class Source {
 
   constructor(
     readonly path: string,
-    /** As in the file. */
+    /** The text as it is in the file. */
     readonly saved: string,
-    /** Where a character stands in the file, if this is not its text as it was saved. */
+    /** Maps an offset to the file, if this text has substitutions. */
     private readonly offsetOf?: (index: number) => number,
   ) {
     this.lineEnd = saved.includes("\r\n")
@@ -58,7 +61,7 @@ export class Source {
     return { path, span: offsetOf ? { start: offsetOf(span.start), end: offsetOf(span.end) } : span };
   }
 
-  /** The text with the values of `$NAME` and `${NAME}`, or of other tags, in it; all places are still those of the file. */
+  /** Substitutes `$NAME` and `${NAME}`, or other tags. Locations still refer to the original file. */
   filledIn(
     valueOf: (
       name: string,
@@ -126,7 +129,7 @@ export class Source {
     return { ...this.place(span), text: text.replaceAll("\n", this.lineEnd), changes };
   }
 
-  /** The edit of the saved file as one of `text`. */
+  /** The reverse of `edit`: converts an edit of the saved file into an edit of `text`. */
   unplaced(edit: PlacedEdit): TextEdit {
     const span = {
       start: this.offset(edit.line, edit.column),
@@ -141,7 +144,7 @@ export class Source {
     return (starts[line - 1] ?? 0) + column - 1;
   }
 
-  /** Stands for the file as a whole. */
+  /** The location for findings about the file as a whole. */
   firstLine(): Location {
     const end = this.text.indexOf("\n");
     return this.where(0, end === -1 ? this.text.length : end);
@@ -156,14 +159,14 @@ function lineStarts(text: string, end = "\n"): number[] {
 
 export type Scalar = string | number | boolean;
 
-/** A place in a file of the workspace. */
+/** A range in a file of the workspace. */
 export interface Location {
   /** Relative to the workspace, with `/`. */
   readonly path: string;
   readonly span: Span;
 }
 
-/** The place of a setting: of its value, and of the whole entry, which a fix may remove. */
+/** The location of a setting's value, and of its whole entry, which a fix may remove. */
 export interface SettingPlace {
   /** The value itself, without quotes where there are some. */
   readonly at: Location;
@@ -181,7 +184,7 @@ export interface Known<T> extends SettingPlace {
 /** The setting is there, but only a template engine, a shell or an operator knows its value. */
 export interface UnknownValue extends SettingPlace {
   readonly known: false;
-  /** What stands there, such as `${datacenter}`. */
+  /** The text as written, such as `${datacenter}`. */
   readonly text: string;
 }
 
@@ -192,12 +195,12 @@ export function known<T>(located: Located<T> | undefined): T | undefined {
   return located?.known === true ? located.value : undefined;
 }
 
-/** The same place with another value. */
+/** Another value at the same location. */
 export function located<T>(value: T, { at, entry, written }: SettingPlace): Known<T> {
   return { known: true, value, at, entry, written };
 }
 
-/** Whether both begin at one place: several agents may read one file. */
+/** Whether both start at the same offset of one file. Several agents may read the same file. */
 export function isSamePlace(one: Location, other: Location): boolean {
   return one.path === other.path && one.span.start === other.span.start;
 }

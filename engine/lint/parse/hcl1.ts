@@ -1,10 +1,8 @@
 /**
- * HCL 1, the language of Consul's and Nomad's agent configs, as a tree with the place of everything. Reports what the
- * original refuses, then goes on with the next entry.
- *
- * Differs from hashicorp/hcl: an error just before a `}` is reported, where the original forgets it and then wants
- * one `}` more, so that it takes `a { b = }}`.
- * Source: hashicorp/hcl v1.0.0, hcl/parser/parser.go, decoder.go.
+ * Parses HCL 1, the language of Consul's and Nomad's agent configs, into a tree with spans. Reports what
+ * upstream rejects, then continues with the next entry. One difference: an error just before a `}` is
+ * reported, while upstream drops it and expects another `}`, and so accepts `a { b = }}`. Source:
+ * hashicorp/hcl v1.0.0, hcl/parser/parser.go, decoder.go.
  */
 import { t } from "../../base/message.ts";
 import { Hcl1Lexer } from "./hcl1Lexer.ts";
@@ -21,14 +19,14 @@ import {
   type Span,
 } from "./tree.ts";
 
-/** Deeper nesting is no config, and would overflow the stack. */
+/** No real config nests deeper, and parsing it would overflow the stack. */
 const DEPTH_MAX = 200;
-/** The original uses these characters internally, and refuses them everywhere, even in comments. */
+/** Upstream uses these characters internally, and rejects them everywhere, even in comments. */
 const FORBIDDEN = /[\0\uE123]/;
 
 /**
- * Reads HCL 1; a text whose first character is `{` is JSON, as it is for the original. A word with the character
- * `paint` is an unknown value, not a problem; see `template.ts`.
+ * Parses HCL 1. As in upstream, a text that starts with `{` is JSON. A word that contains the character
+ * `paint` is an unknown value, not an error; see `template.ts`.
  */
 export function parseHcl1(text: string, paint?: string): Parsed {
   if (/^(?!\uFEFF)\s*\{/.test(text)) return parseJsonConfig(text, "hcl");
@@ -110,7 +108,7 @@ class Hcl1Parser {
     return value.span.start > assign ? entry(keys.length === 1 ? keys : [last], value) : undefined;
   }
 
-  /** The key of a value. Only one is allowed, so names on the lines before it lack a value. */
+  /** The key of an assignment. Only one is allowed, so names on earlier lines are missing their value. */
   private assigned(keys: readonly Key[]): Key | undefined {
     const [first] = keys;
     if (first === undefined || keys.length === 1) return first;
@@ -124,7 +122,7 @@ class Hcl1Parser {
   }
 
   private keys(): [Key, ...Key[]] {
-    // An empty array would grow to 17 places for its one key, and the tree is kept.
+    // An empty array would allocate 17 slots for its one key, and the tree stays in memory.
     const keys: [Key, ...Key[]] = [this.key()];
     while (this.lexer.kind === "name" || this.lexer.kind === "string") keys.push(this.key());
     return keys;
@@ -144,7 +142,7 @@ class Hcl1Parser {
     const { lexer } = this;
     if (lexer.kind === "{") return this.object();
     if (lexer.kind === "[") return this.list();
-    // The original drops a last setting without value silently, so there is nothing to complain about.
+    // Upstream silently drops a last setting that has no value, so this isn't an error.
     if (lexer.kind === "end" && this.depth === 0) return undefined;
     if (
       lexer.startsEntry() ||
@@ -239,7 +237,7 @@ class Hcl1Parser {
         continue;
       }
       if (needsComma) this.problem(t`A comma is missing before this item.`);
-      // Like the original, which wants no comma after a list in a list.
+      // Upstream requires no comma after a nested list.
       needsComma = lexer.kind !== "[";
       if (lexer.kind === "[") items.push(this.list());
       else if (lexer.kind === "{") items.push(this.object());
@@ -247,7 +245,7 @@ class Hcl1Parser {
     }
   }
 
-  /** Consumes the closing mark, or reports that the opening one has none; returns where the node ends. */
+  /** Consumes the closing bracket, or reports that it is missing. Returns where the node ends. */
   private close(mark: "}" | "]", start: number, end: number): number {
     const { lexer } = this;
     const at = lexer.end;
@@ -266,7 +264,7 @@ class Hcl1Parser {
     return true;
   }
 
-  /** Goes on at the first word of a later line, or at the `}` of the block around. */
+  /** Skips to the first token of a later line, or to the `}` of the enclosing block. */
   private skipToEntry(): undefined {
     const { lexer } = this;
     do {
@@ -275,7 +273,7 @@ class Hcl1Parser {
     } while (lexer.kind !== "end" && lexer.kind !== "}" && !lexer.startsLine);
   }
 
-  /** Skips from an opening mark to behind its closing one. */
+  /** Skips from an opening bracket past its closing one. */
   private skipBlock(): void {
     const { lexer } = this;
     let depth = 0;

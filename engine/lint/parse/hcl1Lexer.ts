@@ -1,6 +1,6 @@
 /**
- * The lexer of HCL 1; it collects comments separately. A word that the original refuses is reported, but still gets a
- * kind, so that the parser can go on. Source: hashicorp/hcl v1.0.0, hcl/scanner/scanner.go.
+ * The lexer of HCL 1; it collects comments separately. A token that upstream rejects is reported but still
+ * gets a kind, so that the parser can continue. Source: hashicorp/hcl v1.0.0, hcl/scanner/scanner.go.
  */
 import { t } from "../../base/message.ts";
 import { isDecimal, isHexadecimal, isLetter, isNamePart, isWhitespace } from "./hcl1Literals.ts";
@@ -12,7 +12,7 @@ export type Hcl1TokenKind =
   | "number"
   | "string"
   | "heredoc"
-  /** Something else than HCL: `10.0.0.1`, `${x}`, `<%= x %>`. */
+  /** Not valid HCL, such as `10.0.0.1`, `${x}` or `<%= x %>`. */
   | "bare"
   | "{"
   | "}"
@@ -31,12 +31,12 @@ const PUNCTUATION: Readonly<Record<string, Hcl1TokenKind>> = {
   "=": "=",
 };
 
-/** A whole word that is no HCL. */
+/** A whole word that isn't valid HCL. */
 const BARE = /(?:[$%#]\{[^}\n]{0,500}\}|<%.{0,500}?%>|[^\s,[\]{}="])+/y;
 const HEREDOC = /<<(-?)([\p{L}\p{Nd}_]+)\r*\n/uy;
-/** A name with `=` or `{` behind it: the key of an entry. */
+/** A name followed by `=` or `{`: the key of an entry. */
 const KEY_AHEAD = /[\p{L}_][\p{L}\p{Nd}_.-]*[ \t]*(?=[={])/uy;
-/** Names that the original takes for the next entry, even right behind a number. */
+/** Names that upstream reads as the next entry, even directly after a number. */
 const ENTRY_AHEAD = /[\p{L}_][\p{L}\p{Nd}_.-]*(?:\s*=|(?:\s+[\p{L}_][\p{L}\p{Nd}_.-]*|\s*"[^"\n]*")*\s*\{)/uy;
 
 export class Hcl1Lexer {
@@ -55,7 +55,7 @@ export class Hcl1Lexer {
 
   /** Goes to the next word. */
   advance(): void {
-    // Stop early: for each mark without an end, the search goes through the rest of the text.
+    // Stop early, because each unclosed delimiter costs a search through the rest of the text.
     if (this.problems.isFull) return this.take("end", this.input.length);
     this.startsLine = this.end <= 1;
     this.skipBlanksAndComments();
@@ -68,7 +68,9 @@ export class Hcl1Lexer {
     else this.punctuation();
   }
 
-  /** Whether the word is the key of an entry on a new line, which ends any list or value left open before it. */
+  /**
+   * Whether the word is the key of an entry on a new line, which ends any list or value left open before it.
+   */
   startsEntry(): boolean {
     return this.startsLine && this.kind === "name" && matchesAt(KEY_AHEAD, this.input, this.start);
   }
@@ -130,7 +132,9 @@ export class Hcl1Lexer {
     this.unclosedInterpolation();
   }
 
-  /** An unclosed `${` would swallow the rest of the text. Ends the string at the next quote, or with the line. */
+  /**
+   * An unclosed `${` would swallow the rest of the text. Ends the string at the next quote, or with the line.
+   */
   private unclosedInterpolation(): void {
     const rest = /^"(?:[^"\\\n]|\\.)*"?/.exec(this.input.slice(this.start))?.[0] ?? "";
     const end = this.start + rest.trimEnd().length;
@@ -164,7 +168,10 @@ export class Hcl1Lexer {
     );
   }
 
-  /** A number ends where the original ends it, except that a longer word, such as `10.0.0.1` or `15s`, stays whole. */
+  /**
+   * A number ends where upstream ends it, except that a longer word, such as `10.0.0.1` or `15s`, stays
+   * whole.
+   */
   private number(): void {
     const text = this.input;
     let at = this.start;
@@ -199,8 +206,8 @@ export class Hcl1Lexer {
   }
 
   /**
-   * Takes a heredoc up to its closing word. As in the original, a line feed must follow that word, and after `<<-` it
-   * must be indented.
+   * Reads a heredoc up to its terminator. As in upstream, a line feed must follow the terminator, and after
+   * `<<-` it must be indented.
    */
   private heredoc(): void {
     const text = this.input;

@@ -1,4 +1,7 @@
-/** What the literals of HCL 1 stand for. Source: hashicorp/hcl v1.0.0, hcl/token/token.go and hcl/strconv/quote.go. */
+/**
+ * Decodes the literals of HCL 1: strings, numbers and heredocs. Source: hashicorp/hcl v1.0.0,
+ * hcl/token/token.go and hcl/strconv/quote.go.
+ */
 
 const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
@@ -16,8 +19,8 @@ const ESCAPE = /\\(?:([abfnrtv\\"])|x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-
 const UNICODE_MAX = 0x10ffff;
 
 /**
- * The text between the quotes of a string; what stands in `${…}` is left as it is. `badEscape` gets the offset, from
- * the start of the given text, of the first backslash that starts no escape; it then stands for itself.
+ * Decodes the escapes of a string, except inside `${…}`. An invalid escape is kept as written, and
+ * `badEscape` gets the offset of the first one.
  */
 export function unquote(text: string, badEscape: (offset: number) => void): string {
   if (!text.includes("\\")) return text;
@@ -57,7 +60,10 @@ function outsideInterpolations(text: string, change: (part: string, offset: numb
   }
 }
 
-/** A whole number within ±2^63, perhaps hexadecimal or octal, or a fraction; undefined for what Go reads neither as. */
+/**
+ * An integer within ±2^63, which may be hexadecimal or octal, or a float. Undefined if Go reads it as
+ * neither.
+ */
 export function numberValue(text: string): number | undefined {
   if (/^-?(?:[1-9]\d{0,14}|0)$/.test(text)) return Number(text);
   const digits = text.startsWith("-") ? text.slice(1) : text;
@@ -114,7 +120,7 @@ export function isNamePart(code: number): boolean {
   return LETTER.test(String.fromCodePoint(code)) || DIGIT.test(String.fromCodePoint(code));
 }
 
-/** Blank, tab, line feed, carriage return. */
+/** Space, tab, line feed, carriage return. */
 export function isWhitespace(code: number): boolean {
   return code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
 }

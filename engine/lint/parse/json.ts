@@ -1,6 +1,6 @@
 /**
- * JSON as a tree, scanned by jsonc-parser. Takes what the agents themselves take: comments and trailing commas are
- * problems, because Go refuses a file with them.
+ * Parses JSON into a tree, with jsonc-parser's scanner. Comments and trailing commas are errors, because the
+ * agents reject them.
  */
 import { createScanner, type JSONScanner } from "jsonc-parser";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
@@ -17,8 +17,8 @@ import {
 } from "./tree.ts";
 
 /**
- * Who reads the text: Go's encoding/json (Consul, Serf), or hashicorp/hcl, which ignores trailing commas and what
- * follows the object (Nomad, and every HCL file that starts with `{`).
+ * Which parser to imitate: Go's encoding/json (Consul, Serf), or hashicorp/hcl, which ignores trailing commas
+ * and anything after the object (Nomad, and every HCL file that starts with `{`).
  */
 export type JsonReader = "go" | "hcl";
 
@@ -143,7 +143,7 @@ class JsonParser {
     return { kind: "list", span: { start, end }, items };
   }
 
-  /** Reads what stands between an opening mark and its closing one, with its commas; returns where it ends. */
+  /** Reads comma-separated elements up to the closing bracket. Returns where they end. */
   private inside(close: number, element: () => void): number {
     const opening = this.span();
     this.advance();
@@ -192,7 +192,7 @@ class JsonParser {
     return { keys: [key], value, span: { start: key.span.start, end: value.span.end } };
   }
 
-  /** To the next comma or closing mark. */
+  /** Skips to the next comma or closing bracket. */
   private skipElement(): undefined {
     while (!this.endsBlock() && this.token !== COMMA) {
       if (this.token === OPEN_BRACE || this.token === OPEN_BRACKET) this.value();

@@ -8,14 +8,19 @@ import { parseYaml } from "./yaml.ts";
 
 export type Language = "hcl" | "json" | "yaml";
 
-/** What replaces the characters of a tag that produces text: in each language, the result is a valid value. */
+/**
+ * What replaces the characters of a tag that produces text: in each language, the result is a valid value.
+ */
 const FILLERS: Readonly<Record<Language, string>> = { hcl: "\uE000", json: "1", yaml: "x" };
 
-/** HCL 2 of Terraform, Terragrunt, Packer and Nomad jobs looks like HCL 1, and is nobody's agent config. */
+/**
+ * Blocks of HCL 2 in Terraform, Terragrunt, Packer and Nomad jobs, which looks like HCL 1 but isn't an agent
+ * config.
+ */
 const FOREIGN_BLOCK =
   /^[ \t]*(?:(?:resource|data|source)[ \t]+"[^"\n]*"[ \t]+"[^"\n]*"|(?:variable|module|provider|output|job|include|dependency|generate|pack|build)[ \t]+"[^"\n]*"|locals|terraform|moved|import|remote_state|build)[ \t]*\{/m;
 
-/** The language of a file; undefined for one that holds nothing for us to read. */
+/** The language of a file; undefined if the linter has no parser for it. */
 export function languageOf(path: string, text: string): Language | undefined {
   const ending = /\.([^./]+)$/.exec(withoutTemplateEnding(path).toLowerCase())?.[1] ?? "";
   const language = LANGUAGES.get(ending);
@@ -27,7 +32,10 @@ export function isForeignHcl(text: string): boolean {
   return FOREIGN_BLOCK.test(text);
 }
 
-/** A tag with a quote in it, which would end the value around it: `["{{ hosts | join('", "') }}"]`. Agents read only `Get…`. */
+/**
+ * A template tag that contains quotes, which would end the string around it: `["{{ hosts | join('", "')
+ * }}"]`. Tags with `Get…` are go-sockaddr templates.
+ */
 const QUOTING_TAG = /"\{\{(?!\s*Get[A-Z])[^{}\n\\]{0,400}"[^{}\n\\]{0,400}\}\}"/;
 
 /** Reads a file of that language, whether it is a template or not. */
@@ -38,7 +46,7 @@ export function parseConfig(
   reader: JsonReader = "go",
   replaced: readonly string[] = [],
 ): Parsed {
-  // A text that a script puts between quotes has a mark before each of its own.
+  // In a text that a script quotes, each inner quote is escaped with a backslash.
   if (language === "hcl" && text.includes('\\"') && /^[ \t]*\w+[ \t]*=[ \t]*\[?[ \t]*\\"/m.test(text)) {
     const plain = text.replace(/\\"([^"\\\n]*)\\"/g, ' "$1" ');
     if (plain !== text) return parseConfig(path, plain, language, reader, replaced);
@@ -50,7 +58,7 @@ export function parseConfig(
   return maybeTemplate(parsed, text, language) ? parseTemplate(text, language, reader) : parsed;
 }
 
-/** A script writes something else in place of these words: all that touches them is unknown, and the rest stays as it is. */
+/** Parses a file in which a script replaces these words. Values that contain one are unknown. */
 function parseReplaced(
   path: string,
   text: string,
@@ -73,7 +81,7 @@ function parseReplaced(
   };
 }
 
-/** All places of the words, in order; of two that overlap the first. */
+/** The spans of all occurrences of the words, in order. Of two that overlap, the first wins. */
 function placesOf(text: string, words: readonly string[]): Span[] {
   const found = words.flatMap((word) => {
     const places: Span[] = [];
@@ -98,7 +106,10 @@ function maybeTemplate({ problems }: Parsed, text: string, language: Language): 
   return masked.tags.length > 0 && parseText(masked.text, language, "hcl", FILLERS.hcl).problems.length === 0;
 }
 
-/** To YAML, `key: {{ x }}` is a mapping whose key is a mapping: no mistake, but nobody means it. */
+/**
+ * YAML reads `key: {{ x }}` as a mapping whose key is a mapping. That is valid, but it is meant as a template
+ * tag.
+ */
 function hasBareTag(text: string): boolean {
   const matches = [...text.matchAll(/(?<![^\n])[^#"'\n]*?(?=\{[{%])/g)];
   const starts = new Set(matches.map((match) => match.index + match[0].length));

@@ -1,6 +1,7 @@
 /**
- * Languages that compute what they configure: Terraform, Nomad's jobs, Packer, Puppet, Chef, Nix, Jsonnet, Vagrant. Only
- * literals and the braces around them are read; whatever else stands where a value is wanted is unknown.
+ * Extracts literal values from languages that compute their config: Terraform, Nomad jobs, Packer, Puppet,
+ * Chef, Nix, Jsonnet and Vagrant. Only literals and the braces around them are read; any other expression is
+ * unknown.
  */
 import { heredocValue } from "./hcl1Literals.ts";
 import type { ConfigNode, ConfigEntry, Key, ObjectNode, Parsed, Span } from "./tree.ts";
@@ -9,13 +10,13 @@ type Kind = "text" | "word" | "mark";
 
 interface Token extends Span {
   readonly kind: Kind;
-  /** A string's value, a word, or the mark itself. */
+  /** A string's value, a word, or the punctuation itself. */
   readonly text: string;
 }
 
 /**
- * In this order. Each part matches at least one character and none can start twice over the same text, so that no file
- * holds the reader up.
+ * Tried in this order. Each part matches at least one character and never rescans text, so no file can stall
+ * the reader.
  */
 const TOKENS = new RegExp(
   [
@@ -23,7 +24,7 @@ const TOKENS = new RegExp(
     /(?<comment>#(?!\{)[^\n]*|\/\/(?![^\n]{0,400}\{)[^\n]*|\/\*[^]*?(?:\*\/|$))/,
     /<<[-~]?(?<quote>["']?)(?<mark>[A-Za-z_]\w*)\k<quote>(?=[^\n]*\n)/,
     /''(?=[ \t]*\n)(?<nix>[^']*(?:'(?!')[^']*)*)(?:''|$)/,
-    // One that is not closed ends with its line.
+    // An unclosed string ends with its line.
     /"(?<double>[^"\\\n]*(?:\\[^][^"\\\n]*)*)(?:"|\\?(?=\n|$))/,
     /'(?<single>[^'\\\n]*(?:\\[^][^'\\\n]*)*)(?:'|\\?(?=\n|$))/,
     /(?<path>[A-Za-z_]\w*(?:\[[ ]?(?:'[^'\]\n]*'|"[^"\]\n]*"|:\w+)[ ]?\])+)/,
@@ -35,13 +36,13 @@ const TOKENS = new RegExp(
   "g",
 );
 
-/** `resource "helm_release" "depot"` has three names; a longer line is no block. */
+/** `resource "helm_release" "depot"` has three names. A line with more than this isn't a block. */
 const NAMES_MAX = 4;
 
-/** Deeper nesting is no config, and would overflow the stack. */
+/** No real config nests deeper, and parsing it would overflow the stack. */
 const DEPTH_MAX = 100;
 
-/** The tree of all literals; what stands outside of braces belongs to the root. */
+/** Builds a tree of all literals. Anything outside of braces belongs to the root. */
 export function parseLiterals(text: string): Parsed {
   const reader = new LiteralReader(text, tokensOf(text));
   const root: ObjectNode = {
@@ -74,7 +75,7 @@ function tokensOf(text: string): Token[] {
   return tokens;
 }
 
-/** From `<<` to the line with the mark. */
+/** A heredoc, from `<<` to the line with its terminator. */
 function heredocAt(text: string, start: number, mark: string): Token {
   const body = text.indexOf("\n", start) + 1;
   const rest = new RegExp(`^[ \\t]*${mark}\\b`, "m").exec(text.slice(body));
@@ -82,7 +83,7 @@ function heredocAt(text: string, start: number, mark: string): Token {
   return { kind: "text", text: heredocValue(text.slice(start, end)), start, end };
 }
 
-/** Between a name and its value. `:` counts where something follows it, as in `key: value` and `'consul': …`. */
+/** Assignment operators. `:` counts only if something follows it, as in `key: value` and `'consul': …`. */
 const ASSIGNS = new Set(["=", "=>", ":", "::", "+:", "+::", ":::"]);
 const CLOSES: Readonly<Record<string, string>> = { "{": "}", "(": ")", "[": "]" };
 
@@ -94,7 +95,7 @@ class LiteralReader {
     private readonly tokens: readonly Token[],
   ) {}
 
-  /** All that is assigned up to the closing mark, which is consumed. */
+  /** Reads assignments up to the closing bracket, and consumes it. */
   entries(close: string, depth: number): ConfigEntry[] {
     const found: ConfigEntry[] = [];
     let names: Token[] = [];
@@ -143,7 +144,7 @@ class LiteralReader {
     return { kind: "list", span: { start: open.start, end }, items };
   }
 
-  /** One value. `yamlencode({ … })` and `mkIf here { … }` are the object in them. */
+  /** Reads one value. For `yamlencode({ … })` and `mkIf here { … }`, that is the object inside. */
   private value(close: string, depth: number): ConfigNode {
     const token = this.tokens[this.at];
     if (token === undefined || depth > DEPTH_MAX) {
@@ -183,7 +184,7 @@ class LiteralReader {
 
   private entriesBefore(close: string, depth: number): ConfigEntry[] {
     const found = this.entries(close, depth);
-    // The closing mark belongs to the braces around.
+    // The closing bracket belongs to the enclosing block.
     this.at -= 1;
     return found;
   }
@@ -213,7 +214,7 @@ function entryOf(names: readonly Token[], value: ConfigNode): ConfigEntry {
   return { keys, value, span: { start: keys[0]?.span.start ?? value.span.start, end: value.span.end } };
 }
 
-/** Undoes the mark before a point that belongs to a name. */
+/** Unescapes dots that are part of a name. */
 function plain(entry: ConfigEntry): ConfigEntry {
   return {
     ...entry,

@@ -1,7 +1,7 @@
 /**
- * Texts that a template engine runs over before a product reads them: Go and Jinja (`{{ x }}`, `{% if %}`),
- * Terraform (`${x}`, `%{ if }`), ERB (`<%= x %>`). Nobody knows their output, so the tags are masked with filler
- * of equal length, the rest is parsed, and every value that touches a tag becomes unknown.
+ * Handles files that a template engine renders first: Go and Jinja (`{{ x }}`, `{% if %}`), Terraform
+ * (`${x}`, `%{ if }`) and ERB (`<%= x %>`). Their output is unknown, so tags are masked with filler of equal
+ * length, the rest is parsed, and every value that touches a tag becomes unknown.
  */
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
 import {
@@ -17,11 +17,11 @@ import {
 const TEMPLATE = endsIn(TEMPLATE_ENDINGS);
 
 export interface MaskedText {
-  /** As long as the original, line by line. */
+  /** The masked text. Each line is as long as in the original. */
   readonly text: string;
   /** The tags, in order. */
   readonly tags: readonly Span[];
-  /** What stands between an `if` or `for` and its end, tags included: it may come out never, or many times. */
+  /** The spans from an `if` or `for` to its end, tags included. They may be rendered any number of times. */
   readonly conditional: readonly Span[];
 }
 
@@ -30,7 +30,7 @@ export function isTemplateName(path: string): boolean {
   return TEMPLATE.test(path);
 }
 
-/** The name without the endings that say so. */
+/** The name without its template extensions. */
 export function withoutTemplateEnding(path: string): string {
   return isTemplateName(path) ? path.replace(/\.[^./]*$/, "") : path;
 }
@@ -39,7 +39,7 @@ const OPENING = /\{\{|\{%|\{#|<%|[$%]\{/g;
 /** A go-sockaddr template is for the agent, not for an engine. */
 const SOCKADDR = /\{\{\s*Get[A-Z]/y;
 const CLOSING: Readonly<Record<string, string>> = { "{{": "}}", "{%": "%}", "{#": "#}", "<%": "%>" };
-/** Two marks that are farther apart than this are no tag. */
+/** Delimiters that are farther apart than this don't form a tag. */
 const TAG_LENGTH_MAX = 4_000;
 
 const OPENS =
@@ -53,7 +53,7 @@ const STATEMENT =
 const SILENT =
   /^(?:\{%|\{#|%\{|<%(?!=)|\{\{-?\s*(?:\/\*|if\b|else\b|end\b|range\b|with\b|define\b|block\b|\$\w+\s*:?=|template\b|scratch\b))/;
 
-/** Masks tags that produce text with `filler`, and all others with blanks. */
+/** Masks tags that produce text with `filler`, and all others with spaces. */
 export function maskTags(text: string, filler: string): MaskedText {
   const tags = tagsOf(text);
   const conditional: Span[] = [];
@@ -72,7 +72,9 @@ export function maskTags(text: string, filler: string): MaskedText {
   return { text: masked + text.slice(at), tags, conditional };
 }
 
-/** Whether the text has statements of an engine, such as `{% if x %}`, which no product's own language has. */
+/**
+ * Whether the text has statements of an engine, such as `{% if x %}`, which no product's own language has.
+ */
 export function hasStatements(text: string): boolean {
   return STATEMENT.test(text);
 }
@@ -91,14 +93,14 @@ function tagsOf(text: string): Span[] {
   return tags;
 }
 
-/** Finds where tags end. Openings come in order, so that each closing mark is looked for once, however many there are. */
+/** Finds where tags end. Tags are visited in order, so each closing delimiter is searched for only once. */
 class TagEnds {
   private readonly next = new Map<string, number>();
   private braces: ReadonlyMap<number, number> | undefined;
 
   constructor(private readonly text: string) {}
 
-  /** The offset behind the tag; undefined if it is none. */
+  /** The offset after the tag; undefined if it isn't a tag. */
   endOf(start: number, opening: string): number | undefined {
     SOCKADDR.lastIndex = start;
     if (SOCKADDR.test(this.text)) return undefined;
@@ -110,7 +112,7 @@ class TagEnds {
     return end === undefined || end - start > TAG_LENGTH_MAX ? undefined : end;
   }
 
-  /** Behind the first `closing` from there on. */
+  /** The offset after the next `closing`. */
   private after(closing: string, from: number): number {
     const known = this.next.get(closing);
     if (known !== undefined && known - closing.length >= from) return known;
@@ -121,7 +123,7 @@ class TagEnds {
   }
 }
 
-/** For each `{` the offset behind its `}`: braces inside `${ … }` nest. */
+/** For each `{`, the offset after its `}`. Braces inside `${ … }` nest. */
 function bracePairs(text: string): ReadonlyMap<number, number> {
   const pairs = new Map<number, number>();
   const open: number[] = [];
@@ -147,7 +149,7 @@ function standsAlone(text: string, { start, end }: Span): boolean {
   return before.trim() === "" && text.slice(end, newline === -1 ? undefined : newline).trim() === "";
 }
 
-/** The tree of a masked text, with the original text in it; values that a tag touches are unknown. */
+/** Restores the original text in the tree of a masked text. Values that a tag touches become unknown. */
 export function markTemplated(parsed: Parsed, original: string, masked: MaskedText): Parsed {
   const veiler = new TemplateMarker(original, masked);
   const roots = parsed.roots.map((root) => veiler.object(root));
@@ -198,7 +200,7 @@ class TemplateMarker {
     }
   }
 
-  /** A tag between the items may add more of them; one unknown item stands for these. */
+  /** A tag between items may add more items. One unknown item represents them. */
   private items(items: readonly ConfigNode[], list: Span): ConfigNode[] {
     const veiled = items.map((item) => this.node(item));
     if (veiled.some(({ kind }) => kind === "unknown")) return veiled;

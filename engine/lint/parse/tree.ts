@@ -1,8 +1,7 @@
 /**
- * What every parser of config files gives: one tree with ranges, whatever the language.
- *
- * The shape is HCL 1's, the widest of them: an entry has one or more keys (`service "web" { … }` has two), and a key
- * may stand in an object several times. JSON and YAML entries have one key each.
+ * The syntax tree that all config parsers return, with helpers to query it. It has the shape of HCL 1, the
+ * most general of the languages: an entry has one or more keys (`service "web" { … }` has two), and a key may
+ * repeat in an object. JSON and YAML entries have one key each.
  */
 
 /** Offsets in UTF-16 code units from the start of the text; `end` is exclusive. */
@@ -24,17 +23,20 @@ export type ScalarNode =
   | { readonly kind: "null"; readonly span: Span };
 
 /**
- * A text as the product reads it. One that holds `${…}` or `{{…}}` in a file that is no template itself stays a
- * string: the agent reads just these letters. `model/placeholder.ts` recognizes them as a placeholder.
+ * A string as the product reads it. In a file that isn't a template, `${…}` and `{{…}}` stay literal text;
+ * `model/placeholder.ts` recognizes them as placeholders.
  */
 export interface StringNode {
   readonly kind: "string";
-  /** With its quotes, where it has some; a heredoc or block from `<<`, `|` or `>` on. */
+  /** Includes the quotes. A heredoc or YAML block starts at `<<`, `|` or `>`. */
   readonly span: Span;
   readonly value: string;
 }
 
-/** What can't be known from the text: a template's `{{ … }}`, a bare word, a value under a condition. Never guessed. */
+/**
+ * What can't be known from the text: a template's `{{ … }}`, a bare word, a value under a condition. Never
+ * guessed.
+ */
 export interface UnknownNode {
   readonly kind: "unknown";
   readonly span: Span;
@@ -68,7 +70,7 @@ export interface Key {
 }
 
 export interface Comment {
-  /** Without its marks. */
+  /** Without the comment delimiters. */
   readonly text: string;
   readonly span: Span;
 }
@@ -83,7 +85,7 @@ export interface SyntaxProblem {
 export interface Parsed {
   /** The first of `roots`. */
   readonly root: ObjectNode;
-  /** One a document: YAML may have several, the other languages have one. At least one, perhaps without entries. */
+  /** One per document, and at least one, which may be empty. Only YAML can have several. */
   readonly roots: readonly ObjectNode[];
   /** In the order of the text. */
   readonly comments: readonly Comment[];
@@ -108,10 +110,13 @@ export function nodeAt(node: ConfigNode | undefined, ...names: readonly string[]
   return names.reduce((inner, name) => entryOf(inner, name)?.value, node);
 }
 
-/** How deep such objects stand in plays, stacks and generators. */
+/** The deepest nesting that `foundBelow` searches, enough for plays, stacks and generators. */
 const DEPTH_MAX = 12;
 
-/** What `read` finds in the objects below a node, itself included. It looks inside those of which `read` knows nothing. */
+/**
+ * Collects what `read` finds in a node and the objects below it. Descends only into objects in which `read`
+ * finds nothing.
+ */
 export function foundBelow<T>(
   node: ConfigNode,
   read: (node: ObjectNode) => readonly T[] | undefined,
@@ -137,7 +142,7 @@ export function stringOf(node: ConfigNode | undefined): string | undefined {
   return node?.kind === "unknown" ? node.text : undefined;
 }
 
-/** A broken text may have a problem at every character; more than this many say nothing new. */
+/** A broken text may have a problem at every character, so only this many are kept. */
 const COUNT_MAX = 100;
 
 export class Problems {
@@ -148,7 +153,7 @@ export class Problems {
     return this.list.length >= COUNT_MAX;
   }
 
-  /** Adds a message for the user; only the first one at a place is kept. */
+  /** Adds a message for the user. Only the first one at each offset is kept. */
   add(message: string, start: number, end: number): void {
     const last = this.list.at(-1);
     if (this.isFull || last?.span.start === start) return;

@@ -1,6 +1,6 @@
 /**
- * YAML as trees, one a document; the library is `yaml`. Aliases are followed and `<<` is merged, so that a reader sees
- * what the program will see; each value keeps the place where it was written.
+ * Parses YAML into one tree per document, with the `yaml` library. Aliases and `<<` merges are resolved as
+ * the program would resolve them, and each value keeps the span where it was written.
  */
 import {
   Composer,
@@ -36,7 +36,7 @@ export function parseYaml(text: string): Parsed {
   const problems = new Problems();
   const comments: Comment[] = [];
   let roots: ObjectNode[] = [];
-  // The library makes an error of each fault, and most of the time would go into their stack traces.
+  // The library creates an Error for each problem, and their stack traces would take most of the time.
   const errors = Error as ErrorConstructor & { stackTraceLimit?: number };
   const { stackTraceLimit = 10 } = errors;
   errors.stackTraceLimit = 0;
@@ -73,7 +73,10 @@ function isTooDeep(text: string): boolean {
   return false;
 }
 
-/** Reads documents and comments in one pass, because the library's documents don't keep the places of comments. */
+/**
+ * Reads documents and comments in one pass, because the library's documents don't keep the offsets of
+ * comments.
+ */
 function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
   const parser = new Parser();
   const composer = new Composer({
@@ -86,7 +89,7 @@ function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
   let offset = 0;
   let previous = "";
   for (const lexeme of new Lexer().lex(text)) {
-    // These marks stand for no character of the text; \x1f comes before the lines of a block scalar.
+    // These control tokens aren't part of the text. \x1f precedes the lines of a block scalar.
     const isMark = lexeme === "\x02" || lexeme === "\x18" || lexeme === "\x1f";
     if (lexeme.startsWith("#") && previous !== "\x1f") {
       comments.push({ text: lexeme.slice(1).trim(), span: { start: offset, end: offset + lexeme.length } });

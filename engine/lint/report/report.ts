@@ -1,9 +1,11 @@
-/** What every format is made from: the findings of a run, and what is known about the rules behind them. */
+/**
+ * The result of a lint run, from which every output format is made: the findings, and the rules behind them.
+ */
 import type { Message } from "../../base/message.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
 
-/** What a format may say about a rule beside its findings. */
+/** What a format may print about a rule. */
 export interface ReportedRule {
   readonly id: string;
   readonly code: string;
@@ -14,25 +16,25 @@ export interface ReportedRule {
 }
 
 export interface LintReport {
-  /** By path, then place. Paths are relative to the first folder that was linted. */
+  /** By path and position. Paths are relative to the first folder that was linted. */
   readonly findings: readonly LintFinding[];
-  /** All that ran, whether they found something or not. */
+  /** All rules that ran, with or without findings. */
   readonly rules: readonly ReportedRule[];
-  /** Of each finding, where they are known: see `config/baseline.ts`. */
+  /** The fingerprint of each finding, if known: see `config/baseline.ts`. */
   readonly fingerprints: ReadonlyMap<LintFinding, string>;
   /** How many files were read. */
   readonly files: number;
-  /** How many agents these files configure or start, as far as could be told. */
+  /** How many agents were found in these files. */
   readonly agents: number;
   /** How many findings the baseline hides. */
   readonly known?: number;
-  /** How many are less severe than what is shown. */
+  /** How many findings are below the severity that is shown. */
   readonly minor?: number;
-  /** How many comments and `lanekeeper.yaml` excuse. */
+  /** How many findings comments and `lanekeeper.yaml` suppress. */
   readonly excused?: number;
-  /** Places that may configure an agent and could not be read, as `agents.rb:3`. */
+  /** Locations that may configure an agent but could not be read, such as `agents.rb:3`. */
   readonly unread?: readonly string[];
-  /** Places of join addresses that a template or script computes. */
+  /** Locations of join addresses that a template or script computes. */
   readonly computed?: readonly string[];
   /** Version of Lanekeeper. */
   readonly version: string;
@@ -56,7 +58,7 @@ export function countOrNothing(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** The findings of each file, in the order of their first. */
+/** The findings grouped by file, in order of first appearance. */
 export function byPath(findings: readonly LintFinding[]): [path: string, here: LintFinding[]][] {
   const groups = new Map<string, LintFinding[]>();
   for (const finding of findings) addTo(groups, finding.path, finding);

@@ -1,4 +1,7 @@
-/** `--format sarif`: SARIF 2.1.0, which code scanning services keep, compare between runs and show beside the code. */
+/**
+ * `--format sarif`: SARIF 2.1.0, which code scanning services keep, compare between runs and show beside the
+ * code.
+ */
 import { jsonText } from "../../base/json.ts";
 import type {
   ArtifactChange,

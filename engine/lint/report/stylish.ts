@@ -1,4 +1,6 @@
-/** `--format stylish`: for a person at a terminal. A file, its findings below it, related places under each. */
+/**
+ * `--format stylish`, for a terminal: each file with its findings, and related locations under each finding.
+ */
 import { wrapped, type Terminal } from "../../base/terminal.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
@@ -73,7 +75,7 @@ function placesText(places: readonly string[]): string {
   return `${places.slice(0, PLACES_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** What a terminal can do about it; quick fixes with a choice are the editor's. */
+/** The hint about `--fix`. Fixes that need a choice are offered only in the editor. */
 function fixesText(findings: readonly LintFinding[]): string {
   const safe = findings.filter(({ fix }) => fix?.isSafe === true).length;
   return safe === 0 ? "" : ` To fix ${safe} of them, add --fix.`;

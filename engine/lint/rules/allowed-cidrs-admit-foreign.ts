@@ -63,7 +63,9 @@ interface Foreigner {
   readonly cluster: string;
 }
 
-/** The foreign agent that a range admits, computed once for all agents of a datacenter with the same range. */
+/**
+ * The foreign agent that a range admits, computed once for all agents of a datacenter with the same range.
+ */
 class Admissions {
   private readonly foreigners = new Map<string, readonly Foreigner[]>();
   private readonly known = new Map<string, Foreigner | undefined>();
@@ -81,7 +83,7 @@ class Admissions {
     return this.known.get(key);
   }
 
-  /** Agents of other datacenters of the site, by addresses that nobody in the own datacenter has. */
+  /** Agents of the site's other datacenters, at addresses that no agent of this datacenter has. */
   private foreignersOf(agent: Agent, datacenter: string): readonly Foreigner[] {
     const before = this.foreigners.get(datacenter);
     if (before !== undefined) return before;

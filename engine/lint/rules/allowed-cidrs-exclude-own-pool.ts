@@ -1,4 +1,4 @@
-/** GM601: an allow list that shuts out those it is meant to let in. */
+/** GM601: an allow list that excludes members of its own pool. */
 import { msg, t } from "../../base/message.ts";
 import type { TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -51,7 +51,7 @@ function* reportsOf(
   for (const { origin, text, problem } of list.entries) {
     if (problem !== undefined) yield { at: origin.at, message: t`"${text}" in \`${key}\` ${problem}.` };
   }
-  // An empty list lets everybody in.
+  // An empty list allows every address.
   if (!list.isComplete || list.entries.length === 0) return;
   if (list.entries.some(({ problem }) => problem !== undefined)) return;
   const shutOut = shutOutBy(list);
@@ -75,7 +75,7 @@ function shutOutReport(list: AllowList, first: Expected, shutOut: readonly Expec
   };
 }
 
-/** Appends the addresses to the list, behind the closing quote of its last entry; a flag has none. */
+/** Appends the addresses after the closing quote of the list's last entry. A flag has no such quote. */
 function admission(list: AllowList, ips: readonly string[], fleet: Fleet): TextEdit | undefined {
   const last = list.entries.at(-1)?.origin;
   if (last === undefined || !isInFile(last.written)) return undefined;
@@ -91,7 +91,7 @@ function isInFile(written: string): boolean {
   return !written.startsWith("-") && !written.includes("›");
 }
 
-/** Agents of the datacenter outside of the list; worked out once for all that have the same list. */
+/** Agents of the datacenter that the list excludes. Computed once for all agents with the same list. */
 function shutOutMates(
   agent: Agent,
   list: AllowList,

@@ -1,4 +1,4 @@
-/** GM502: a selector that would find the next datacenter's machines just as well. */
+/** GM502: an auto-join selector that would also find another datacenter's machines. */
 import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin, type Agent } from "../model/agent.ts";
 import {
@@ -46,7 +46,10 @@ export const autoJoinWithoutDatacenter: Rule = {
   },
 };
 
-/** A machine that names its datacenter after its zone, and waits for servers that the provider finds in all zones. */
+/**
+ * A machine that names its datacenter after its zone, and waits for servers that the provider finds in all
+ * zones.
+ */
 function* zoneReports(agent: Agent, fleet: Fleet): Iterable<Report> {
   const { product, cluster, joins, isDev } = agent;
   const finder = joins.find(({ list, target }) => list === "lan" && target.kind === "autoJoin");
@@ -97,7 +100,7 @@ function datacenterOf({ product, isDev, cluster }: Agent): string | undefined {
   return product === "consul" && !isDev && cluster.kind !== "unknown" ? cluster.name : undefined;
 }
 
-/** Has a filter, but none that tells this datacenter's machines from another's. */
+/** Whether the selector has a filter, but none that is specific to this datacenter. */
 function isAmbiguous(autoJoin: AutoJoin, datacenter: string): boolean {
   if (isIncomparable(autoJoin) || !isKnownProvider(autoJoin.provider, "consul")) return false;
   if (missingSelectors(autoJoin).length > 0 || isScoped(autoJoin)) return false;
@@ -105,7 +108,10 @@ function isAmbiguous(autoJoin: AutoJoin, datacenter: string): boolean {
   return !selectingValues(autoJoin).some(([, value]) => tokens.some((token) => occurs(token, value)));
 }
 
-/** `us` is no part of `cluster`: two letters must begin a word, as in `us-east` and `prod-us1`. */
+/**
+ * Whether the value contains the token. A two-letter token must begin a word: `us` is in `prod-us1`, but not
+ * in `cluster`.
+ */
 function occurs(token: string, value: string): boolean {
   const text = value.toLowerCase();
   return token.length > 2

@@ -1,4 +1,4 @@
-/** GM305: servers that wait for different numbers of servers. */
+/** GM305: servers with different values of `bootstrap_expect`. */
 import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import { clusterNoun } from "../model/agent.ts";

@@ -1,4 +1,4 @@
-/** GM701: two agents of one machine keep their state in one place. */
+/** GM701: two agents on one machine share a data directory. */
 import { msg, t } from "../../base/message.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { addTo, memoize } from "../../base/collections.ts";

@@ -1,4 +1,4 @@
-/** GM104: two clusters that nothing connects, under one name. */
+/** GM104: two unconnected clusters with the same name. */
 import { msg, t } from "../../base/message.ts";
 import { clusterNoun, clusterPlace, PRODUCT_NAME, type Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
@@ -64,7 +64,10 @@ function clustersOf({ lanes }: Fleet): NamedCluster[] {
   });
 }
 
-/** Two environments must not share a name. Inside one site examples often do, so there the keys must differ too. */
+/**
+ * Two environments must not share a name. Examples within one site often do, so there the keys must differ
+ * too.
+ */
 function areAlike(one: NamedCluster, other: NamedCluster): boolean {
   if (one.component === other.component || one.product !== other.product || one.name !== other.name)
     return false;
@@ -74,7 +77,7 @@ function areAlike(one: NamedCluster, other: NamedCluster): boolean {
   return isFleet && haveDifferentKeys(one.server, other.server);
 }
 
-/** An agent on loopback, or in a Compose network of its own, never meets another cluster. */
+/** An agent on loopback, or in its own Compose network, can't reach another cluster. */
 function mayMeetOthers({ joins, addresses, nameScope }: Agent): boolean {
   const hasAddress = addresses.some(
     ({ host, isName, scope }) => !isName && scope === "" && !isLoopbackHost(host),

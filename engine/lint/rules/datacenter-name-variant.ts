@@ -70,7 +70,7 @@ const spellingOf = memoize((agents: readonly Agent[]): Spelling[] => {
   return [{ name: first.value, product: agent.product, site: agent.site, agents, uses, first }];
 });
 
-/** The more frequent spelling is the right one; of two equally frequent ones, the lower-cased one, then the first. */
+/** The more frequent spelling wins. On a tie, the lower-case one wins, then the first. */
 function outweighs(one: Spelling, other: Spelling): boolean {
   if (one.product !== other.product || one.site !== other.site || one.name === other.name) return false;
   if (one.agents.length !== other.agents.length) return one.agents.length > other.agents.length;

@@ -1,4 +1,4 @@
-/** GM107: an agent for trying things out that joins a real cluster. */
+/** GM107: a `-dev` agent that joins a real cluster. */
 import { msg, t } from "../../base/message.ts";
 import { removeJoin } from "../edits.ts";
 import { agentName, clusterNoun, clusterOf } from "../model/agent.ts";

@@ -1,4 +1,4 @@
-/** GM303: two agents that their cluster takes for one. */
+/** GM303: two agents of one cluster with the same node name or node ID. */
 import { msg, t } from "../../base/message.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
@@ -19,7 +19,7 @@ export const duplicateNodeIdentity: Rule = {
       for (const [what, setting] of identitiesOf(agent)) {
         const key = markOf(agent, what, setting);
         const first = (seen.get(key) ?? []).find((one) => areMates(one.agent, agent, fleet));
-        // Several agents may read one file; its setting is no duplicate of itself.
+        // Several agents may read one file; a setting isn't a duplicate of itself.
         if (first === undefined) addTo(seen, key, { agent, setting });
         if (first === undefined || isSamePlace(first.setting.at, setting.at)) continue;
         yield {
@@ -34,12 +34,12 @@ export const duplicateNodeIdentity: Rule = {
   },
 };
 
-/** Whether something connects the two. Agents of one name that nothing does are mostly examples beside each other. */
+/** Whether the two are connected. Unconnected agents with one name are usually separate examples. */
 function areMates(one: Agent, other: Agent, { clusters }: Fleet): boolean {
   return clusters.relation(one, other).certainty !== "unknown";
 }
 
-/** Nomad's clients are in no pool; one often runs beside a server and has its name. */
+/** Nomad clients aren't pool members, and one often has the name of the server on its machine. */
 function identitiesOf({
   nodeName,
   nodeId,

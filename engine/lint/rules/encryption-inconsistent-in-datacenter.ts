@@ -1,4 +1,4 @@
-/** GM402: one pool, several keys. */
+/** GM402: agents of one pool with different gossip keys. */
 import { msg, t } from "../../base/message.ts";
 import { copyKey } from "../edits.ts";
 import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
@@ -60,7 +60,9 @@ interface KeyUse {
   readonly at: Location;
 }
 
-/** `gossip-key-invalid` reports unusable keys. A missing key counts only if the agent's whole config is known. */
+/**
+ * `gossip-key-invalid` reports unusable keys. A missing key counts only if the agent's whole config is known.
+ */
 function usesOf({ agents, product }: ConfigLane): KeyUse[] {
   const members = agents.filter(({ isServer }) => product !== "nomad" || isServer === true);
   const uses = members.flatMap((agent) => literalUse(agent) ?? []);

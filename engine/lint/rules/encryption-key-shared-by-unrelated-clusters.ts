@@ -1,4 +1,4 @@
-/** GM403: one key for clusters that have nothing to do with each other. */
+/** GM403: one gossip key in unrelated clusters. */
 import { msg, t } from "../../base/message.ts";
 import { isSerf, clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
@@ -38,13 +38,16 @@ interface KeyUse {
   readonly product: GossipProduct;
   /** As messages show it. */
   readonly name: string;
-  /** Serf needs no name for its clusters, and without one an agent is in no lane. */
+  /** Undefined for a Serf agent without a cluster name. */
   readonly lane: ConfigLane | undefined;
   readonly site: string;
   readonly key: LiteralKey;
 }
 
-/** The key of each lane's first server that has one. Lanes without servers don't show with whom they are federated. */
+/**
+ * The key of each lane's first server that has one. Lanes without servers are skipped, because their
+ * federation is unknown.
+ */
 function usesOf(fleet: Fleet): KeyUse[] {
   const named = fleet.lanes.flatMap((lane): KeyUse[] => {
     const { product } = lane;
@@ -65,19 +68,22 @@ function areStrangers(one: KeyUse, other: KeyUse, fleet: Fleet): boolean {
   if (one.product !== other.product) return true;
   const [a, b] = [one.lane, other.lane];
   if (a === undefined || b === undefined) return false;
-  // In one environment, an equal name and an equal key mean one cluster, even if no file says how its agents meet.
+  // In one environment, an equal name and an equal key mean one cluster, even if no file says how its agents
+  // meet.
   if (a.name === b.name) return a.component !== b.component && a.site !== b.site;
   return !fleet.federates(a, b) && !isSpellingVariant(a.name, b.name);
 }
 
-/** What keeps the two pools apart when their keys are equal. */
+/** Describes what still keeps the two pools apart when their keys are equal. */
 function whatIsLeft({ lane: a }: KeyUse, { lane: b }: KeyUse): string {
   return a?.name === b?.name && a?.product === b?.product
     ? t`They also have the same name, so one wrong join merges them. Give each its own key.`
     : t`Only the names keep the two apart. Give each its own key.`;
 }
 
-/** False for a key from a tutorial, which has a rule of its own, and if the lanes may be federated after all. */
+/**
+ * False for a key from a tutorial, which has a rule of its own, and if the lanes may be federated after all.
+ */
 function isCertain(uses: readonly KeyUse[], fleet: Fleet): boolean {
   return uses.every(
     ({ key, lane }) => !key.isPublished && (lane === undefined || !mayBeFederated(lane, fleet)),

@@ -32,7 +32,7 @@ export const gossipAddressReused: Rule = {
   },
 };
 
-/** What an agent in a container says of itself, against the addresses that its platform gives. */
+/** Compares the addresses that agents in containers advertise with those that their platform assigns. */
 function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
   const agents = fleet.index.those(hasContainerAddress);
   const given = new Map<string, Agent>();
@@ -82,7 +82,7 @@ function placesOf(agent: Agent): string[] {
   return claimsOf(agent).map(placeOf);
 }
 
-/** The networks of two Compose projects or namespaces are apart, so their addresses may be equal. */
+/** Two Compose projects or namespaces have separate networks, so their addresses may be equal. */
 function isSamePlace(one: Claim, other: Claim): boolean {
   return (
     one.ip.value === other.ip.value &&

@@ -1,4 +1,4 @@
-/** GM605: the agent tells its peers an address at which they find themselves. */
+/** GM605: an advertised gossip address at which peers can't reach the agent. */
 import { msg, t } from "../../base/message.ts";
 import { BRIDGED } from "../sources/containers.ts";
 import { setValue } from "../edits.ts";
@@ -32,7 +32,7 @@ export const gossipAdvertiseUnreachable: Rule = {
 /** Other containers on the default bridge. */
 const DOCKERS_OWN = /^172\.17\.0\./;
 
-/** Without another setting, Consul tells its peers the container's address, which only its own host can reach. */
+/** By default Consul advertises the container's address, which only its own host can reach. */
 function* bridgedReports(agent: Agent): Iterable<Report> {
   const port = agent.settings.history(BRIDGED).at(-1);
   if (port === undefined || !agent.isClosed) return;
@@ -90,7 +90,9 @@ function report(agent: Agent, address: Located<unknown>, message: string, texts:
   return { at, message, fix: { title: t`Advertise the machine's private address`, edits, isSafe: false } };
 }
 
-/** Whether another program reads the braces first: a template engine, or Helm, which renders `extraConfig`. */
+/**
+ * Whether another program reads the braces first: a template engine, or Helm, which renders `extraConfig`.
+ */
 function isRendered({ at: { path }, written }: Located<unknown>): boolean {
   return endsIn(TEMPLATE_ENDINGS).test(path) || written.includes("extraConfig");
 }

@@ -1,4 +1,4 @@
-/** GM401: a cluster whose gossip anybody may join. */
+/** GM401: a cluster without gossip encryption, which any agent can join. */
 import { msg, t } from "../../base/message.ts";
 import { MISPLACED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../edits.ts";
@@ -56,7 +56,7 @@ function hasKey({ key, hasKeyElsewhere }: Agent): boolean {
   return key !== undefined || hasKeyElsewhere;
 }
 
-/** Only the containers of its own Compose project reach its port, if it has no address outside. */
+/** Whether the agent has no outside address, so that only containers of its Compose project reach it. */
 function isInside({ nameScope, addresses }: Agent): boolean {
   return nameScope.startsWith("compose:") && addresses.every(({ isName, scope }) => isName || scope !== "");
 }

@@ -1,4 +1,4 @@
-/** GM407: a key that everybody knows. */
+/** GM407: a gossip key that is published in documentation. */
 import { msg, t } from "../../base/message.ts";
 import type { Rule } from "../rule.ts";
 

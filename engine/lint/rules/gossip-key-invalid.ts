@@ -45,7 +45,7 @@ const NAMES: Readonly<Record<GossipProduct, { wrong?: string; right: string }>> 
 /** No fix for Nomad: its key must move into another block. */
 function fixOf(assignment: Assignment, { product, settings }: Agent, texts: Texts): { fix?: Fix } {
   const { wrong, right } = NAMES[product];
-  // Of two keys the later one would win, and only the servers know which they use.
+  // If both keys are set, the later one would win, and it is unknown which one the servers use.
   if (settings.history(wrong ?? "").length > 1 || product === "nomad") return {};
   const edits = [rename(assignment, right, texts, "encrypt")];
   return { fix: { title: t`Rename it to ${right}`, edits, isSafe: true, reveals: "any" } };

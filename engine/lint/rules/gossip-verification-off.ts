@@ -43,7 +43,7 @@ function* reportsOf(agent: Agent, fleet: Fleet): Iterable<Report> {
   }
 }
 
-/** An agent of its own cluster that it joins and that cannot read it, if none of them can. */
+/** An agent of the same cluster that this one joins and that rejects its gossip, if all of them do. */
 function refuserOf(agent: Agent, { contacts }: Fleet): Agent | undefined {
   const joined = contacts.of(agent).filter(({ join }) => join.list === "lan");
   const owners = joined.flatMap(({ owners }) => owners.filter((owner) => owner !== agent));

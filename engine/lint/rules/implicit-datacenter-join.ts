@@ -1,4 +1,4 @@
-/** GM103: an agent that joins others under the default name. */
+/** GM103: an agent that joins others with the default datacenter or region name. */
 import { msg, t } from "../../base/message.ts";
 import { addBefore } from "../edits.ts";
 import type { Fix } from "../finding.ts";
@@ -35,7 +35,7 @@ function mayMix({ product, isServer }: Agent): boolean {
 }
 
 function reachesOthers({ target }: Join): boolean {
-  // Whoever a variable names, it is somebody else.
+  // A variable or a selector always refers to other agents.
   if (target.kind === "unknown" || target.kind === "autoJoin") return true;
   return target.kind === "host" && !isLoopbackHost(target.host);
 }
@@ -50,13 +50,13 @@ function staysInside(joins: readonly Join[], { nameScope }: Agent): boolean {
 
 function fixOf(join: Join, key: string, agent: Agent, fleet: Fleet): Fix {
   const place = join.source === "setting" ? firstBeside(join, agent) : join;
-  // To be filled in, and refused by the agent until then. A shell would read `<`.
+  // A placeholder that the agent rejects until it is filled in. A shell would treat `<` as a redirection.
   const name = place.written.startsWith("-") ? "@name@" : "<name>";
   const edit = addBefore(place, key, name, fleet);
   return { title: t`Name the ${key}`, edits: [edit], isSafe: false };
 }
 
-/** The first setting outside of all blocks in the same config, where the name has to stand. */
+/** The first top-level setting of the same config, next to which the name is inserted. */
 function firstBeside(join: Join, { settings }: Agent): SettingPlace {
   const beside = [...settings.keys()]
     .filter((key) => !key.includes("."))

@@ -1,4 +1,4 @@
-/** GM212: a join entry that no agent can read as it is meant. */
+/** GM212: a malformed join address. */
 import { msg, series, t } from "../../base/message.ts";
 import { replaceJoin } from "../edits.ts";
 import { ipOfHost } from "../model/host.ts";
@@ -16,7 +16,7 @@ export const joinAddressMalformed: Rule = {
     if (agent.product === "memberlist") return;
     for (const join of agent.joins) {
       const { target } = join;
-      // Consul drops them. Source: agent/config/builder.go, expandOptionalAddrs.
+      // Consul drops empty entries. Source: agent/config/builder.go, expandOptionalAddrs.
       if (agent.product === "consul" && join.text.trim() === "") continue;
       if (agent.product !== "nomad" && join.text.startsWith("exec=")) {
         yield {
@@ -51,7 +51,7 @@ function isBareIpv6({ text, target }: Join): boolean {
   );
 }
 
-/** The port of a URL is that of the API, unless it is one where agents gossip. */
+/** Removes a URL's port, which is that of the HTTP API, unless it is a gossip port. */
 function withoutHttpPort(address: string, { text }: Join): string {
   return /^https?:/i.test(text) && !/:(?:830[12]|464[78]|7946)$/.test(address)
     ? address.replace(/(?<!:[^\]]*):\d+$/, "")

@@ -1,4 +1,4 @@
-/** GM213: a join address whose name has no address. */
+/** GM213: a join address whose name doesn't resolve. */
 import { msg, t } from "../../base/message.ts";
 import type { Rule } from "../rule.ts";
 

@@ -19,7 +19,8 @@ export const joinNonGossipPort: Rule = {
       const service = serviceOf(port, join, agent.product, owners);
       if (service === undefined) continue;
       const right = rightPort(join, agent.product, owners);
-      // Agents of one pool mostly share their port, so where this one has another, nobody knows that of its target.
+      // Agents of one pool usually share a port. If this agent's port isn't the default, the target's is
+      // unknown.
       const isUsual = join.list === "rpc" || agent.ports[join.list] === right;
       yield {
         at: join.at,
@@ -58,7 +59,9 @@ const NOMAD_CLIENT = new Map([
   [4648, "gossip"],
 ]);
 
-/** The service on that port: by the target's own ports if they are known, else by the port's usual meaning. */
+/**
+ * The service on that port: by the target's own ports if they are known, else by the port's usual meaning.
+ */
 function serviceOf(
   port: number,
   { list }: Join,

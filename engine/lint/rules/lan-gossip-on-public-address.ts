@@ -1,4 +1,4 @@
-/** GM606: the LAN pool on an address that the whole Internet can call. */
+/** GM606: LAN gossip on a public IP address. */
 import { msg, t } from "../../base/message.ts";
 import { rename } from "../edits.ts";
 import type { Fix } from "../finding.ts";

@@ -41,11 +41,13 @@ export const lanJoinOtherDatacenter: Rule = {
 /** Nomad's server lists cross regions on purpose. */
 const GUARDED = new Set(["consul", "serf"]);
 
-/** The first owner, if all owners are in other clusters. An owner in an unknown cluster may be in this one. */
+/**
+ * The first owner, if all owners are in other clusters. An owner in an unknown cluster may be in this one.
+ */
 function foreignOwner(owners: readonly Agent[], own: string): Agent | undefined {
   const areForeign = owners.every((owner) => {
     const other = clusterOf(owner);
-    // Two spellings of one name are a finding of `datacenter-name-variant`.
+    // `datacenter-name-variant` reports two spellings of one name.
     return other !== undefined && other !== own && !isSpellingVariant(other, own);
   });
   return areForeign ? owners[0] : undefined;
@@ -79,7 +81,7 @@ function advice({ product, isServer }: Agent, own: string): string {
 function fixOf(join: Join, agent: Agent, target: Agent | undefined, fleet: Fleet): Fix | undefined {
   if (isRightForAnother(join, target, fleet)) return undefined;
   const isWan = join.source === "command" || (agent.product === "consul" && agent.isServer === true);
-  // An agent that joins nobody any more would be no better off.
+  // Don't offer to remove the agent's last join address.
   if (!isWan && agent.joins.every((other) => other === join || other.list !== "lan")) return undefined;
   if (!isWan)
     return {

@@ -1,4 +1,4 @@
-/** GM106: a LAN join into another environment, which nothing but the network may hold. */
+/** GM106: a LAN join into another environment, which only the network can block. */
 import { joinMessages, msg, t, textOf } from "../../base/message.ts";
 import { clusterNoun, clusterOf } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";

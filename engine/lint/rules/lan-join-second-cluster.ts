@@ -1,4 +1,4 @@
-/** GM105: a LAN join that links two clusters which nothing else keeps apart. */
+/** GM105: a LAN join that links two clusters with no other barrier between them. */
 import { listed, msg, t, type Message } from "../../base/message.ts";
 import { removeJoin } from "../edits.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
@@ -50,15 +50,16 @@ export const lanJoinSecondCluster: Rule = {
   },
 };
 
-/** Two environments, two names and agents with `-dev` have rules of their own. */
+/** Other rules report joins between two environments or two names, and those of `-dev` agents. */
 function isMeant({ agent, other }: Crossing): boolean {
   if (agent.isDev || other.isDev || agent.product === "memberlist" || !letsIn(other, agent)) return false;
   return clusterOf(agent) === clusterOf(other) && !areTwoEnvironments(agent.site, other.site);
 }
 
 /**
- * An agent that elects nobody is in one cluster only, and servers that each elect themselves are two Rafts. A server whose
- * set waits for others may be there to replace the old ones; and Serf's pools are told by their folders only.
+ * Whether the join is certainly a mistake. It is for a client, and for servers that each bootstrap
+ * themselves. It isn't for servers that expect others, which may be replacements, or for Serf pools, which
+ * are known only by their folders.
  */
 function isCertain({ agent, other }: Crossing): boolean {
   if (agent.product === "serf") return false;

@@ -21,7 +21,8 @@ export const lanJoinSharedSeed: Rule = {
     for (const uses of seedUses(fleet).values()) {
       if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
       for (const { join, agent, cluster } of uses) {
-        // One file may start agents of both, such as a unit for all hosts: name a use in another file if there is one.
+        // One file may start agents of both, such as a unit for all hosts: name a use in another file if
+        // there is one.
         const elsewhere = uses.filter((use) => use.cluster !== cluster && use.join.at.path !== join.at.path);
         const others = elsewhere.length > 0 ? elsewhere : uses.filter((use) => use.cluster !== cluster);
         const other = others.find((use) => !isSpellingVariant(use.cluster, cluster));
@@ -40,7 +41,9 @@ export const lanJoinSharedSeed: Rule = {
   },
 };
 
-/** Environments may reuse addresses. But one that a single inventory lists is that environment's machine for all. */
+/**
+ * Environments may reuse addresses. But an address that only one inventory lists belongs to that environment.
+ */
 function* acrossInventories(fleet: Fleet): Iterable<Report> {
   if (fleet.records.length === 0) return;
   const records = new Map<string, NameRecord[]>();
@@ -109,7 +112,7 @@ function seedMarks(agent: Agent): string[] {
 
 const areOfSeveralClusters = memoize((agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1);
 
-/** Servers of Nomad's regions share one pool on purpose; their clients' lists are what must differ. */
+/** Servers of Nomad's regions share one pool on purpose, so only the clients' lists are compared. */
 function isComparable(join: Join, agent: Agent, fleet: Fleet): boolean {
   const { target, list } = join;
   if (target.kind !== "host" || list !== (agent.product === "nomad" ? "rpc" : "lan")) return false;

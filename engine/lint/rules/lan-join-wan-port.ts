@@ -25,7 +25,7 @@ export const lanJoinWanPort: Rule = {
       yield {
         at: join.at,
         message: t`\`${join.text}\` is the WAN gossip port (${port}) in a LAN join list. This merges the LAN pool with the WAN pool. ${advice(right, agent, isOwn)}`,
-        // In another datacenter the address is in the wrong list, which is a finding of its own.
+        // If the address is in another datacenter, it is in the wrong list, which another rule reports.
         ...(isOwn === undefined ? { choices: choicesOf(join, right, agent, fleet) } : isOwn ? { fix } : {}),
       };
     }
@@ -43,7 +43,7 @@ function advice(right: number, { isServer }: Agent, isOwn: boolean | undefined):
     : t`Use port ${port}, or \`retry_join_wan\` if it is a server of another datacenter.`;
 }
 
-/** No file tells whose datacenter the address is in: the port may be wrong, or the list. */
+/** The address's datacenter is unknown, so either the port or the list may be wrong. */
 function choicesOf(join: Join, port: number, agent: Agent, fleet: Fleet): Fix[] {
   const own = {
     title: t`It is an agent of this datacenter: use the LAN port ${port}`,

@@ -59,7 +59,7 @@ function* reportsOf(
     };
     return;
   }
-  // A member of one's own system is in the right list, whoever else names it.
+  // A member of the agent's own system is in the right list, even if another system names it too.
   if (fleet.ownersOf(join, agent).some((owner) => !areTwoSystems(agent, owner))) return;
   const twin =
     isShortName(host) || isLoopbackHost(host)

@@ -1,4 +1,4 @@
-/** GM1001: a memberlist block without the label that tells its pool from others. */
+/** GM1001: a memberlist config without a cluster label. */
 import { msg, t } from "../../base/message.ts";
 import { addYamlSettings, setValue } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";
@@ -31,7 +31,7 @@ export const memberlistLabelMissing: Rule = {
   },
 };
 
-/** Whether other values of its chart, which have no join list of their own, give it a label. */
+/** Whether another values file of the same chart, without a join list of its own, sets the label. */
 function hasOverlay(agent: Agent, fleet: Fleet): boolean {
   if (!agent.joins.every(({ target }) => target.kind === "unknown")) return false;
   return memberlistAgents(fleet).some(
@@ -57,14 +57,15 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
     at: agent.joins[0]?.at ?? list.at,
     severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",
     message: t`${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. Set a label.`,
-    // A chart's values have places of their own for these settings.
+    // A chart's values have their own keys for these settings, so there is no fix.
     ...(list.from === "file" && list.written !== "chart" ? fixOf(agent, list.entry, fleet) : {}),
   };
 }
 
 /**
- * The next of the three rounds in which a running pool gets its label, since members with and without it refuse each
- * other. Not safe: no file shows whether all members went through the round before. The last is in GM1003.
+ * Offers the next of the three rollouts that add a label to a running pool, since members with and without a
+ * label reject each other. Not safe, because no file shows whether the previous rollout is complete. GM1003
+ * offers the last one.
  */
 function fixOf(agent: Agent, { path, span }: Report["at"], fleet: Fleet): Pick<Report, "fix"> {
   const verification = agent.settings.scalar(VERIFICATION);

@@ -1,4 +1,4 @@
-/** GM1002: one label for two systems, which separates them no better than none. */
+/** GM1002: two systems with the same cluster label, which then doesn't separate them. */
 import { msg, t } from "../../base/message.ts";
 import {
   areTwoSystems,

@@ -1,4 +1,4 @@
-/** GM1005: a headless service that answers with the pods of two systems. */
+/** GM1005: a headless service that selects the pods of two systems. */
 import { msg, t } from "../../base/message.ts";
 import { selects, type HeadlessService, type LabelledPods } from "../model/facts.ts";
 import { capitalised } from "../model/memberlistSystem.ts";

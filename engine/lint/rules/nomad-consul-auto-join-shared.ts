@@ -21,7 +21,8 @@ export const nomadConsulAutoJoinShared: Rule = {
       reported.add(group);
       yield {
         at: one.at,
-        // A server looks for others only while it has no leader, and one that waits for nobody elects itself.
+        // A server looks for others only while it has no leader, and one that expects no others elects
+        // itself.
         severity: [first, one].every(({ agent }) => expectedServers(agent) === 1) ? "information" : "warning",
         message: t`Nomad servers of ${clusterText(first.agent)} (${fleet.describe(first.at)}) register as the same Consul service, "${one.service}", so \`server_auto_join\` joins the two clusters. Give each its own \`server_service_name\`.`,
         related: [{ at: first.at, message: t`the same Consul for ${clusterText(first.agent)}` }],

@@ -1,4 +1,4 @@
-/** GM905: servers that wait for each other, each in a region of its own. */
+/** GM905: Nomad servers that wait for each other, but are in different regions. */
 import { msg, t } from "../../base/message.ts";
 import { isNomad, clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
@@ -20,7 +20,7 @@ export const nomadRegionLacksServers: Rule = {
       const joined = joinedServers(agent, fleet);
       const strangers = joined.filter((other) => clusterOf(other) !== region);
       const own = agents.filter((one) => isServerOf(one, agent));
-      // Somebody who is described nowhere may be of this region.
+      // A server that no file describes may be in this region.
       if (strangers.length === 0 || strangers.length < joined.length || own.length >= expected) continue;
       const names = [...new Set(strangers.flatMap((other) => clusterOf(other) ?? []))];
       yield {

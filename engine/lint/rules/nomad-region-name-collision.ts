@@ -1,4 +1,4 @@
-/** GM902: two Nomad clusters of one region name that are about to meet. */
+/** GM902: a join between two Nomad clusters with the same region name. */
 import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts";
@@ -48,7 +48,7 @@ function strangerBehind(
   if (list !== "lan" || target.kind !== "host" || !meansOneMachine(target)) return undefined;
   const owners = agentsAnywhereAt(target.host, fleet).filter(isServer);
   const reached = owners.length > 0 ? owners : servers.filter((server) => namesSeed(server, target.host));
-  // If a server of the own cluster is there too, the address is the own cluster's.
+  // If a server of the agent's own cluster has the address too, the join is fine.
   if (reached.some((other) => other !== agent && isSameCluster(agent, other))) return undefined;
   return reached.find((other) => other !== agent && isNamesake(agent, other));
 }

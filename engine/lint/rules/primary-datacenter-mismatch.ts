@@ -62,7 +62,7 @@ interface Opinion {
   readonly at: Location;
 }
 
-/** Consul's default is the own datacenter; Nomad's authoritative region has no default. */
+/** Consul defaults to the server's own datacenter. Nomad's authoritative region has no default. */
 function opinionOf(server: Agent, { product, name }: ConfigLane): Opinion | undefined {
   const { primary } = server;
   if (primary?.known === true)
@@ -84,7 +84,7 @@ function federationsOf(fleet: Fleet): ConfigLane[][] {
   return groups;
 }
 
-/** Without a majority, only servers that join one with another opinion are reported. */
+/** Without a majority, only servers that join a server with another primary are reported. */
 function joinsDissenter({ server, primary }: Opinion, heard: readonly Opinion[], fleet: Fleet): boolean {
   const list = server.product === "nomad" ? "lan" : "wan";
   const targets = server.joins

@@ -1,4 +1,4 @@
-/** GM702: an agent that goes back to where it came from. */
+/** GM702: `rejoin_after_leave`, which makes an agent rejoin its previous cluster. */
 import { msg, t } from "../../base/message.ts";
 import { removeEntry } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";

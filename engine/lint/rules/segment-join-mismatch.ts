@@ -42,7 +42,7 @@ function* joinReports(agent: Agent, segment: string, fleet: Fleet): Iterable<Rep
   }
 }
 
-/** The servers at the address; if no file describes one, all servers of the own datacenter. */
+/** The servers at the address. If no file describes one, all servers of the agent's datacenter. */
 function serversBehind(join: Join, agent: Agent, fleet: Fleet): readonly Agent[] {
   const owners = fleet.ownersOf(join, agent).filter((owner) => owner.isServer === true);
   if (owners.length > 0) return owners;

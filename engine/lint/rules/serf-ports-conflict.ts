@@ -1,4 +1,4 @@
-/** GM205: gossip ports that get in each other's way. */
+/** GM205: gossip ports that conflict with each other. */
 import { msg, t } from "../../base/message.ts";
 import { setValue } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";

@@ -15,7 +15,8 @@ export const serfSnapshotReused: Rule = {
   *check(fleet) {
     for (const { agent, setting, twins } of snapshotPaths(fleet)) {
       const path = String(setting.value);
-      // A machine may get the other's disk, image or role one day. Then only a key keeps the two apart.
+      // A machine may later get the other's disk, image or role. Then only a gossip key keeps the clusters
+      // apart.
       const here = twins.find(
         (other) =>
           machineRelation(agent, other.agent).certainty !== "unknown" || haveOneKey(agent, other.agent),

@@ -1,4 +1,4 @@
-/** GM308: an unknown key that resembles a setting which decides who is in a pool. */
+/** GM308: an unknown key that looks like a misspelled membership setting. */
 import { msg, t } from "../../base/message.ts";
 import { CONSUL, SERF } from "../sources/productKeys.ts";
 import { nearest } from "../config/ruleNames.ts";
@@ -35,12 +35,12 @@ export const settingMisspelt: Rule = {
   },
 };
 
-/** Most files have the same keys, so the answers are kept. */
+/** Memoized, because most files have the same keys. */
 const meanings = memoizeByText(4, (product) =>
   memoizeByText(5_000, (key) => likest(key, product as GossipProduct)),
 );
 
-/** The setting that stands in the same block and looks alike. */
+/** The most similar setting in the same block. */
 function likest(key: string, product: GossipProduct): string | undefined {
   const at = key.lastIndexOf(".") + 1;
   const name = key.slice(at);
@@ -53,7 +53,7 @@ function likest(key: string, product: GossipProduct): string | undefined {
 /** Many words resemble a name as short as this. */
 const SHORT = 8;
 
-/** Keys of old versions that resemble one of today. */
+/** Keys of old versions that resemble a current one. */
 const OLD = new Set(["advertise_addrs"]);
 
 function isKnown(key: string): boolean {
@@ -62,7 +62,7 @@ function isKnown(key: string): boolean {
 
 const JOINS = ["retry_join", "start_join"];
 
-/** Settings that decide who is in a pool, by the block they stand in. */
+/** Settings that affect pool membership, by their block. */
 const GOSSIP: Readonly<Partial<Record<GossipProduct, Readonly<Record<string, readonly string[]>>>>> = {
   consul: {
     "": [

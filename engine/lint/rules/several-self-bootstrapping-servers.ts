@@ -28,7 +28,7 @@ export const severalSelfBootstrappingServers: Rule = {
   },
 };
 
-/** Servers of two clusters that meet are a finding of `lan-join-second-cluster`. */
+/** `lan-join-second-cluster` reports joins between the servers of two clusters. */
 function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iterable<Report> {
   const servers = all
     .filter((server) => bootstrapsAlone(server) !== undefined)
@@ -57,7 +57,10 @@ function areShared(settings: readonly Known<unknown>[]): boolean {
   return new Set(settings.map(({ at }) => `${at.path}:${at.span.start}`)).size < settings.length;
 }
 
-/** Its setting; for servers that share the file, such as containers, what tells them apart. */
+/**
+ * Where to report: the setting, or for servers that share a file, such as containers, each server's own
+ * location.
+ */
 function placeOf(server: Agent, { at }: Known<boolean | number>): Location {
   const own = bootstrapsAlone(server)?.at ?? server.home;
   return isSamePlace(own, at) ? (server.addresses.find(({ isName }) => isName)?.at ?? server.home) : own;
@@ -79,7 +82,10 @@ function areApart(servers: readonly Agent[]): boolean {
   );
 }
 
-/** What the other servers expect; where none says it, all servers, if each has files of its own. */
+/**
+ * The number that the other servers expect. If none sets it, the number of servers, provided each has its own
+ * files.
+ */
 function serverCount(servers: readonly Agent[], isSure: boolean): number | undefined {
   const others = servers.flatMap(({ bootstrapExpect }) => known(bootstrapExpect) ?? []);
   const expected = new Set(others.filter((count) => count > 1));

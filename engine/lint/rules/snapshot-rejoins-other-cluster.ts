@@ -1,4 +1,4 @@
-/** GM704: an agent that starts joins another cluster again, which no config of its names. */
+/** GM704: a snapshot that makes an agent rejoin another cluster at startup. */
 import { msg, series, t } from "../../base/message.ts";
 import { subnetOf } from "../../base/address.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -51,7 +51,10 @@ function isNamed(host: string, fleet: Fleet): boolean {
   return addressesIn(fleet).includes(host);
 }
 
-/** A cluster's clients are rarely named, but mostly live beside members that are. */
+/**
+ * The networks of configured addresses. Clients are rarely listed, but usually share a network with members
+ * that are.
+ */
 function networksOf(fleet: Fleet): ReadonlySet<string> {
   return new Set(addressesIn(fleet).map(subnetOf));
 }

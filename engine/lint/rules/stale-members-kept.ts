@@ -1,4 +1,4 @@
-/** GM703: failed members that stay for a long time, and their addresses with them. */
+/** GM703: failed members and their addresses are kept for a long time. */
 import { msg, t } from "../../base/message.ts";
 import { removeEntry } from "../edits.ts";
 import type { Agent } from "../model/agent.ts";

@@ -15,7 +15,7 @@ export const wanJoinLanPort: Rule = {
   scope: "joins",
   *check(agent, fleet) {
     if (agent.product !== "consul") return;
-    // The list joins nothing then, and `wan-join-ineffective` says so. Another port would not help.
+    // Without a WAN pool the list has no effect, and `wan-join-ineffective` reports that.
     if (whyNoWanPool(agent) !== undefined) return;
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const port = portOf(join);

@@ -1,4 +1,4 @@
-/** GM206: a WAN list that leads nowhere else. */
+/** GM206: a WAN join list that names only the agent's own datacenter. */
 import { msg, t } from "../../base/message.ts";
 import { clusterOf, keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";

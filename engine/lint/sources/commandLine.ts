@@ -1,4 +1,7 @@
-/** A command line of an agent, `consul agent -server …`, or of `consul join …`, read into settings. */
+/**
+ * Reads the settings in an agent's command line (`consul agent -server …`) or in a join command (`consul join
+ * …`).
+ */
 import type { GossipProduct } from "../model/agent.ts";
 import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
@@ -8,16 +11,21 @@ import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, programOf, type Flag, type Program } from "./programs.ts";
 import type { Word } from "./words.ts";
 
-/** What a command line says. */
+/** The settings in a command line. */
 export interface CommandLine extends Program {
   readonly kind: "agent" | "join";
-  /** Consul merges list flags before its files and scalar flags after them; see `inOrder` in `model/draft.ts`. */
+  /**
+   * Consul merges list flags before its files and scalar flags after them; see `inOrder` in `model/draft.ts`.
+   */
   readonly lists: readonly Assignment[];
   readonly scalars: readonly Assignment[];
   readonly configPaths: readonly ConfigPath[];
   /** Whether a variable or template hides flags. */
   readonly hidesFlags: boolean;
-  /** For a join that `ssh`, `docker exec` or an API address sends to another agent: the words that may name that agent. */
+  /**
+   * For a join that `ssh`, `docker exec` or an API address sends to another agent: the words that may name
+   * that agent.
+   */
   readonly sentTo?: readonly string[];
   readonly at: Location;
 }
@@ -28,7 +36,10 @@ export interface ConfigPath {
   readonly at: Location;
 }
 
-/** Reads one command; `undefined` if it starts no agent and joins nothing. `image`: what its container image runs. */
+/**
+ * Reads one command; `undefined` if it starts no agent and joins nothing. `image`: what its container image
+ * runs.
+ */
 export function readCommandLine(
   words: readonly Word[],
   image?: Program,
@@ -55,7 +66,7 @@ export function readCommandLine(
   return readVerb(image.product, isWrapped ? words.slice(verb) : words, words);
 }
 
-/** `docker run fen/consul -server`: the entry point of such an image has the verb, and may add settings. */
+/** `docker run fen/consul -server`: the image's entry point supplies the subcommand, and may add settings. */
 function readImageFlags(words: readonly Word[]): CommandLine | undefined {
   const image = words.findIndex(
     ({ text }, at) =>
@@ -67,14 +78,17 @@ function readImageFlags(words: readonly Word[]): CommandLine | undefined {
     : { ...readAgentFlags("consul", words.slice(image + 1), words), hidesFlags: true };
 }
 
-/** Flags that only one of the programs with a pool of memberlist has; `memberlist.…` are those of Loki and its kin. */
+/**
+ * Flags that identify one memberlist program. `memberlist.…` flags are those of Loki, Tempo, Mimir and
+ * Cortex.
+ */
 const RING_FLAGS: readonly (readonly [RegExp, string])[] = [
   [/^--?memberlist\.(?:join|cluster-label)\b/, "memberlist"],
   [/^--cluster\.peer\b/, "alertmanager"],
   [/^--cluster\.(?:join-addresses|discover-peers)\b/, "alloy"],
 ];
 
-/** These programs need no verb: the flags of their pool tell that they are in one. */
+/** These programs have no subcommand, so their gossip flags identify them. */
 function readRing(words: readonly Word[], image: Program | undefined): CommandLine | undefined {
   const first = words.findIndex(({ text }) => /^--?(?:memberlist|cluster)\.[a-z]/.test(text));
   if (first === -1) return undefined;
@@ -85,12 +99,12 @@ function readRing(words: readonly Word[], image: Program | undefined): CommandLi
   const system = named?.system ?? told;
   if (system === undefined || words.some(({ text }) => text === "--cluster.enabled=false")) return undefined;
   const line = readAgentFlags("memberlist", words, words);
-  // The files of these three say nothing of their pool.
+  // The config files of these three have no gossip settings.
   const hasOwnFile = !["alertmanager", "alloy", "grafana"].includes(system);
   return { ...line, system, configPaths: hasOwnFile ? line.configPaths : [] };
 }
 
-/** What has no name, as in an image of one's own, is an agent if it is started like one: by flags that no other has. */
+/** An unknown program, as in a custom image, counts as an agent if it has flags that only an agent has. */
 function readUnnamed(words: readonly Word[], whole: readonly Word[]): CommandLine | undefined {
   const before = whole
     .slice(0, -words.length)
@@ -105,7 +119,7 @@ function readUnnamed(words: readonly Word[], whole: readonly Word[]): CommandLin
 
 const TELLING = /join|^(?:datacenter|region|bootstrap_expect|encrypt)$|\.(?:bootstrap_expect|encrypt)$/;
 
-/** Flags of the agents that stand for no setting which the rules look at. */
+/** Agent flags that no rule looks at. */
 const OTHER_FLAGS =
   /^(?:config(?:-file|-dir|-format)?|hcl|log-.*|(?:alt-)?domain|recursor|node-meta|pid-file|ui-.*|retry-.*|(?:raft-)?protocol)$/;
 
@@ -151,7 +165,8 @@ export function readAgentFlags(
     if (given.usedNext) i += 1;
     take(given, product, line);
   }
-  // Consul takes the settings of `-hcl` after those of all other flags. Source: agent/config/builder.go, newBuilder.
+  // Consul takes the settings of `-hcl` after those of all other flags. Source: agent/config/builder.go,
+  // newBuilder.
   const scalars = [...line.scalars.filter((each) => !isInline(each)), ...line.scalars.filter(isInline)];
   return { product, system: product, kind: "agent", ...line, scalars, hidesFlags, at: span(whole) };
 }
@@ -169,7 +184,7 @@ interface GivenFlag {
   readonly usedNext: boolean;
 }
 
-/** Go's flags: one dash or two, the value behind `=` or in the next word. */
+/** Reads a Go flag: one dash or two, with the value after `=` or in the next word. */
 function readFlag(word: Word, next: Word | undefined, product: GossipProduct): GivenFlag | undefined {
   const match = /^--?([a-z][\w.-]*)(?:=([\s\S]*))?$/.exec(word.text);
   const name = match?.[1];
@@ -244,7 +259,7 @@ function readJoin(
 ): CommandLine | undefined {
   const redirection = given.findIndex(({ text }) => /^\d?>/.test(text));
   const words = redirection === -1 ? given : given.slice(0, redirection);
-  // "consul join list empty, not trying": a message for people.
+  // Skip prose, such as "consul join list empty, not trying".
   if (words.filter(({ text }) => /^[a-z]+[,.:!]?$/i.test(text)).length > 2) return undefined;
   const isWan = words.some(({ text }) => /^--?wan(?:=true)?$/.test(text));
   const key = product === "nomad" ? "server.server_join.start_join" : isWan ? "start_join_wan" : "start_join";

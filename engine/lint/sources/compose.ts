@@ -1,4 +1,4 @@
-/** Compose files: each service that runs an agent, with the names it has on the project's networks. */
+/** Reads Compose files: each service that runs an agent, with its names on the project's networks. */
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount } from "../model/agent.ts";
 import type { Document } from "../model/assignments.ts";
@@ -102,7 +102,7 @@ function namesOf(
   return found.map(({ text, at }) => ({ ...canonicalHost(text), poolType: "both", scope, networks, at }));
 }
 
-/** The service's networks that are meant for several projects: external ones, and those with a name of their own. */
+/** The service's networks that other projects can share: external ones, and those with an explicit name. */
 function networksOf({ root }: Document, service: ObjectNode): string[] {
   const given = entryOf(service, "networks")?.value;
   const keys = objectOf(given)?.entries.map(({ keys }) => keys[0]?.text) ?? itemsOf(given).map(stringOf);
@@ -114,7 +114,10 @@ function networksOf({ root }: Document, service: ObjectNode): string[] {
   });
 }
 
-/** Volumes, `./a.json:/consul/config/a.json:ro` or `{ type, source, target }`, and the files that `configs` brings. */
+/**
+ * Volumes, `./a.json:/consul/config/a.json:ro` or `{ type, source, target }`, and the files that `configs`
+ * brings.
+ */
 function mountsOf(source: Source, document: Document, service: ObjectNode): Mount[] {
   const folder = folderOf(source.path);
   const volumes = itemsOf(entryOf(service, "volumes")?.value).flatMap((node) =>
@@ -130,7 +133,7 @@ function mountsOf(source: Source, document: Document, service: ObjectNode): Moun
   return [...volumes, ...configs];
 }
 
-/** What the container sees at `to`: a volume, or a place that the folder's file names. */
+/** What the container sees at `to`: a volume, or a path relative to the Compose file's folder. */
 export function mountOf(folder: string, [from, to]: readonly (string | undefined)[], at: Location): Mount[] {
   if (from === undefined || to === undefined) return [];
   const isVolume = !/^[./~$]/.test(from);

@@ -1,4 +1,4 @@
-/** A container, wherever it is described: its image, its command and its variables tell which agent it starts. */
+/** Reads a container in any format: its image, command and variables determine which agent it starts. */
 import type { Assignment, Document } from "../model/assignments.ts";
 import type { Source, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
@@ -15,11 +15,11 @@ export interface Variable {
 
 export interface Started {
   readonly line: CommandLine;
-  /** What its variables say, as if it were a file. */
+  /** Settings from its environment variables. They are merged like a file. */
   readonly embedded: readonly Assignment[];
 }
 
-/** The agent that the container starts. `home` stands for it if the image needs no command. */
+/** The agent that the container starts. `home` is its location if the image needs no command. */
 export function startedBy(
   source: Source,
   container: {
@@ -37,23 +37,23 @@ export function startedBy(
   const line = commands
     .flatMap((words) => readCommandLine(words, program, mayBeOwn) ?? [])
     .find(({ kind }) => kind === "agent");
-  // An image of one's own may bring config files, such as one with the datacenter.
+  // A custom image may contain config files, such as one that sets the datacenter.
   const isOpen =
     program === undefined &&
     line?.product === "consul" &&
     ![...line.scalars, ...embedded].some(({ key }) => key === "datacenter");
   if (line !== undefined) return { line: isOpen ? { ...line, hidesFlags: true } : line, embedded };
-  // The images that are set up by variables start an agent without being told.
+  // Images that are configured by variables start an agent by default.
   const isSetUp = commands.length === 0 && embedded.some(({ from }) => from === "flag");
   if (program === undefined || !isSetUp) return undefined;
   const none = { lists: [], scalars: [], configPaths: [], hidesFlags: false };
   return { line: { ...program, kind: "agent", ...none, at: home }, embedded };
 }
 
-/** A setting of no agent: its gossip port is published by a container with an address of its own. */
+/** A synthetic setting: the gossip port is published by a container that has its own address. */
 export const BRIDGED = "published gossip port";
 
-/** That setting, if this port of a container on Docker's bridge is the one of gossip. */
+/** The `BRIDGED` setting, if this port of a container on Docker's bridge is the gossip port. */
 export function bridgedPort(port: string | undefined, at: Location): Assignment[] {
   return port !== undefined && /\b8301\b/.test(port)
     ? [wordAssignment(BRIDGED, port, at, at, "ports", "flag")]

@@ -1,29 +1,32 @@
-/** Config text inside a string of another file: `CONSUL_LOCAL_CONFIG`, `server.extraConfig`, a ConfigMap's entry. */
+/**
+ * Reads config that is embedded in a string of another file, such as `CONSUL_LOCAL_CONFIG`,
+ * `server.extraConfig` or a ConfigMap entry.
+ */
 import { assignmentsOf, innerSpan, type Assignment, type Document } from "../model/assignments.ts";
 import type { Source } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, Span, StringNode } from "../parse/tree.ts";
 
-/** A string's text with the place of each of its characters in the file. */
+/** A string's text, with the location of each character in the file. */
 export interface EmbeddedText {
   readonly text: string;
   offsetOf(index: number): number;
 }
 
 /**
- * The text of a string of YAML or JSON. Plain, single-quoted and block strings are taken as they stand (indentation
- * means nothing to HCL and JSON); in double quotes, escapes are undone.
+ * The text of a YAML or JSON string. Escapes are decoded in double quotes. Other strings are taken as
+ * written, since HCL and JSON ignore indentation.
  */
 export function embeddedText(source: Source, { span }: StringNode): EmbeddedText {
   const inner = innerSpan(source.text, span);
-  // The last line of a heredoc is its mark.
+  // The last line of a heredoc is its terminator.
   const isHeredoc = source.text.startsWith("<<", span.start);
   const raw = isHeredoc ? source.slice(inner).replace(/[^\n]*$/, "") : source.slice(inner);
   if (source.text[span.start] === '"') return unescaped(raw, inner.start);
   return { text: raw, offsetOf: (index) => inner.start + index };
 }
 
-/** A carriage return is a blank, as in files. */
+/** A carriage return becomes a space, as in files. */
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: " " };
 
 export function unescaped(raw: string, start: number): EmbeddedText {
@@ -43,7 +46,7 @@ export function unescaped(raw: string, start: number): EmbeddedText {
   return { text, offsetOf: (index) => offsets[Math.min(index, offsets.length - 1)] ?? start };
 }
 
-/** The tree of embedded HCL or JSON, with its places in the file. */
+/** The tree of embedded HCL or JSON, with locations in the file. */
 export function embeddedDocument(
   source: Source,
   embedded: EmbeddedText,
@@ -77,7 +80,7 @@ export function valuesIn(source: Source, node: ConfigNode): ObjectNode[] {
   return [moved(parseConfig("", embedded.text, "yaml").root, embedded)];
 }
 
-/** The tree of an embedded text with its places in the file. */
+/** Maps the spans of an embedded tree to the file. */
 function moved<T extends ConfigNode>(node: T, text: EmbeddedText): T {
   const spanOf = ({ start, end }: Span): Span => ({ start: text.offsetOf(start), end: text.offsetOf(end) });
   const span = spanOf(node.span);

@@ -1,11 +1,14 @@
-/** What the files around a file do to its text: `.env` beside a Compose file, a script that replaces words in a config. */
+/**
+ * How other files affect a file's text: a `.env` next to a Compose file, or a script that replaces words in a
+ * config.
+ */
 import { folderOf } from "../fileNames.ts";
 import { memoize } from "../../base/collections.ts";
 import type { Source } from "../model/source.ts";
 
-/** What a file does to others. */
+/** How one file affects others. */
 export interface Influence {
-  /** Of `.env`. */
+  /** The variables of a `.env` file. */
   readonly values: ReadonlyMap<string, string>;
   /** Words that its `sed` replaces. */
   readonly words: readonly string[];
@@ -16,9 +19,12 @@ export interface Influence {
 }
 
 export interface FileContext extends Omit<Influence, "isWithoutRing"> {
-  /** Files of values beside it, or below, that say nothing of a ring: `overlays/prod/values.yaml`. */
+  /**
+   * Values files in the same folder or below that don't configure a ring, such as
+   * `overlays/prod/values.yaml`.
+   */
   readonly withoutRing: ReadonlySet<string>;
-  /** Equal for equal surroundings. */
+  /** A cache key that is equal for equal contexts. */
   readonly key: string;
 }
 
@@ -56,7 +62,7 @@ function replacedPatterns(text: string): string[] {
   return [...commands].map(([, , pattern = ""]) => pattern);
 }
 
-/** `+SITE+`: what is replaced, if it is a plain word that marks a place. */
+/** The word that a `sed` pattern replaces, if it is a plain placeholder such as `+SITE+`. */
 function wordIn(pattern: string): string[] {
   const word = pattern.replace(/\\([^\w])/g, "$1");
   const isPlain = !/\\\w|[.*^$[\]]/.test(pattern.replace(/\\[^\w]/g, ""));
@@ -79,7 +85,10 @@ const VALUES = /\bvalue(?:s|Files|sFile)\b/;
 
 const WORD = /[\w.-]+/g;
 
-/** Where most names of files can stand in a text. Each file is looked for in each script, and this is a small part of it. */
+/**
+ * The words with a dot in a script. Every file name is searched for in every script, and this is much shorter
+ * than the whole text.
+ */
 const dottedWords = memoize(({ text }: Source): string =>
   [...new Set(text.match(WORD))].filter((word) => word.includes(".")).join(" "),
 );

@@ -1,4 +1,4 @@
-/** Makes a fragment of config text, and tells by its keys which product it is for: many other files look alike. */
+/** Recognizes an agent's config, and its product, by its keys. Many other files look similar. */
 import type { GossipProduct } from "../model/agent.ts";
 import { assignmentsOf, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
@@ -16,7 +16,7 @@ import {
   SERF_ALONE,
 } from "./productKeys.ts";
 
-/** `undefined` if the tree is no agent's config. If it may be a part of one, the files beside it decide. */
+/** `undefined` if the tree isn't an agent's config. If it may be part of one, the files next to it decide. */
 export function fragmentOf(
   source: Source,
   document: Document,
@@ -63,7 +63,7 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly GossipPr
   return count(keys, CONSUL, NOMAD_TOO) + isServer === 0 ? ["consul", "nomad"] : ["consul"];
 }
 
-/** Variables of Terraform and Packer may be called like settings, among many others that no agent knows. */
+/** Terraform and Packer variables may have the names of settings, among many keys that no agent knows. */
 function isMostlyForeign(root: ObjectNode, keys: ReadonlySet<string>): boolean {
   const known = count(keys, CONSUL) + count(keys, SERF, CONSUL) + Number(hasServerSwitch(root));
   const isText = root.entries.some(
@@ -100,7 +100,9 @@ function hasKey(block: ObjectNode, name: string): boolean {
   return block.entries.some((entry) => nameOf(entry) === name);
 }
 
-/** Whether one of the keys is there, with a value of the right kind: most are neither a boolean nor a number. */
+/**
+ * Whether one of the keys is there, with a value of the right kind: most are neither a boolean nor a number.
+ */
 function hasList(root: ObjectNode, names: ReadonlySet<string>): boolean {
   return root.entries.some((entry) => {
     const { kind } = entry.value;

@@ -1,4 +1,6 @@
-/** Values of the Consul chart: one release is up to two kinds of agents, its servers and its clients. */
+/**
+ * Reads the values of the Consul Helm chart. One release gives up to two agents: its servers and its clients.
+ */
 import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
@@ -68,7 +70,7 @@ function runs(values: ObjectNode, role: "server" | "client"): boolean {
 function sharedSettings(document: Document, values: ObjectNode): Assignment[] {
   const name = "gossipEncryption";
   const encryption = entryOf(nodeAt(values, "global"), name);
-  // Anywhere else the chart does not look for it.
+  // The chart ignores a gossip key anywhere else.
   const misplaced = [values, ...["server", "client"].map((role) => nodeAt(values, role))].map((block) =>
     entryOf(block, name),
   );
@@ -83,7 +85,7 @@ function sharedSettings(document: Document, values: ObjectNode): Assignment[] {
   ];
 }
 
-/** A gossip key where the chart does not look for it; no agent has a setting of this name. */
+/** A synthetic setting for a gossip key at a path that the chart ignores. */
 export const MISPLACED_KEY = "misplaced key";
 
 /** The key is in a Kubernetes secret, or the chart makes one: the agents have a key that no file shows. */

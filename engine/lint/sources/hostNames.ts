@@ -1,4 +1,4 @@
-/** Names with addresses beside them: `/etc/hosts` and the hosts of an Ansible inventory. */
+/** Reads host names and their addresses from `/etc/hosts` and Ansible inventories. */
 import type { Document } from "../model/assignments.ts";
 import type { NameRecord } from "../model/facts.ts";
 import { canonicalHost, ipOfHost } from "../model/host.ts";
@@ -43,7 +43,10 @@ export function readYamlInventory(
   });
 }
 
-/** `extra_hosts` of a Compose service, a mapping or a list of `name:ip`: the project's containers know the name. */
+/**
+ * `extra_hosts` of a Compose service, a mapping or a list of `name:ip`: the project's containers know the
+ * name.
+ */
 export function readExtraHosts(
   document: Document,
   node: ConfigNode | undefined,

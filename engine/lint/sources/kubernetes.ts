@@ -1,4 +1,7 @@
-/** Manifests of Kubernetes: pods that run an agent, the ConfigMaps they read, the names their services give them. */
+/**
+ * Reads Kubernetes manifests: pods that run an agent, the ConfigMaps that they mount, and the names that
+ * services give them.
+ */
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
@@ -57,7 +60,7 @@ export function readWorkload(source: Source, document: Document): Launch[] {
   });
 }
 
-/** A folder of manifests is taken for one cluster of Kubernetes. */
+/** A folder of manifests counts as one Kubernetes cluster. */
 function scopeOf(source: Source): string {
   return `kubernetes:${folderOf(source.path)}`;
 }
@@ -74,7 +77,7 @@ function configMapsOf(spec: ConfigNode | undefined, container: ConfigNode): stri
 
 const REPLICAS_MAX = 10;
 
-/** `consul-0.consul`, with the namespace behind it in all its spellings. */
+/** The pods' DNS names, such as `consul-0.consul`, with each form of the namespace suffix. */
 function namesOf(document: Document, scope: string): AgentAddress[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name"));
@@ -119,7 +122,7 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
   });
 }
 
-/** The entries of a ConfigMap that are a config of Loki and its kin. */
+/** The entries of a ConfigMap that configure Loki, Tempo, Mimir or Cortex. */
 export function readMemberlistMap(source: Source, document: Document): Fragment[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name")) ?? "";
@@ -135,7 +138,7 @@ export function readMemberlistMap(source: Source, document: Document): Fragment[
 
 const GOSSIP_PORT = 7946;
 
-/** The service, if it is headless and for gossip. With a placeholder in its selector, nobody knows what it selects. */
+/** The service, if it is headless and for gossip. It is skipped if its selector has a placeholder. */
 export function readHeadlessService(document: Document): HeadlessService[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name"));
@@ -157,7 +160,7 @@ export function readHeadlessService(document: Document): HeadlessService[] {
   ];
 }
 
-/** The pods of a Deployment, StatefulSet and their kin that run one of memberlist's systems. */
+/** The pods of a workload, such as a Deployment or StatefulSet, that run a memberlist system. */
 export function readLabelledPods(document: Document): LabelledPods[] {
   const { root } = document;
   const name = nodeAt(root, "metadata", "name");

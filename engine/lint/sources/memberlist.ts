@@ -1,4 +1,6 @@
-/** The `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values. */
+/**
+ * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
+ */
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { assignmentsOf, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
@@ -17,15 +19,15 @@ const DEPTH_MAX = 10;
 
 interface Block {
   readonly block: ObjectNode;
-  /** With the name before it. */
+  /** The block with its key. */
   readonly entry: ConfigEntry;
   readonly path: readonly string[];
   readonly system: string;
 }
 
 /**
- * One fragment for each ring of the document. `within` names what holds it, such as a ConfigMap's entry; that name may
- * tell the system. `isOpen`: more settings come from elsewhere.
+ * One fragment for each ring in the document. `within` names its container, such as a ConfigMap entry, and
+ * may identify the system. `isOpen`: more settings come from elsewhere.
  */
 export function readMemberlist(
   source: Source,
@@ -37,7 +39,7 @@ export function readMemberlist(
   const lists = blocks.filter(({ block }) => entryOf(block, "join_members") !== undefined);
   return (lists.length > 0 ? lists : blocks).map((own) => {
     const { block, entry, path, system } = own;
-    // A chart takes some settings, such as the label, in a place of their own.
+    // A chart takes some settings, such as the label, under a separate key.
     const beside = blocks.filter((each) => each.system === system && !lists.includes(each) && each !== own);
     const text = document.text.slice(entry.span.start, entry.span.end);
     // The config text in a chart's values adds only blocks of those values, and `beside` has them.
@@ -60,7 +62,7 @@ export function readMemberlist(
 /** A tag alone on its line, which may add settings. */
 const ADDS = /\n[ \t]*(?:\{\{|\{%|<%|%\{)/;
 
-/** Blocks in trees, and in texts that are config of a ring themselves. */
+/** Finds the blocks in a tree, and in strings that hold a ring's config. */
 function blocksOf(
   source: Source,
   within: string,

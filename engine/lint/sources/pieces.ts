@@ -1,6 +1,6 @@
 /**
- * What starts or configures an agent inside of any tree: data of Hiera, Salt and Ansible, jobs of Nomad, Terraform, Puppet,
- * Nix. Containers, flags and settings are known by what they hold, not by where they stand.
+ * Finds agents anywhere in a generic tree: Hiera, Salt and Ansible data, Nomad jobs, Terraform, Puppet and
+ * Nix. Containers, flags and settings are recognized by their content, not by their path.
  */
 import type { GossipProduct } from "../model/agent.ts";
 import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
@@ -26,10 +26,10 @@ export interface Pieces {
   readonly launches: Launch[];
 }
 
-/** How deep tasks stand in groups, blocks and plays. */
+/** The deepest nesting that is searched, enough for tasks in groups, blocks and plays. */
 const DEPTH_MAX = 16;
 
-/** Reads the whole tree. A piece is read once, by the first reader that knows it. */
+/** Reads the whole tree. Each node is read by the first reader that recognizes it. */
 export function readPieces(source: Source, document: Document): Pieces {
   const reader = new PieceReader(source, document);
   reader.read(document.root, []);
@@ -63,7 +63,10 @@ class PieceReader implements Pieces {
       this.read(value, [...path, ...keys.map(({ text }) => text)]);
   }
 
-  /** `image` and `args` of a task in Docker, of a container in any other description; `command` and `args` without one. */
+  /**
+   * `image` and `args` of a task in Docker, of a container in any other description; `command` and `args`
+   * without one.
+   */
   private readContainer(object: ObjectNode): boolean {
     const image = stringOf(entryOf(object, "image")?.value) ?? "";
     const commands = containerCommands(this.source, this.document, object, ["entrypoint", "command", "args"]);
@@ -96,7 +99,7 @@ class PieceReader implements Pieces {
     const areFlags = list.items.some((item) => /^--?(?:memberlist|cluster)\./.test(stringOf(item) ?? ""));
     const [words = []] = areFlags ? wordsOfNode(this.source, this.document, list) : [];
     const line = readCommandLine(words);
-    // Loki and its kin always read a file too.
+    // Loki, Tempo, Mimir and Cortex always read a config file too.
     const isWhole = !words.some(({ text }) => /^--?memberlist\./.test(text));
     if (line !== undefined) this.launches.push(this.launch(line, isWhole));
     return line !== undefined;
@@ -146,7 +149,7 @@ class PieceReader implements Pieces {
     this.fragments.push({ ...fragment, id: `${this.source.path}#${path.join(".")}`, home });
   }
 
-  /** Never all that the agent reads: modules and roles add their own settings. */
+  /** The fragment is never a complete config, because modules and roles add their own settings. */
   private fragment(
     product: GossipProduct,
     path: readonly string[],
@@ -172,7 +175,7 @@ function productIn(path: readonly string[]): GossipProduct | undefined {
   return (["consul", "nomad", "serf"] as const).find((product) => words.includes(product));
 }
 
-/** What roles call a setting in their own way. */
+/** Role variables whose names differ from the setting's. */
 const ROLE_NAMES: ReadonlyMap<string, string> = new Map([
   ["join", "start_join"],
   ["join_wan", "start_join_wan"],
@@ -198,7 +201,7 @@ function settingOf(entry: ConfigEntry, product: "consul" | "nomad"): ConfigEntry
   const own =
     key?.text.toLowerCase().startsWith(`${product}_`) === true ? key.text.slice(product.length + 1) : "";
   const name = (product === "nomad" ? NOMAD_NAMES : ROLE_NAMES).get(own) ?? own;
-  // `consul_retry_join: true` is a choice of some roles.
+  // Some roles use `consul_retry_join: true` as a switch.
   const isSwitch = entry.value.kind === "boolean" || entry.value.kind === "null";
   const isList = entry.value.kind === "list";
   if (key === undefined || !SETTINGS.test(name) || isSwitch || (/join/.test(name) && !isList)) return [];

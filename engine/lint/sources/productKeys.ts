@@ -1,4 +1,4 @@
-/** The keys that tell which product a config file is for. */
+/** The keys that identify which product a config file is for. */
 
 /** Keys of other programs: Nomad jobs, Terraform, consul-template, Vault. No agent's config has any. */
 export const FOREIGN: ReadonlySet<string> = new Set([
@@ -160,7 +160,7 @@ export const SERF: ReadonlySet<string> = new Set([
   "encrypt",
 ]);
 
-/** Any one of these is enough for a Serf agent's config, unless more keys speak for Consul. */
+/** Any one of these identifies a Serf agent's config, unless more keys point to Consul. */
 export const SERF_ALONE: ReadonlySet<string> = new Set([
   "event_handlers",
   "rpc_addr",
@@ -193,7 +193,9 @@ export const NOMAD: ReadonlySet<string> = new Set([
   "leave_on_terminate",
 ]);
 
-/** Keys that Consul and Nomad share: a file with no others may be either's, and the files beside it decide. */
+/**
+ * Keys that Consul and Nomad share: a file with no others may be either's, and the files beside it decide.
+ */
 export const NOMAD_TOO: ReadonlySet<string> = new Set([
   "datacenter",
   "data_dir",

@@ -1,4 +1,4 @@
-/** Programs that gossip: their names and images, and their flags with the setting that each stands for. */
+/** The programs that gossip: their names and images, and the setting that each flag stands for. */
 import type { GossipProduct } from "../model/agent.ts";
 
 export interface Program {
@@ -37,7 +37,10 @@ export function programOf(name: string): Program | undefined {
   return system === undefined ? undefined : { product: "memberlist", system };
 }
 
-/** `list`: may be given several times. `commaList`: `a,b`. `switch`: needs no value. `tag`: `k=v` sets `tags.k`. */
+/**
+ * `list`: may be given several times. `commaList`: `a,b`. `switch`: needs no value. `tag`: `k=v` sets
+ * `tags.k`.
+ */
 export type FlagKind = "value" | "list" | "commaList" | "switch" | "tag";
 
 export interface Flag {
@@ -143,8 +146,11 @@ const NOMAD: Readonly<Record<string, Flag>> = {
   "consul-server-auto-join": toggle("consul.server_auto_join"),
 };
 
-/** Of Loki and its kin, of Alertmanager and of Alloy; no name has two meanings. Sources: dskit
- *  kv/memberlist/memberlist_client.go, alertmanager cmd/alertmanager/main.go, alloy internal/alloycli/cmd_run.go. */
+/**
+ * Flags of the dskit systems, Alertmanager and Alloy; their names don't collide. Sources: dskit
+ * kv/memberlist/memberlist_client.go, alertmanager cmd/alertmanager/main.go, alloy
+ * internal/alloycli/cmd_run.go.
+ */
 const MEMBERLIST: Readonly<Record<string, Flag>> = {
   "memberlist.join": list("join_members"),
   "memberlist.cluster-label": value("cluster_label"),

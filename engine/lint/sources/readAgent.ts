@@ -1,4 +1,4 @@
-/** A draft's settings read into an agent, with the defaults of its product. */
+/** Turns a draft's settings into an `Agent`, with the defaults of its product. */
 import { unreachable } from "../../base/assert.ts";
 import { LAN_PORT, type Agent, type AgentAddress, type AgentPorts } from "../model/agent.ts";
 import { Assignments, type Assignment } from "../model/assignments.ts";
@@ -93,8 +93,8 @@ function readConsul(draft: AgentDraft, site: string): Agent {
 }
 
 /**
- * A client with `auto_config` gets datacenter, gossip key, join list and more from the servers that it asks when it
- * starts. Source: agent/auto-config/config_translate.go, translateConfig.
+ * A client with `auto_config` gets datacenter, gossip key, join list and more from the servers that it asks
+ * when it starts. Source: agent/auto-config/config_translate.go, translateConfig.
  */
 function isToldByServers(settings: Assignments): boolean {
   return effective(switchSetting(settings, "auto_config.enabled"), false) !== false;
@@ -146,7 +146,10 @@ function addressesOf(settings: Assignments, draft: AgentDraft): AgentAddress[] {
   return [...written, ...draft.names, ...hostAddress(draft.host, draft.home)];
 }
 
-/** `retry_join_ec2 { tag_key = … }` and its kin, which Consul before 1.0 had. Source: agent/config/deprecated.go. */
+/**
+ * The blocks of Consul before 1.0, such as `retry_join_ec2 { tag_key = … }`. Source:
+ * agent/config/deprecated.go.
+ */
 const OLD_BLOCKS: readonly (readonly [string, string])[] = [
   ["retry_join_ec2", "aws"],
   ["retry_join_azure", "azure"],
@@ -218,7 +221,10 @@ function readNomad(draft: AgentDraft, site: string): Agent {
   });
 }
 
-/** A file that enables a server or client would also name its region; if it doesn't, the default region counts. */
+/**
+ * A file that enables a server or client would also name its region; if it doesn't, the default region
+ * counts.
+ */
 function isWhole(draft: AgentDraft, settings: Assignments): boolean {
   const starts = ["server.enabled", "client.enabled"].some(
     (key) => known(switchSetting(settings, key)) === true,

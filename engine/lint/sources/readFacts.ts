@@ -1,4 +1,7 @@
-/** One file → what it contributes to the fleet. The name tells the language, the text tells whether it matters. */
+/**
+ * Reads what one file contributes to the fleet. Its name selects the reader, and its content decides whether
+ * it matters.
+ */
 import { unreachable } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
 import {
@@ -54,7 +57,7 @@ import {
 import { withoutCommentLines } from "./words.ts";
 import { readEchoes, readFileContents, readHeredocs } from "./writtenFiles.ts";
 
-/** A config language, or what else a file may do: start an agent, set up its machine, or name it. */
+/** A config language, or another kind of file that starts an agent, sets up its machine, or names it. */
 type Kind =
   | Language
   | "script"
@@ -96,16 +99,19 @@ export function fileKind(path: string): Kind | undefined {
 }
 
 const UNIT = /^\[(?:Unit|Service|program:.+)\][ \t]*$/m;
-/** After comments, a document's mark or a key. */
+/** YAML starts with `---` or a key, after any comments. */
 const YAML_START = /^(?:\s|#[^\n]*\n)*(?:---|[\w-]+:(?:\s|$))/;
 
-/** What a template makes whose name hides it: `user_data.tpl`, `consul.systemd.erb`, `agent.ctmpl`. */
+/**
+ * Guesses a template's output format if its name doesn't show it: `user_data.tpl`, `consul.systemd.erb`,
+ * `agent.ctmpl`.
+ */
 function kindIn(text: string): Language | "script" {
   if (text.startsWith("#!") || UNIT.test(text)) return "script";
   return YAML_START.test(text) ? "yaml" : "hcl";
 }
 
-/** Whether a file without an ending is a script, a unit or cloud-init's, by its text. */
+/** Whether a file without an extension is a script, a unit or cloud-init data, by its content. */
 export function isToldByText(path: string, text: string): boolean {
   return fileKind(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text) || UNIT.test(text);
 }
@@ -113,13 +119,16 @@ export function isToldByText(path: string, text: string): boolean {
 export interface ReadFile {
   readonly facts: FileFacts;
   readonly comments: readonly Comment[];
-  /** Whether its language's own reader refuses it, reported or not, for more than a byte order mark. */
+  /**
+   * Whether the language's own parser would reject the file, even if that isn't reported. A byte order mark
+   * doesn't count.
+   */
   readonly isBroken: boolean;
 }
 
 /**
- * Reads a file, as far as possible if it is broken. `isAgents`: the user named the file, so its syntax problems are
- * reported even if nothing else shows that it is an agent's.
+ * Reads a file, as far as possible if it is broken. `isAgents`: the user named the file, so its syntax
+ * problems are reported even if nothing else shows that it is an agent's.
  */
 export function readFacts(source: Source, isAgents = false, around: FileContext = ALONE): ReadFile {
   const read = readKind(source, isAgents, around);
@@ -142,7 +151,7 @@ export function readFacts(source: Source, isAgents = false, around: FileContext 
 const JOIN_LIST =
   /-retry-join(?:-wan)?(?:=| +\\?["'$])|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*[:=][ \t]*\[(?!\s*[\]{])|\bjoin_members:|\/v1\/agent\/join\b/;
 
-/** A join list in a file in which the readers found none. */
+/** Reports a join list as unread if the readers found none in a file that has one. */
 function unreadJoin(source: Source): Unread[] {
   const place = JOIN_LIST.exec(withoutCommentLines(source.text));
   if (place === null) return [];
@@ -185,7 +194,7 @@ function readKind(source: Source, isAgents: boolean, around: FileContext): ReadF
   }
 }
 
-/** A script gives these settings their values. */
+/** Makes the values of these settings unknown, because a script replaces them. */
 function withGiven(read: ReadFile, settings: readonly string[]): ReadFile {
   if (settings.length === 0) return read;
   const fragments = read.facts.fragments.map((fragment) => ({
@@ -262,11 +271,11 @@ function readForeign(source: Source, around: FileContext): ReadFile {
   );
 }
 
-/** What configures an agent in languages that compute. */
+/** Signs that a file in a computed language configures an agent. */
 const SETS_UP =
   /\bjsonencode\("(?:retry|start)_join"\)|\bformat\("--cluster\.peer=|\b(?:retry_join|start_join|server_join|join_members)\b(?![ \t]*=[ \t]*(?:var|local)\.)|services\.(?:consul|nomad|serf)\b|\bclass[ \t]*\{[ \t]*['"]::?(?:consul|nomad)/;
 
-/** The first such place, if nothing in the file could be read. */
+/** The first match of `SETS_UP`, if nothing in the file could be read. */
 function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Unread[] {
   const place = SETS_UP.exec(withoutCommentLines(source.text));
   // Terraform's modules have many variables of such names.
@@ -276,10 +285,13 @@ function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Un
   return [{ at, what: t`the settings of an agent are computed here` }];
 }
 
-/** Files and folders that hold agent configs, if any setting of an agent is in them: `consul.d/join.hcl`, `nomad.json`. */
+/**
+ * Files and folders that hold agent configs, if any setting of an agent is in them: `consul.d/join.hcl`,
+ * `nomad.json`.
+ */
 const AGENT_PLACE = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
 
-/** More syntax errors in one file mostly come from the first ones. */
+/** Further syntax errors in one file usually follow from the first ones. */
 const PROBLEMS_MAX = 3;
 
 function readConfig(
@@ -299,7 +311,7 @@ function readConfig(
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =
     isAgents || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PLACE.test(source.path)));
-  // Where little of the settings could be read, all further problems come from the first one.
+  // If few settings could be read, all further problems follow from the first one.
   const shown = isKnown
     ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)
     : problems.slice(0, problems.length > 0 && namesSettings(source.text, isJson) ? 1 : 0);
@@ -324,7 +336,10 @@ function withCarried(source: Source, launches: readonly Launch[]): Launch[] {
   return [...readCarriedScripts(source).filter(isNew), ...launches];
 }
 
-/** What the agent itself refuses: Nomad reads JSON by hashicorp/hcl, and Serf stops behind the object. */
+/**
+ * The errors that the agent itself would report: Nomad reads JSON with hashicorp/hcl, and Serf ignores text
+ * after the object.
+ */
 function refusedBy(
   product: GossipProduct | undefined,
   problems: readonly SyntaxProblem[],
@@ -361,7 +376,10 @@ function onePerLine(problems: readonly SyntaxProblem[], source: Source): SyntaxP
 const YAML_HINT =
   /\b(?:agent|consul|nomad|serf|memberlist|gossipEncryption|join|joinWan|joinPeers|DatacenterName|ansible_host|loki|tempo|mimir|cortex|connectInject|cluster\.peer|chart|helmCharts)\b|\b(?:consul|nomad|serf)_|ALERTING_HA_PEERS|lgtm-distributed|(?:retry|start)_join/;
 
-/** What starts or configures an agent. If such a file is no YAML, nothing of the agent is read, and somebody must know. */
+/**
+ * Signs that a file starts or configures an agent. If such a file isn't valid YAML, the error must be
+ * reported, because the agent goes unread.
+ */
 const YAML_AGENT =
   /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bagent -[^\n]{0,400}-join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
 
@@ -421,11 +439,12 @@ function readYaml(written: Source, around: FileContext): ReadFile {
 }
 
 /**
- * The comments of shells, unit files and Terraform: from `#` or `;` at the start of a line, or `#` after a blank. Of
- * those with `//` only the ones for Lanekeeper: in a shell, `//` may start a path.
+ * The comments of shells, unit files and Terraform: from `#` or `;` at the start of a line, or `#` after a
+ * space. `//` counts only for Lanekeeper's directives, because in a shell it may start a path.
  */
 function hashComments(text: string): Comment[] {
-  // What stands before a mark is looked at behind it, or each blank of a long line would be a place to start from.
+  // The lookbehind comes after the comment character. Otherwise every space in a long line would start a
+  // match attempt.
   const pattern =
     /(?:#(?<=(?:^|[ \t])#)|\/\/(?<=(?:^|[ \t])\/\/)(?=[ \t]*lanekeeper-)|;(?<=^[ \t]*;))([^\n]*)/gm;
   return Array.from(text.matchAll(pattern), (match) => ({

@@ -1,4 +1,4 @@
-/** Releases of Helm charts, as Argo CD, Flux, Helmfile and Terraform keep them: a chart's name with the values it gets. */
+/** Reads Helm releases in Argo CD, Flux, Helmfile and Terraform: a chart's name and its values. */
 import type { Assignment, Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source, Location } from "../model/source.ts";
@@ -22,7 +22,7 @@ import { readHelmValues } from "./helm.ts";
 import { readMemberlist } from "./memberlist.ts";
 import { withoutCommentLines } from "./words.ts";
 
-/** Charts that bring a ring of their own without a label, unless their values say another thing. */
+/** Charts that create a ring without a label, unless their values set one. */
 const RING_CHARTS: ReadonlyMap<string, string> = new Map([
   ["loki", "loki"],
   ["loki-distributed", "loki"],
@@ -46,7 +46,10 @@ export function readReleases(
   });
 }
 
-/** `chart: loki`, `chart: { spec: { chart: loki } }` of Flux, or `{ name: loki, repo: … }` of Kustomize's `helmCharts`. */
+/**
+ * `chart: loki`, `chart: { spec: { chart: loki } }` of Flux, or `{ name: loki, repo: … }` of Kustomize's
+ * `helmCharts`.
+ */
 function chartOf(node: ObjectNode): StringNode | undefined {
   const ofKustomize = entryOf(node, "releaseName") !== undefined && entryOf(node, "repo") !== undefined;
   const chart = entryOf(node, "chart")?.value ?? (ofKustomize ? entryOf(node, "name")?.value : undefined);
@@ -71,7 +74,7 @@ function readRelease(
   const rings = readMemberlist(source, inside, given.hasOthers, within);
   const found = [...readHelmValues(source, inside, within), ...rings];
   if (ring === undefined) return found;
-  // Without a list of its own, the ring has the chart's.
+  // Without its own join list, the ring uses the chart's.
   const at = document.place(chart.span);
   const join = ofChart("join_members", `${name}'s own members`, at);
   const version = stringOf(
@@ -132,7 +135,10 @@ function ringsOf(chart: string): readonly string[] {
   return chart === "lgtm-distributed" ? ["loki", "mimir", "tempo"] : [RING_CHARTS.get(chart) ?? []].flat();
 }
 
-/** `helm install logs grafana/loki`, also through a variable or a function. An image of that name has a tag. */
+/**
+ * Finds commands such as `helm install logs grafana/loki`, also through a variable or function. An image of
+ * that name would have a tag.
+ */
 export function readChartMentions(source: Source): Fragment[] {
   if (!/\bhelm/i.test(source.text)) return [];
   const charts = withoutCommentLines(source.text).matchAll(
@@ -147,7 +153,10 @@ export function readChartMentions(source: Source): Fragment[] {
 /** Blocks that only the values of a chart with a ring have. */
 const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary", "write"];
 
-/** Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in `Chart.yaml`. */
+/**
+ * Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in
+ * `Chart.yaml`.
+ */
 export function readChartValues(source: Source, document: Document): Fragment[] {
   const { root } = document;
   const hasComponents = (node: ConfigNode): boolean =>
@@ -167,7 +176,7 @@ export function readChartValues(source: Source, document: Document): Fragment[] 
     if (name?.kind !== "string" || entryOf(dependency, "repository") === undefined) return [];
     return ringsOf(name.value).map((system) => chartDefault(source, system, document.place(name.span)));
   });
-  // People note above the values how they install them.
+  // A comment above the values often shows the install command.
   const noted = /^#.{0,200}\bhelm (?:install|upgrade)\b.{0,200}\bgrafana[\w-]*\/([a-z-]+)/m.exec(source.text);
   const byNote = ringsOf(noted?.[1] ?? "").map((system) => chartDefault(source, system, source.firstLine()));
   return [...byValues, ...byName, ...byNote];

@@ -1,4 +1,7 @@
-/** Unit files, programs of supervisord, Dockerfiles, shell scripts and texts that hold one: whatever starts an agent or joins. */
+/**
+ * Finds agent and join commands in unit files, supervisord programs, Dockerfiles, shell scripts, and texts
+ * that embed one.
+ */
 import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
 import { assignmentsOf, type Assignment } from "../model/assignments.ts";
@@ -15,7 +18,7 @@ import { mayBePart } from "./fragment.ts";
 import { programOf } from "./programs.ts";
 import { allCommandsOf, quotedWords, withoutCommentLines, type Script, type Word } from "./words.ts";
 
-/** All that a script or unit starts, as one launch an agent; a `consul join` belongs to the agent before it. */
+/** One launch for each agent that a script or unit starts. A `consul join` belongs to the agent before it. */
 export function readScript(source: Source): Launch[] {
   if (!/\b(?:agent|join|cluster\.peer|jq)\b/.test(source.text)) return [];
   return launchesOf(source, commandsOf(source));
@@ -27,20 +30,22 @@ function commandsOf(source: Source): Word[][] {
   return allCommandsOf(scriptIn(source, 0, source.text.length));
 }
 
-/** A line with the start of an agent, and the lines after it that go on with flags. */
+/** A line that starts an agent, with the following lines that continue its flags. */
 const STARTS =
   /^[^\n]{0,4000}?(?:\b(?:consul|serf|nomad)(?:\.exe)?[ \t]+(?:agent|join|server join)\b|-memberlist\.join|--cluster\.peer)[^\n]*(?:(?:\n[ \t]+|(?<=\\)\n)--?[a-z][^\n]*)*/gm;
 
 /** Longer lines were generated, not written as commands. */
 const LINE_CHARS_MAX = 4_000;
 
-/** What is started in the scripts that another language carries: Terraform, Vagrant, playbooks, cloud-init. */
+/**
+ * What is started in the scripts that another language carries: Terraform, Vagrant, playbooks, cloud-init.
+ */
 export function readCarriedScripts(source: Source): Launch[] {
   if (!/ (?:agent|join)\b|\t(?:agent|join)\b|\.join|\.peer/.test(source.text)) return [];
   const commands = [...source.text.matchAll(STARTS)].flatMap(({ 0: text, index }) =>
     text.length > LINE_CHARS_MAX ? [] : allCommandsOf(scriptIn(source, index, index + text.length, false)),
   );
-  // Without a setting it is prose.
+  // A command without any setting is prose.
   return launchesOf(source, commands).filter(({ lines }) =>
     lines.some(({ lists, scalars, configPaths }) => lists.length + scalars.length + configPaths.length > 0),
   );
@@ -50,7 +55,10 @@ export function readCarriedScripts(source: Source): Launch[] {
 const FLAGS =
   /(?<![\w-])(?:--?[a-z][\w-]{1,40}(?:[= ](?:"[^"\n]{1,400}"|(?!-)(?:\{\{[^{}\n]{0,200}\}\}|\$\([^()\n]{0,200}\)|[^\s"'`()[\],;\\]){1,400}))? {0,40}){1,60}/g;
 
-/** Join flags apart from their command, as in `CONSUL_OPTS="-retry-join=…"`: a part of an agent of which no more is known. */
+/**
+ * Join flags outside a command, as in `CONSUL_OPTS="-retry-join=…"`. They become part of an otherwise unknown
+ * agent.
+ */
 export function readLooseFlags(source: Source, launches: readonly Launch[]): Launch[] {
   if (!source.text.includes("-retry-join")) return [];
   const isRead = launches.some(({ lines }) => lines.some(({ lists }) => lists.length > 0));
@@ -61,7 +69,7 @@ export function readLooseFlags(source: Source, launches: readonly Launch[]): Lau
     [named(text), named(source.path.replace(".nomad", ""))].find(({ length }) => length === 1) ?? [];
   if (isRead || product === undefined) return [];
   return [...text.matchAll(FLAGS)].flatMap(({ 0: flags, index }) => {
-    // Prose names the flag without an address, and a selector without quotes would be cut short.
+    // Skip prose, which names the flag without an address, and unquoted selectors, which would be truncated.
     if (!/-retry-join(?:-wan)?(?:=| \S*[\d$={])/.test(flags) || /[= ]provider=/.test(flags)) return [];
     const [words = []] = allCommandsOf(scriptIn(source, index, index + flags.length));
     return [
@@ -75,7 +83,10 @@ function scriptIn(source: Source, start: number, end: number, newlineEnds = true
   return { text, newlineEnds, place: (span) => source.where(start + span.start, start + span.end) };
 }
 
-/** The values of all `ExecStart…=` lines; a backslash at the end of a line continues it. systemd fills in `%H`. */
+/**
+ * The values of all `ExecStart…=` lines; a backslash at the end of a line continues it. systemd fills in
+ * `%H`.
+ */
 function unitCommands(source: Source): Word[][] {
   const lines = source.text.matchAll(/^[ \t]*(Exec\w+[ \t]*=[ \t]*[-@:+!]*)([^\n\\]*(?:\\[^][^\n\\]*)*)/gm);
   return [...lines].flatMap(({ 0: whole, 2: value = "", index }) => {
@@ -110,7 +121,7 @@ function launchesOf(source: Source, commands: readonly (readonly Word[])[]): Lau
   return [...started, ...commands.flatMap((words) => readEdit(source, words))];
 }
 
-/** `docker run -v ./config:/consul/config`, which the image of Consul reads without being told. */
+/** The mounts of `docker run -v ./config:/consul/config`. Consul's image reads that directory by default. */
 function mountsIn({ path }: Source, words: readonly Word[]): Pick<Launch, "mounts" | "configDirs"> {
   const folder = folderOf(path);
   const mounts = words.flatMap(({ text, at }, index) => {
@@ -144,7 +155,10 @@ function givenVariables(words: readonly Word[]): Variable[] {
   });
 }
 
-/** `jq '.datacenter = "a"' /opt/agent.json > /etc/consul.d/agent.json`: the agent has the file's settings and these. */
+/**
+ * `jq '.datacenter = "a"' /opt/agent.json > /etc/consul.d/agent.json`: the agent has the file's settings and
+ * these.
+ */
 function readEdit(source: Source, words: readonly Word[]): Launch[] {
   if (words[0]?.text !== "jq") return [];
   const filter = words.find(({ text }) => /(?:^|\|)\s*\.\w+\s*=[^=]/.test(text));
@@ -168,7 +182,9 @@ function readEdit(source: Source, words: readonly Word[]): Launch[] {
   return [{ ...launch(source, [line]), embedded: assignmentsOf(documentIn(source, text, root)) }];
 }
 
-/** Where the description of another machine begins: Vagrant, Terraform, a play, another branch of a script. */
+/**
+ * Where the description of another machine begins: Vagrant, Terraform, a play, another branch of a script.
+ */
 const NEXT_MACHINE =
   /\bvm\.define\b|^resource[ \t]+"|^-[ \t]+hosts:|^[ \t]*(?:else|elif\b.*|;;)[ \t]*$|;;[ \t]*$/m;
 
@@ -241,7 +257,7 @@ export function readDockerfile(source: Source): Launch[] {
   return [{ ...launch(source, [started.line]), hasUnknownConfig: !isWhole }];
 }
 
-/** The text with the values of the variables that it sets once, to something literal. */
+/** Substitutes the variables that the script sets exactly once, to a literal. */
 export function withOwnVariables(source: Source): Source {
   const values = new Map<string, string | undefined>();
   const settings = source.text.matchAll(

@@ -1,4 +1,7 @@
-/** What the readers of all products do alike: settings → names, numbers, addresses, join lists. */
+/**
+ * Helpers that the readers of all products share, to convert settings into names, numbers, addresses and join
+ * lists.
+ */
 import type { AgentAddress, ClusterName } from "../model/agent.ts";
 import type { Assignments } from "../model/assignments.ts";
 import { canonicalHost, ipOfHost, isUnspecified } from "../model/host.ts";
@@ -61,7 +64,7 @@ export function joinsOf(settings: Assignments, key: string, list: JoinList, mayB
   );
 }
 
-/** A literal address of the agent; nothing for templates, placeholders and `0.0.0.0`. A port behind it is cut off. */
+/** A literal address of the agent, without its port. Empty for templates, placeholders and `0.0.0.0`. */
 export function literalAddress(
   setting: Located<Scalar> | undefined,
   poolType: AgentAddress["poolType"],
@@ -96,7 +99,7 @@ function addressOf(
   return { host, isName, poolType, scope, at };
 }
 
-/** The port behind an address, as in `10.0.0.1:7946`. */
+/** The port of an address such as `10.0.0.1:7946`. */
 export function portBehind(setting: Located<Scalar> | undefined): number | undefined {
   if (setting?.known !== true) return undefined;
   const text = String(setting.value).trim();

@@ -1,4 +1,4 @@
-/** Splits a command line, a shell script or a list in YAML into words that know where they stand. */
+/** Splits a command line, a shell script or a YAML list into words, each with its location. */
 import { innerSpan, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source, Location } from "../model/source.ts";
@@ -11,7 +11,7 @@ export interface Word {
   readonly at: Location;
   /** Without the quotes around it. */
   readonly innerAt: Location;
-  /** The place of what follows the first `=`, without quotes; of the whole word where there is none. */
+  /** The location of the text after the first `=`, without quotes; of the whole word if it has no `=`. */
   readonly valueAt: Location;
   /** In the script's own text, without quotes. */
   readonly inner: Span;
@@ -20,11 +20,11 @@ export interface Word {
 export interface Script {
   readonly text: string;
   place(span: Span): Location;
-  /** In a folded block of YAML a new line is a blank; in a script it ends a command. */
+  /** In a folded YAML block a newline is a space; in a script it ends a command. */
   readonly newlineEnds: boolean;
 }
 
-/** How deep scripts may stand in quotes in scripts. */
+/** How deeply quoted scripts may be nested. */
 const DEPTH_MAX = 3;
 
 /** All commands of a script, those in `sh -c "…"` too. */
@@ -38,7 +38,10 @@ export function allCommandsOf(script: Script, depth = 0): Word[][] {
   return [...commands, ...inside.flatMap(({ inner }) => allCommandsOf(part(script, inner), depth + 1))];
 }
 
-/** `echo "Next: consul join …"` is for people. An agent's line may be on its way into a unit file. */
+/**
+ * Whether the command prints a message, as in `echo "Next: consul join …"`. An echoed agent command may be
+ * written to a unit file, so it isn't one.
+ */
 function isMessage([first, ...words]: readonly Word[]): boolean {
   return (
     /^@?(?:echo|printf|logger|log)$/.test(first?.text ?? "") &&
@@ -52,22 +55,22 @@ function part(script: Script, { start, end }: Span): Script {
 }
 
 /**
- * The parts of a script, tried in this order. `matchAll` moves on after each of them, and the last takes any character,
- * so no text can hold the reader up.
+ * The tokens of a script, tried in this order. Each consumes text and the last takes any character, so no
+ * input can stall the reader.
  */
 const PARTS = new RegExp(
   [
-    // `\\` continues a line in a shell, `^` in a batch file, a backtick after a blank in PowerShell.
+    // Line continuations: `\\` in a shell, `^` in a batch file, a backtick after a space in PowerShell.
     /(?<continued>\\(?:\n|$)|(?<![^\s;&|])[\^`]\n)/,
     /(?<newline>\n)/,
     /(?<blank>[^\S\n]+)/,
-    // Brackets of a subshell end a command, and so does the comma behind a string in a list of commands.
+    // Subshell parentheses end a command, and so does the comma after a string in a list of commands.
     /(?<end>[;&|]|(?<![^\s;&|])\((?!\()|(?<=[\w"'])\)(?![^\s;&|])|(?<=["'])[,\]]+\}*(?![^\s]))/,
     /(?<comment>(?<![^\s;&|])#[^\n]*)/,
     /(?<tag>\{\{.{0,400}?\}\}|\$\{.{0,400}?\}|\$\([^()]{0,400}\)|\{%.{0,400}?%\}|<%.{0,400}?%>)/,
     /"(?<double>[^"\\]*(?:\\[^][^"\\]*)*)(?:"|\\?$)/,
     /'(?<single>[^']*)(?:'|$)/,
-    // Nobody escapes a letter: it is a path of Windows.
+    // A backslash before a letter is part of a Windows path, not an escape.
     /\\(?<escaped>\W)/,
     /(?<plain>[\w./:=,@%+-]+|[^])/,
   ]
@@ -76,7 +79,10 @@ const PARTS = new RegExp(
   "g",
 );
 
-/** The commands of a script, each as its words. Ends at `;`, `&`, `|` and, in a script, at the end of the line. */
+/**
+ * The commands of a script, each as its words. Ends at `;`, `&`, `|` and, in a script, at the end of the
+ * line.
+ */
 export function scriptCommands(script: Script): Word[][] {
   const commands: Word[][] = [[]];
   let word: { text: string; readonly start: number } | undefined;
@@ -108,13 +114,13 @@ export function quotedWords(script: Script): Word[] {
   }));
 }
 
-/** What a part adds to a word; undefined for what stands between words. */
+/** The text that a token adds to a word; undefined for separators. */
 function wordPart(groups: Readonly<Record<string, string | undefined>>): string | undefined {
   const { double, single, escaped, tag, plain } = groups;
   return double?.replace(/\\(["\\$`])/g, "$1") ?? single ?? escaped ?? tag ?? plain;
 }
 
-/** Where the word stands, and its value: without the quotes around either. */
+/** The locations of the word and of its value, both without quotes. */
 function placesOf(script: Script, { start, end }: Span): Omit<Word, "text"> {
   const raw = script.text.slice(start, end);
   const inner = inQuotes(raw, { start, end }, 0);
@@ -136,12 +142,15 @@ function inQuotes(raw: string, span: Span, from: number): Span {
   return isQuoted ? { start: span.start + 1, end: span.end - 1 } : span;
 }
 
-/** The text with blanks in place of the lines that are comments. */
+/** The text with comment lines replaced by spaces. */
 export function withoutCommentLines(text: string): string {
   return text.replace(/^[ \t]*(?:#|\/\/|;|::|REM ).*$/gm, (line) => " ".repeat(line.length));
 }
 
-/** The commands of `command:`, `entrypoint:`, `args:`. A list is one command; its items may hold more, as after `sh -c`. */
+/**
+ * The commands of `command:`, `entrypoint:`, `args:`. A list is one command; its items may hold more, as
+ * after `sh -c`.
+ */
 export function wordsOfNode(source: Source, document: Document, node: ConfigNode): Word[][] {
   if (node.kind === "string") return allCommandsOf(scriptOf(source, node));
   if (node.kind !== "list") return [];
@@ -159,7 +168,10 @@ export function wordsOfNode(source: Source, document: Document, node: ConfigNode
   return [words, ...inside];
 }
 
-/** The command line of a container, which its keys share: `command` and `args`. What stands in quotes in it follows. */
+/**
+ * A container's command line, joined from `command` and `args`, followed by the commands that are quoted in
+ * it.
+ */
 export function containerCommands(
   source: Source,
   document: Document,
@@ -176,7 +188,7 @@ export function containerCommands(
 
 function scriptOf(source: Source, node: ConfigNode & { kind: "string" }): Script {
   const embedded = embeddedText(source, node);
-  // Only a literal block keeps its line ends; in other strings YAML turns them into blanks.
+  // Only a literal block keeps its newlines. In other strings YAML turns them into spaces.
   const newlineEnds = source.text[node.span.start] === "|";
   return {
     text: embedded.text,

@@ -1,6 +1,6 @@
 /**
- * Config that is written on a machine when it is set up: heredocs of user data and other scripts, wherever they stand (a
- * shell script, Terraform, CloudFormation), and texts that cloud-init, Ansible or Butane put into a file.
+ * Finds config files that provisioning writes to a machine: heredocs in shell scripts, Terraform or
+ * CloudFormation, and file contents in cloud-init, Ansible or Butane.
  */
 import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
@@ -40,7 +40,7 @@ export function readHeredocs(source: Source): Fragment[] {
     if (end === null) break;
     const body = { text: text.slice(start, start + end.index), offsetOf: (index: number) => start + index };
     const fragments = written(source, target, body, source.where(match.index, start - 1));
-    // Which other files are beside it is unknown.
+    // The other files in the target folder are unknown.
     found.push(...fragments.map((one) => (named === undefined ? { ...one, isTemplate: true } : one)));
     OPENING.lastIndex = start + end.index;
   }
@@ -55,7 +55,7 @@ function computedTarget(line: string, text: string, start: number): string | und
   return isConfig ? COMPUTED_TARGET.exec(line)?.[1] : undefined;
 }
 
-/** Config that consul-template or Vault's agent puts beside these files later, with settings that nobody knows. */
+/** A fragment with unknown settings, for config that consul-template or Vault Agent renders later. */
 function rendered(source: Source): Fragment[] {
   const targets = source.text.matchAll(/\bdestination[ \t]*=[ \t]*"([^"\n]+\.(?:hcl|json))"/g);
   return [...targets].map(({ 0: whole, 1: target = "", index }) => ({
@@ -94,8 +94,8 @@ function echoed(word: string, start: number): EmbeddedText | undefined {
 }
 
 /**
- * A file's path beside its text: `{ path: /etc/consul.d/consul.hcl, content: … }` of cloud-init, `dest` of Ansible's copy,
- * `contents.inline` of Butane.
+ * A file's path beside its text: `{ path: /etc/consul.d/consul.hcl, content: … }` of cloud-init, `dest` of
+ * Ansible's copy, `contents.inline` of Butane.
  */
 export function readFileContents(source: Source, document: Document): readonly Fragment[] {
   return foundBelow(document.root, (node) => {

@@ -15,7 +15,7 @@ const rowsBelow = (view: PoolView, context: string): ReturnType<typeof childRows
 
 it("shows an unexpected edge with who crosses, on which plane and since when", () => {
   const [edge] = rowsBelow(samplePool(500), "edges");
-  expect(edge).toMatchObject({ label: "dc1 ↔ dc2", contextValue: "edge", icon: "mix", page: "topology" });
+  expect(edge).toMatchObject({ label: "dc1 ↔ dc2", contextValue: "edge", icon: "merge", page: "topology" });
   expect(edge?.description).toMatch(/^since before \d\d:\d\d:\d\d · 4 members · LAN$/);
   expect(edge?.tooltip).toContain("already there when observing began");
   expect(edge?.spoken).toContain("unexpected");

@@ -97,7 +97,7 @@ it("says in the pool's own row, which is all of it when collapsed, that it is me
   } as const;
   const facts = factsOf(500);
   const merged = poolRow({ ...facts, status: poolStatus(title, facts.view, false, SAMPLE_MS) });
-  expect(merged).toMatchObject({ label: title.name, icon: "mix" });
+  expect(merged).toMatchObject({ label: title.name, icon: "merge" });
   expect(merged.description).toMatch(/^likely merged with dc2 · \d+ alive/);
   const quiet = facts.view && { ...facts.view, findings: [] };
   const silent = poolRow({ ...facts, status: poolStatus(title, quiet, true, SAMPLE_MS) });
@@ -137,6 +137,6 @@ it("says first that two observed pools are the same one", () => {
   expect(childRows(facts, poolRow(facts))[0]).toMatchObject({
     label: "Same pool as dc2 LAN",
     description: "10.2.0.1:8301: each lists the other as alive",
-    icon: "mix",
+    icon: "merge",
   });
 });
