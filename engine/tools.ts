@@ -23,7 +23,7 @@ export { parseLane } from "./diagnose/verdict/lane.ts";
 export { RING_WAY } from "./diagnose/verdict/steps.ts";
 export { whyKeepBaseline, readBaseline } from "./lint/config/baseline.ts";
 export { HOUSEKEEPING } from "./lint/config/ruleNames.ts";
-export { newerConfig } from "./lint/config/config.ts";
+export { checkConfigVersion } from "./lint/config/config.ts";
 export { RULES } from "./lint/rules/index.ts";
 export { parseYaml } from "./lint/parse/yaml.ts";
 export { expositionText } from "./observe/metrics/exposition.ts";

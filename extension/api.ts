@@ -16,12 +16,12 @@ export function createApi({ sessions, linting, log }: Services): LanekeeperApi {
     version: 1,
     registerPoolProvider: (id, provider) => provide(sessions, log, id, provider),
     onDidChangeFindings: (listener, self, disposables) => {
-      const tell = (paths: readonly string[]): unknown =>
+      const emit = (paths: readonly string[]): unknown =>
         listener.call(
           self,
           paths.flatMap((path) => uriOf(path) ?? []),
         );
-      return linting.onFindings(tell, undefined, disposables);
+      return linting.onFindings(emit, undefined, disposables);
     },
     lint: async (uri) => {
       linting.start();

@@ -12,13 +12,13 @@ interface Options {
 /** Rejects with the command's error output if it printed no result. */
 export async function runCommandLine(
   program: string,
-  words: readonly string[],
+  args: readonly string[],
   { keys = [], signal }: Options,
 ): Promise<{ readonly code: number; readonly text: string }> {
   const input = keys.map((key) => `${Buffer.from(key).toString("base64")}\n`).join("");
   // Makes VS Code's executable run the script as Node.
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
-  const { code, text, problem } = await run(process.execPath, [program, ...words], input, { env, signal });
+  const { code, text, problem } = await run(process.execPath, [program, ...args], input, { env, signal });
   if (text === "") throw new Error(problem);
   return { code, text };
 }
@@ -35,8 +35,8 @@ export async function whoChanged(file: string, line: number, text: string): Prom
     "--porcelain",
     "--no-textconv",
   ];
-  const words = [...git, "-L", `${line},${line}`, "--contents", "-", "--", path.basename(file)];
-  const blame = await run("git", words, text, { timeout: BLAME_MS_MAX }).catch(() => undefined);
+  const args = [...git, "-L", `${line},${line}`, "--contents", "-", "--", path.basename(file)];
+  const blame = await run("git", args, text, { timeout: BLAME_MS_MAX }).catch(() => undefined);
   if (blame?.code !== 0) return t`Unknown: Git has no history of this file, or isn't installed.`;
   const commit = blame.text.slice(0, 8);
   if (Number.parseInt(commit, 16) === 0) return t`This line isn't committed yet.`;
@@ -52,13 +52,13 @@ const BLAME_MS_MAX = 20_000;
 
 async function run(
   program: string,
-  words: readonly string[],
+  args: readonly string[],
   input: string,
   options: SpawnOptionsWithoutStdio,
 ) {
   // Imported here, because it would slow activation down by a tenth.
   const { spawn } = await import("node:child_process");
-  const child = spawn(program, words, options);
+  const child = spawn(program, args, options);
   let [text, problem] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => (problem += chunk));

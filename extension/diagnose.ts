@@ -124,8 +124,8 @@ function diagnoseFiles(
   return cancellable(t`Reading ${countText(paths.length, "file")}`, async (cancel) => {
     const stop = new AbortController();
     cancel.onCancellationRequested(() => stop.abort());
-    const words = ["diagnose", ...lanes.map((lane) => `--lane=${lane}`), "--", ...paths];
-    const { text } = await runCommandLine(program, words, { signal: stop.signal });
+    const args = ["diagnose", ...lanes.map((lane) => `--lane=${lane}`), "--", ...paths];
+    const { text } = await runCommandLine(program, args, { signal: stop.signal });
     const again = t`For --lane, run “Lanekeeper: Name the Pools and Diagnose Again…”.`;
     return {
       markdown: `# ${t`Diagnosis`}\n\n${text.replace(/^/gm, "    ")}\n\n${again}\n`,

@@ -23,7 +23,7 @@ export function openDocument(file: MadeFile): Promise<void> {
 
 async function open({ name, languageId, text }: MadeFile): Promise<void> {
   const known = await vscode.languages.getLanguages();
-  const empty = await vscode.workspace.openTextDocument(await freePlace(name));
+  const empty = await vscode.workspace.openTextDocument(await unusedUri(name));
   const edit = new vscode.WorkspaceEdit();
   edit.insert(empty.uri, new vscode.Position(0, 0), text);
   await vscode.workspace.applyEdit(edit);
@@ -102,7 +102,7 @@ function usualFolder(): vscode.Uri {
  * `rules.sh`, or `rules-2.sh` if a file or tab has that name. Checks tabs: one not yet restored has no
  * document.
  */
-async function freePlace(name: string): Promise<vscode.Uri> {
+async function unusedUri(name: string): Promise<vscode.Uri> {
   const tabs = vscode.window.tabGroups.all.flatMap((group) => group.tabs);
   const taken = new Set(
     tabs.map(({ input }) => (input instanceof vscode.TabInputText ? input.uri.path : undefined)),

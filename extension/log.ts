@@ -12,7 +12,7 @@ export class NeedsFirst extends Error {
     message: string,
     readonly title: string,
     readonly command: string,
-    readonly words: readonly unknown[] = [],
+    readonly args: readonly unknown[] = [],
   ) {
     super(message);
   }
@@ -51,9 +51,9 @@ export function messageOf(cause: unknown): string {
 
 async function reportFailure(log: Log, id: string, cause: unknown): Promise<void> {
   if (cause instanceof NeedsFirst) {
-    const { title, command, words } = cause;
+    const { title, command, args } = cause;
     if ((await vscode.window.showInformationMessage(cause.message, title)) === title)
-      await vscode.commands.executeCommand(command, ...words);
+      await vscode.commands.executeCommand(command, ...args);
     return;
   }
   log.error(id, cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));

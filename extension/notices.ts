@@ -21,30 +21,30 @@ const QUIET_POOLS = "lanekeeper.quietPools";
 
 export function registerNotices(services: Services, dashboards: Dashboards): vscode.Disposable {
   const { sessions, workspaceState: memento } = services;
-  const told = new Set<string>();
-  return sessions.onNews(({ session }) => {
+  const notified = new Set<string>();
+  return sessions.onUpdate(({ session }) => {
     const { view } = session;
     if (view === undefined || isTest(view) || readSettings().mergeNotices !== "notify") return;
     if (memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id)) return;
-    for (const mix of urgentMerges(view)) {
-      const key = `${view.info.id}\n${mix.id}`;
-      if (told.has(key)) continue;
-      told.add(key);
+    for (const merge of urgentMerges(view)) {
+      const key = `${view.info.id}\n${merge.id}`;
+      if (notified.has(key)) continue;
+      notified.add(key);
       const others = sessions.list().flatMap((other) => (other === session ? [] : (other.view ?? [])));
-      if (others.some((other) => urgentMerges(other).length > 0 && isSameMerge(view, mix, other))) continue;
+      if (others.some((other) => urgentMerges(other).length > 0 && isSameMerge(view, merge, other))) continue;
       setTimeout(() => {
         const now = sessions.list().includes(session) ? session.view : undefined;
-        const settled = now && urgentMerges(now).find(({ id }) => id === mix.id);
-        if (now !== undefined && settled !== undefined) void tell(now, settled, services, dashboards);
-        else told.delete(key);
+        const settled = now && urgentMerges(now).find(({ id }) => id === merge.id);
+        if (now !== undefined && settled !== undefined) void notify(now, settled, services, dashboards);
+        else notified.delete(key);
       }, SETTLE_MS);
     }
   });
 }
 
-async function tell(
+async function notify(
   view: PoolView,
-  mix: FindingRow,
+  merge: FindingRow,
   { remediations: { causes }, workspaceState: memento }: Services,
   dashboards: Dashboards,
 ): Promise<void> {
@@ -52,18 +52,18 @@ async function tell(
   const rules = t`Save Rules in Workspace`;
   const runbook = t`Start Runbook`;
   const never = t`Don't Show for This Pool`;
-  const isLikely = mix.certainty === "likely";
-  const message = isLikely ? t`Likely merged: ${mix.sentence}` : textOf(mix.sentence);
+  const isLikely = merge.certainty === "likely";
+  const message = isLikely ? t`Likely merged: ${merge.sentence}` : textOf(merge.sentence);
   const [line] = causes.of(view.info.id)?.lines ?? [];
   const cause = line === undefined ? "" : ` ${t`${line.path}:${line.line} joins the two.`}`;
   // If isolating now would do harm, offer the runbook in place of firewall rules.
-  const buttons = [show, isIsolationNext(view, mix) ? rules : runbook, never];
+  const buttons = [show, isIsolationNext(view, merge) ? rules : runbook, never];
   const chosen = await vscode.window.showWarningMessage(message + cause, ...buttons);
   if (chosen === show)
     await dashboards.open(view.info.id, { page: line === undefined ? "topology" : "overview" });
   else if (chosen === rules) {
     await vscode.commands.executeCommand(REMEDY_COMMANDS.saveRuleSet, {
-      ...remedyFor(view, mix),
+      ...remedyFor(view, merge),
       isInWorkspace: true,
     });
   } else if (chosen === runbook) {
@@ -74,8 +74,8 @@ async function tell(
   }
 }
 
-function remedyFor(view: PoolView, mix: FindingRow): Clicked {
-  const edge = edgeOfFinding(view, mix);
+function remedyFor(view: PoolView, merge: FindingRow): Clicked {
+  const edge = edgeOfFinding(view, merge);
   const poolId = view.info.id;
-  return edge === undefined ? { poolId, members: mix.members } : { poolId, edge: edge.id };
+  return edge === undefined ? { poolId, members: merge.members } : { poolId, edge: edge.id };
 }

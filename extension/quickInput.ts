@@ -179,17 +179,17 @@ export async function chooseOne<T>(
 }
 
 /** Whether the user clicked the notification's one button. */
-export async function agrees(message: string, yes: string): Promise<boolean> {
+export async function askInNotification(message: string, yes: string): Promise<boolean> {
   return (await vscode.window.showInformationMessage(message, yes)) === yes;
 }
 
 /** Whether the user agreed in a modal dialog. */
-export async function confirms(question: string, detail: string, yes: string): Promise<boolean> {
+export async function askInDialog(question: string, detail: string, yes: string): Promise<boolean> {
   return (await vscode.window.showWarningMessage(question, { modal: true, detail }, yes)) === yes;
 }
 
 /** Says in the status bar, for a while, that something was done. */
-export function mention(text: string): void {
+export function showStatusMessage(text: string): void {
   vscode.window.setStatusBarMessage(text, 8_000);
 }
 

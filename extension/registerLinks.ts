@@ -11,7 +11,7 @@ import { followLink, readLink, type LinkGround } from "./links.ts";
 import { messageOf } from "./log.ts";
 import type { PoolSecrets } from "./pools/secrets.ts";
 import type { Sessions } from "./pools/sessions.ts";
-import { agrees } from "./quickInput.ts";
+import { askInNotification } from "./quickInput.ts";
 import type { Services } from "./services.ts";
 
 export function registerLinks(
@@ -40,14 +40,17 @@ function ground(sessions: Sessions, secrets: PoolSecrets, dashboards: Dashboards
     pools: [...attached, ...detached.map(({ id, name }) => ({ id, name, isAttached: false }))],
     showPool: (id) => void dashboards.open(id),
     mayObserve: (name) =>
-      agrees(t`A link points to ${escapeControlChars(name)}, which isn't being observed.`, t`Observe…`),
+      askInNotification(
+        t`A link points to ${escapeControlChars(name)}, which isn't being observed.`,
+        t`Observe…`,
+      ),
     observe: async (id) => {
       const known = detached.find((pool) => pool.id === id);
       const { observePool } = await import("./commands.ts");
       if (known !== undefined) await observePool(sessions, secrets, [], known);
     },
     mayOpen: (file) =>
-      agrees(t`Open the recording ${escapeControlChars(file)}? A link asks for it.`, t`Open`),
+      askInNotification(t`Open the recording ${escapeControlChars(file)}? A link asks for it.`, t`Open`),
     openFile: async (file) => {
       await vscode.commands.executeCommand("vscode.open", inWorkspace(file));
     },

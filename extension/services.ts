@@ -1,6 +1,6 @@
 /** The services that live as long as the window. Everything else gets them as one argument. */
 import * as vscode from "vscode";
-import { Pasts } from "./dashboard/pasts.ts";
+import { PoolHistories } from "./dashboard/histories.ts";
 import { ReportPages } from "./documents.ts";
 import { Linting } from "./linting/linting.ts";
 import { PoolStatuses } from "./pools/poolStatuses.ts";
@@ -39,7 +39,7 @@ export function createServices(context: vscode.ExtensionContext) {
     program: script("lanekeeper.mjs"),
     globalState: new StoredState(context.globalState, warn),
     statuses: own(new PoolStatuses(sessions)),
-    pasts: new Pasts(() => readSettings().historyBytesMax),
+    histories: new PoolHistories(() => readSettings().historyBytesMax),
     recordings: {
       running: own(new RunningRecordings(startThread)),
       open: own(new OpenRecordings(startThread)),

@@ -51,7 +51,7 @@ function showPools(
   const running = recordings.list();
   if (running.length > 0) item.text += ` · ${t`rec`}`;
   item.tooltip = pools.length === 0 ? t`No pool is observed` : tooltip(pools, running);
-  item.accessibilityInformation = { label: spoken(pools, alarm, running.length > 0) };
+  item.accessibilityInformation = { label: ariaLabel(pools, alarm, running.length > 0) };
   item.show();
 }
 
@@ -83,7 +83,7 @@ function membersText(pools: readonly PoolStatus[]): string {
 }
 
 /** What a screen reader says, because the tooltip's table is hard to follow by ear. */
-function spoken(pools: readonly PoolStatus[], alarm: BarAlarm | undefined, isRecording: boolean): string {
+function ariaLabel(pools: readonly PoolStatus[], alarm: BarAlarm | undefined, isRecording: boolean): string {
   return [
     t`Lanekeeper Pools`,
     ...(alarm === undefined ? [] : [alarm.text]),

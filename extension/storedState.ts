@@ -30,10 +30,10 @@ export class StoredState implements Memento {
   /** `warn` is called with one sentence if a newer release stored something here. */
   constructor(
     private readonly memento: Memento,
-    tell: (message: string) => void,
+    warn: (message: string) => void,
   ) {
     const newer = Object.keys(this.versions()).filter((entry) => this.isNewer(entry));
-    if (newer.length > 0) tell(newerText(newer.map((entry) => TITLES[entry] ?? entry).join(", ")));
+    if (newer.length > 0) warn(newerText(newer.map((entry) => TITLES[entry] ?? entry).join(", ")));
   }
 
   keys(): readonly string[] {

@@ -9,7 +9,7 @@ import { COMMANDS, CONTEXTS, SETTINGS, WALKTHROUGH } from "./contributions.ts";
 import { diagnosticsText } from "./diagnosticsText.ts";
 import { onCommand, setContext } from "./log.ts";
 import type { Sessions } from "./pools/sessions.ts";
-import { chooseOne, mention } from "./quickInput.ts";
+import { chooseOne, showStatusMessage } from "./quickInput.ts";
 import type { Services } from "./services.ts";
 
 /** Settings whose values contain addresses, paths or names of pools. */
@@ -25,7 +25,7 @@ const PRIVATE: ReadonlySet<string> = new Set([
 export function registerSupport({ extension, sessions }: Services): void {
   onCommand(COMMANDS.copyDiagnostics, async () => {
     await vscode.env.clipboard.writeText(diagnose(extension, sessions));
-    mention(t`Diagnostics copied, without names or addresses`);
+    showStatusMessage(t`Diagnostics copied, without names or addresses`);
   });
   onCommand(COMMANDS.openWalkthrough, () => openWalkthrough(extension));
   onCommand(COMMANDS.showCompatibility, () =>
@@ -84,5 +84,5 @@ async function copyCiSnippet(): Promise<void> {
   if (snippet === undefined) return;
   await vscode.env.clipboard.writeText(snippet.text);
   setContext(CONTEXTS.hasCiSnippet, true);
-  mention(t`Copied. Paste it into ${snippet.file}`);
+  showStatusMessage(t`Copied. Paste it into ${snippet.file}`);
 }

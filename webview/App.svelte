@@ -13,7 +13,7 @@
   import Messages from "./frame/Messages.svelte";
   import NoPicture from "./frame/NoPicture.svelte";
   import OtherPools from "./frame/OtherPools.svelte";
-  import { actOf, type KeyAct } from "./frame/shortcuts.ts";
+  import { actionForKey, type KeyAct } from "./frame/shortcuts.ts";
   import ShortcutSheet from "./frame/ShortcutSheet.svelte";
   import Tabs from "./frame/Tabs.svelte";
   import { t } from "./l10n.ts";
@@ -83,7 +83,7 @@
 
   function onWindowKey(event: KeyboardEvent): void {
     if (event.key === "Escape" && !isHelpShown) return selection.clear();
-    const act = actOf(event, arePlainKeysOn);
+    const act = actionForKey(event, arePlainKeysOn);
     if (act === undefined || isHelpShown) return;
     if (act === "pause" && pool.playback !== undefined) return;
     event.preventDefault();

@@ -1,6 +1,6 @@
 /** Mounts the dashboard. */
 // Must be the first import: other modules translate their constants when they load.
-import "./pageWords.ts";
+import "./loadTranslation.ts";
 import { mount } from "svelte";
 import App from "./App.svelte";
 import AllPools from "./pools/AllPools.svelte";

@@ -16,7 +16,7 @@ export type FindingTag = "unnecessary";
  * A range in a file as it was saved. Lines and columns count from 1, columns in UTF-16 code units, and the
  * end is exclusive.
  */
-export interface FindingPlace {
+export interface FindingLocation {
   /** Relative to the workspace, with `/`. */
   readonly path: string;
   readonly span: Span;
@@ -26,26 +26,26 @@ export interface FindingPlace {
   readonly endColumn: number;
 }
 
-export interface RelatedPlace extends FindingPlace {
+export interface RelatedLocation extends FindingLocation {
   readonly message: string;
 }
 
-export interface LintFinding extends FindingPlace {
+export interface LintFinding extends FindingLocation {
   /** The rule's id, such as `lan-join-wan-port`; `syntax` for parser errors. */
   readonly rule: string;
   /** The rule's code, such as `GM201`. */
   readonly code: string;
   readonly severity: Severity;
   readonly message: string;
-  readonly related: readonly RelatedPlace[];
-  readonly fix?: PlacedFix;
+  readonly related: readonly RelatedLocation[];
+  readonly fix?: ResolvedFix;
   /** Alternative fixes, where only the author knows which is right. Offered in the editor only. */
-  readonly choices?: readonly PlacedFix[];
+  readonly choices?: readonly ResolvedFix[];
   readonly tags?: readonly FindingTag[];
 }
 
 /** Orders the findings of one file. */
-export function byPlace(a: LintFinding, b: LintFinding): number {
+export function byPosition(a: LintFinding, b: LintFinding): number {
   return a.span.start - b.span.start || (a.code < b.code ? -1 : a.code > b.code ? 1 : 0);
 }
 
@@ -93,11 +93,11 @@ export type SettingChange =
   | { readonly kind: "renamed"; readonly key: string };
 
 /** A fix whose edits refer to the files as they were saved, with lines and columns. */
-export interface PlacedFix extends Fix {
-  readonly edits: readonly PlacedEdit[];
+export interface ResolvedFix extends Fix {
+  readonly edits: readonly ResolvedEdit[];
 }
 
-export interface PlacedEdit extends FindingPlace, TextEdit {}
+export interface ResolvedEdit extends FindingLocation, TextEdit {}
 
 /** Errors and warnings: what a baseline holds and what counts as a problem. */
 export function isErrorOrWarning({ severity }: Pick<LintFinding, "severity">): boolean {

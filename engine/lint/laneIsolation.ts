@@ -40,30 +40,30 @@ export function rosterOfLanes(
       .flatMap((agent) => membersOf(agent).filter(({ member }) => member.ip !== "")),
   ];
   const seeds = unownedSeeds(configs, lanes);
-  const placed = [...known, ...seeds.members];
+  const assigned = [...known, ...seeds.members];
   const side = (of: readonly ConfigLane[]): SideRule => ({
     name: [...new Set(of.map(({ name }) => name))].join("+"),
     datacenters: [],
     ranges: [],
-    members: placed.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
+    members: assigned.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
   });
-  const ours = new Set(placed.map(({ member }) => member.ip));
+  const memberIps = new Set(assigned.map(({ member }) => member.ip));
   const others = configs.agents.filter(({ isDev }) => !isDev).flatMap(literalIps);
   return {
     roster: {
       name: t`as configured`,
       kind: product,
       poolType: "lan",
-      members: placed.map(({ member }, id) => ({ ...member, id })),
+      members: assigned.map(({ member }, id) => ({ ...member, id })),
       unread: [],
-      bystanders: [...new Set(others)].filter((ip) => !ours.has(ip)),
+      bystanders: [...new Set(others)].filter((ip) => !memberIps.has(ip)),
       notes: [textOf(SOURCE_NOTE), ...seeds.notes],
     },
     sides: { a: side(a), b: side(b), apart: [] },
   };
 }
 
-interface Placed {
+interface LaneMember {
   readonly member: Omit<RosterMember, "id">;
   /** Undefined if no file shows the member's lane. */
   readonly lane: ConfigLane | undefined;
@@ -78,7 +78,7 @@ function isMember({ product, isServer }: Agent): boolean {
  * One member for each literal address, since a host may send from any of them; without any, one without an
  * address.
  */
-function membersOf(agent: Agent, lane?: ConfigLane): Placed[] {
+function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
   const ips = literalIps(agent);
   // An agent that may be a server counts as one: better to close too many of its ports than too few.
   const isServer = agent.isServer !== false && (agent.product === "consul" || agent.product === "nomad");
@@ -112,7 +112,7 @@ function literalIps({ addresses }: Agent): string[] {
 function unownedSeeds(
   configs: Fleet,
   lanes: readonly ConfigLane[],
-): { readonly members: readonly Placed[]; readonly notes: readonly string[] } {
+): { readonly members: readonly LaneMember[]; readonly notes: readonly string[] } {
   const joiners = new Map<string, { readonly port: number; readonly lanes: Set<string> }>();
   const names = new Set<string>();
   const selecting = new Set<string>();

@@ -1,5 +1,5 @@
 /** Runs rules over a fleet. Reports about an agent or a lane are kept until that agent or lane changes. */
-import type { LintFinding, Fix, PlacedFix, RelatedPlace } from "./finding.ts";
+import type { LintFinding, Fix, ResolvedFix, RelatedLocation } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
 import { addTo, areSame, flattened } from "../base/collections.ts";
 import type { JoinContact } from "./model/contacts.ts";
@@ -44,7 +44,7 @@ export class RuleRunner {
     const found = new Map<string, LintFinding[]>();
     const seen = new Set<string>();
     for (const [rule, report] of this.reports(fleet)) {
-      const finding = findingOf(rule, report, sources);
+      const finding = toFinding(rule, report, sources);
       // Several agents may read one file: report its mistake once, not once for each agent.
       const key = finding === undefined ? "" : `${finding.code}|${finding.path}|${finding.span.start}`;
       if (finding === undefined || seen.has(key)) continue;
@@ -56,19 +56,21 @@ export class RuleRunner {
 
   private reports(fleet: Fleet): Reported[] {
     const found: (readonly Reported[])[] = [
-      flattened(fleet.index.those(isReal), (agent) => this.aboutAgent(agent, fleet)),
+      flattened(fleet.index.filter(isReal), (agent) => this.aboutAgent(agent, fleet)),
     ];
     const lanes = new Map<string, LaneReports>();
     for (const lane of fleet.lanes) {
       const { id, agents } = lane;
       const before = this.ofLanes.get(id);
       const isSame = before !== undefined && areSame(before.agents, agents);
-      const reports = isSame ? before.reports : checked(this.rules.lane, (rule) => rule.check(lane, fleet));
+      const reports = isSame
+        ? before.reports
+        : collectReports(this.rules.lane, (rule) => rule.check(lane, fleet));
       lanes.set(id, { agents, reports });
       found.push(reports);
     }
     this.ofLanes = lanes;
-    found.push(checked(this.rules.fleet, (rule) => rule.check(fleet)));
+    found.push(collectReports(this.rules.fleet, (rule) => rule.check(fleet)));
     return found.flat();
   }
 
@@ -76,14 +78,14 @@ export class RuleRunner {
     let known = this.ofAgents.get(agent);
     if (known === undefined) {
       known = {
-        own: checked(this.rules.agent, (rule) => rule.check(agent, fleet)),
+        own: collectReports(this.rules.agent, (rule) => rule.check(agent, fleet)),
         soundContacts: undefined,
       };
       this.ofAgents.set(agent, known);
     }
     const contacts = fleet.contacts.of(agent);
     if (known.soundContacts === contacts) return known.own;
-    const ofJoins = checked(this.rules.joins, (rule) => rule.check(agent, fleet));
+    const ofJoins = collectReports(this.rules.joins, (rule) => rule.check(agent, fleet));
     if (ofJoins.length === 0) known.soundContacts = contacts;
     return [...known.own, ...ofJoins];
   }
@@ -93,24 +95,27 @@ function isReal({ isDev }: Agent): boolean {
   return !isDev;
 }
 
-function checked<R extends Rule>(rules: readonly R[], check: (rule: R) => Iterable<Report>): Reported[] {
+function collectReports<R extends Rule>(
+  rules: readonly R[],
+  check: (rule: R) => Iterable<Report>,
+): Reported[] {
   const found: Reported[] = [];
   for (const rule of rules) for (const report of check(rule)) found.push([rule, report]);
   return found;
 }
 
 /** `undefined` for a report about a file that isn't open, which no rule makes. */
-function findingOf(rule: Rule, report: Report, sources: SourceOf): LintFinding | undefined {
+function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding | undefined {
   const source = sources(report.at.path);
   if (source === undefined) return undefined;
-  const related = (report.related ?? []).flatMap(({ at, message }): RelatedPlace[] => {
-    const place = sources(at.path)?.place(at.span);
-    return place === undefined ? [] : [{ ...place, message }];
+  const related = (report.related ?? []).flatMap(({ at, message }): RelatedLocation[] => {
+    const location = sources(at.path)?.locate(at.span);
+    return location === undefined ? [] : [{ ...location, message }];
   });
-  const fix = placed(report.fix, sources);
-  const choices = (report.choices ?? []).flatMap((choice) => placed(choice, sources) ?? []);
+  const fix = resolveFix(report.fix, sources);
+  const choices = (report.choices ?? []).flatMap((choice) => resolveFix(choice, sources) ?? []);
   return {
-    ...source.place(report.at.span),
+    ...source.locate(report.at.span),
     rule: rule.id,
     code: rule.code,
     severity: severityOf(rule, report),
@@ -127,7 +132,7 @@ function severityOf(rule: Rule, { severity = rule.severity, restsOn = [] }: Repo
 }
 
 /** Maps the fix to the files as they were saved; undefined if one of them isn't open. */
-function placed(fix: Fix | undefined, sources: SourceOf): PlacedFix | undefined {
+function resolveFix(fix: Fix | undefined, sources: SourceOf): ResolvedFix | undefined {
   const edits = (fix?.edits ?? []).flatMap((edit) => sources(edit.path)?.edit(edit) ?? []);
   // Don't overwrite a template tag: its value is in another file.
   const overTag = (fix?.edits ?? []).some(({ path, span }) =>

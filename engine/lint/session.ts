@@ -3,11 +3,11 @@
  * again. It does no I/O.
  */
 import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./sources/ansible.ts";
-import { hasInfluence, influenceOf, Neighbourhood, type Influence } from "./sources/fileContext.ts";
+import { hasInfluence, readInfluence, Neighborhood, type Influence } from "./sources/fileContext.ts";
 import { readAgent } from "./sources/readAgent.ts";
 import { fileKind, readFacts, type ReadFile } from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
-import { byPlace, type LintFinding } from "./finding.ts";
+import { byPosition, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
 import { areSame, memoizeLast } from "../base/collections.ts";
 import { groupFiles, type AgentDraft } from "./model/draft.ts";
@@ -41,7 +41,7 @@ export interface LintedFile {
   readonly comments: readonly Comment[];
 }
 
-export { isToldByText } from "./sources/readFacts.ts";
+export { isRecognizedByContent } from "./sources/readFacts.ts";
 
 /** Whether the file's name has no extension, so that its first line decides its type. */
 export function isUnnamed(path: string): boolean {
@@ -54,7 +54,7 @@ export function mayMatter(path: string): boolean {
 }
 
 /** Creates a session with these files, and lints them. */
-export function sessionOf(
+export function createSession(
   files: Iterable<readonly [path: string, text: string]>,
   options: SessionOptions,
 ): FleetSession {
@@ -68,11 +68,11 @@ export function lintFleet(
   files: Iterable<readonly [path: string, text: string]>,
   options: SessionOptions,
 ): readonly LintFinding[] {
-  return sessionOf(files, options).findings();
+  return createSession(files, options).findings();
 }
 
 /** The result of the last `update`. */
-interface Understood {
+interface LintResult {
   /** By their draft's id. An agent is reused while its assignments are the same objects. */
   readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
   readonly fleet: Fleet;
@@ -88,10 +88,10 @@ export class FleetSession {
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = memoizeLast(sitesOf);
-  private readonly neighbourhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighbourhood(files));
+  private readonly neighborhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighborhood(files));
   private readonly inventoriesOf = memoizeLast((sources: readonly Source[]) => inventoriesOf(sources));
   private facts = new ListIndex<FileFacts>([]);
-  private last: Understood;
+  private last: LintResult;
   private isDue = false;
 
   constructor(private readonly options: SessionOptions) {
@@ -111,7 +111,7 @@ export class FleetSession {
     const source = new Source(path, text);
     this.openFiles.set(path, {
       source,
-      influence: influenceOf(source),
+      influence: readInfluence(source),
       read: undefined,
       readIn: undefined,
       forInventories: new Map(),
@@ -134,17 +134,22 @@ export class FleetSession {
     const agents = this.agentsOf(facts);
     const parts = partsOf(
       [...agents.values()].map(({ agent }) => agent),
-      facts.those(addsToFleet),
+      facts.filter(addsToFleet),
     );
     // Most files of a repository concern no agent, and an edit of one leaves the fleet as it is.
     const isSame = PARTS.every((part) => areSame<unknown>(parts[part], this.last.fleet[part]));
     const fleet = isSame ? this.last.fleet : this.fleetOf(parts, this.last.fleet);
     const reported = isSame ? this.last.reported : this.runner.run(fleet, this.sourceOf);
-    const paths = new Set([...facts.those(hasProblems).map(({ source }) => source.path), ...reported.keys()]);
+    const paths = new Set([
+      ...facts.filter(hasProblems).map(({ source }) => source.path),
+      ...reported.keys(),
+    ]);
     const findings = [...paths]
       .sort()
       .flatMap((path) => this.openFiles.get(path) ?? [])
-      .flatMap((file) => [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPlace));
+      .flatMap((file) =>
+        [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPosition),
+      );
     this.last = { agents, fleet, reported, findings };
   }
 
@@ -210,20 +215,20 @@ export class FleetSession {
    * The drafts of all agents, each with the path that decides its environment. An Ansible role gives one
    * draft per inventory.
    */
-  private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; places: string[] } {
-    const ofRoles = index.those(isAgentOfRole);
-    const ofInventories = ofRoles.length === 0 ? [] : index.those(isOfInventory);
+  private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; sitePaths: string[] } {
+    const ofRoles = index.filter(isAgentOfRole);
+    const ofInventories = ofRoles.length === 0 ? [] : index.filter(isOfInventory);
     const inventories = this.inventoriesOf(
       ofInventories.flatMap(({ source }) => this.sourceOf(source.path) ?? []),
     );
-    const drafts = groupFiles(inventories.length === 0 ? index.items : index.those(isNotOfRole));
-    const places = drafts.map(({ home }) => home.path);
+    const drafts = groupFiles(inventories.length === 0 ? index.items : index.filter(isNotOfRole));
+    const sitePaths = drafts.map(({ home }) => home.path);
     for (const inventory of inventories)
       for (const draft of groupFiles(ofRoles.map((file) => this.factsFor(inventory, file)))) {
         drafts.push({ ...draft, id: `${draft.id}@${inventory.folder}` });
-        places.push(`${inventory.folder}/`);
+        sitePaths.push(`${inventory.folder}/`);
       }
-    return { drafts, places };
+    return { drafts, sitePaths };
   }
 
   private factsFor(inventory: Inventory, { source }: FileFacts): FileFacts {
@@ -237,23 +242,23 @@ export class FleetSession {
   }
 
   private factsOf(files: readonly OpenFile[]): FileFacts[] {
-    const neighbourhood = this.neighbourhoodOf(files.filter(hasInfluence));
+    const neighborhood = this.neighborhoodOf(files.filter(hasInfluence));
     return files.map((file) => {
-      if (file.read !== undefined && file.readIn === neighbourhood) return file.read.facts;
-      file.readIn = neighbourhood;
-      const around = neighbourhood.of(file.source);
-      if (file.read?.around !== around.key)
+      if (file.read !== undefined && file.readIn === neighborhood) return file.read.facts;
+      file.readIn = neighborhood;
+      const context = neighborhood.of(file.source);
+      if (file.read?.context !== context.key)
         file.read = {
-          ...readFacts(file.source, this.options.named?.has(file.source.path), around),
-          around: around.key,
+          ...readFacts(file.source, this.options.named?.has(file.source.path), context),
+          context: context.key,
         };
       return file.read.facts;
     });
   }
 
-  private agentsOf(facts: ListIndex<FileFacts>): Understood["agents"] {
-    const { drafts, places } = this.draftsOf(facts);
-    const sites = this.sitesOf(places, this.paths());
+  private agentsOf(facts: ListIndex<FileFacts>): LintResult["agents"] {
+    const { drafts, sitePaths } = this.draftsOf(facts);
+    const sites = this.sitesOf(sitePaths, this.paths());
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
       const site = sites[at] ?? "";
@@ -310,9 +315,9 @@ interface OpenFile {
   /** The file's facts with each inventory's variables filled in, by the inventory's folder. */
   readonly forInventories: Map<string, { inventory: Inventory; template: Source; facts: FileFacts }>;
   /** The cached reading, with the key of the context that it was made in. */
-  read: (ReadFile & { readonly around: string }) | undefined;
+  read: (ReadFile & { readonly context: string }) | undefined;
   /** The last neighborhood for which `read` was found to be valid. */
-  readIn: Neighbourhood | undefined;
+  readIn: Neighborhood | undefined;
 }
 
 function filledFacts(filled: Source): FileFacts {

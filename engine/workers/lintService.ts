@@ -12,7 +12,13 @@ import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { readBaseline, writeBaseline, type BaselineEntry } from "../lint/config/baseline.ts";
 import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../lint/config/config.ts";
-import { globs, ignores, judge, refiner, type Judgement } from "../lint/config/judge.ts";
+import {
+  compileGlobs,
+  compileIgnore,
+  filterFindings,
+  createRefiner,
+  type FilteredFindings,
+} from "../lint/config/filterFindings.ts";
 import { findingAt, SYNTAX } from "../lint/config/ruleNames.ts";
 import { fleetSummary } from "../lint/editor/fleetSummary.ts";
 import { joinLines } from "../lint/editor/joinLines.ts";
@@ -30,7 +36,7 @@ import { liveFindings, liveLane, liveMarkdown, type LivePool } from "../lint/liv
 import type { Fleet } from "../lint/model/fleet.ts";
 import { Source } from "../lint/model/source.ts";
 import { parseYaml } from "../lint/parse/yaml.ts";
-import { alternativesOf, FixProof } from "../lint/proof.ts";
+import { alternativesOf, FixVerifier } from "../lint/fixes/verifyFixes.ts";
 import { byPath } from "../lint/report/report.ts";
 import { RULES } from "../lint/rules/index.ts";
 import { FleetSession, mayMatter } from "../lint/session.ts";
@@ -54,8 +60,8 @@ export class LintService {
   private readonly unreadable = new Set<string>();
   private start = NOTHING;
   private config: LintConfig = DEFAULT_CONFIG;
-  private refine = refiner(DEFAULT_CONFIG, RULE_NAMES);
-  private isIgnored = ignores(DEFAULT_CONFIG);
+  private refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
+  private isIgnored = compileIgnore(DEFAULT_CONFIG);
   private isChosen: (name: string) => boolean = () => true;
   private configFindings: readonly LintFinding[] = [];
   private baseline: readonly BaselineEntry[] = [];
@@ -122,7 +128,7 @@ export class LintService {
 
   private async begin(start: LintStart): Promise<void> {
     this.start = start;
-    this.isChosen = start.files.length === 0 ? () => true : globs(start.files);
+    this.isChosen = start.files.length === 0 ? () => true : compileGlobs(start.files);
     const open = new Map([...this.texts].filter(([name]) => this.versions.has(name)));
     this.texts.clear();
     this.unreadable.clear();
@@ -192,7 +198,7 @@ export class LintService {
 
   private runRound(): void {
     const started = performance.now();
-    const { all, fresh } = this.judge();
+    const { all, fresh } = this.filtered();
     const { fleet, sourceOf } = this.session;
     const findings = [...fresh, ...this.configFindings];
     this.sendFindings(findings);
@@ -202,10 +208,10 @@ export class LintService {
     this.lastRoundMs = performance.now() - started;
   }
 
-  private judge(): Judgement {
+  private filtered(): FilteredFindings {
     this.session.update();
     const live = liveFindings(this.session.fleet, this.livePools, this.session.sourceOf, Date.now());
-    return judge(this.session, live, { refine: this.refine, baseline: this.baseline });
+    return filterFindings(this.session, live, { refine: this.refine, baseline: this.baseline });
   }
 
   /** Sends only files whose findings changed, or the document version that they are for. */
@@ -237,8 +243,8 @@ export class LintService {
     name: string,
     wanted: readonly Pick<LintFinding, "rule" | "line" | "column">[] | undefined,
   ): void {
-    const here = this.judge().fresh.filter((finding) => finding.path === name);
-    const proof = new FixProof(this.session, this.refine);
+    const here = this.filtered().fresh.filter((finding) => finding.path === name);
+    const proof = new FixVerifier(this.session, this.refine);
     const isWanted = (finding: LintFinding): boolean =>
       wanted?.some(
         ({ rule, line, column }) =>
@@ -254,7 +260,7 @@ export class LintService {
   }
 
   private createBaseline(id: number, add: FindingStart | undefined): void {
-    const { all, fresh, fingerprints } = this.judge();
+    const { all, fresh, fingerprints } = this.filtered();
     const loud = all.filter(isErrorOrWarning);
     const here = fresh
       .filter(isErrorOrWarning)
@@ -275,7 +281,8 @@ export class LintService {
   private sendIsolation(id: number, [a, b]: readonly [string, string]): void {
     const { fleet } = this.session;
     const [one, other] = [a, b].map((lane) => fleet.lanes.find((each) => each.id === lane));
-    const isolation = one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
+    const isolation =
+      one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
     this.reply({ kind: "isolation", id, isolation });
   }
 
@@ -301,8 +308,8 @@ export class LintService {
     const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
     this.texts.set(source.path, text);
     this.config = config;
-    this.refine = refiner(config, RULE_NAMES);
-    this.isIgnored = ignores(config);
+    this.refine = createRefiner(config, RULE_NAMES);
+    this.isIgnored = compileIgnore(config);
     const rule = { ...SYNTAX, severity: "warning" } as const;
     this.configFindings = problems.map(({ message, span }) => findingAt(source, rule, span, message));
   }

@@ -16,7 +16,7 @@ import { ALL_POOLS, type FromExtension, type Page, type Push } from "../../webvi
 import { statusText } from "../../webview/words.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
-import type { RecordingInEditor, RecordingNews } from "../recording/recording.ts";
+import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
@@ -87,7 +87,7 @@ export class DashboardPanel {
       nonce: crypto.randomUUID(),
       title: panel.title,
       poolId,
-      words: bundle === undefined ? undefined : { language: vscode.env.language, bundle },
+      translation: bundle === undefined ? undefined : { language: vscode.env.language, bundle },
     });
   }
 
@@ -134,13 +134,13 @@ export class DashboardPanel {
     else if (member !== undefined) this.push({ kind: "select", members: [member] });
   }
 
-  tellRecording(command: RecordingCommand): void {
+  controlRecording(command: RecordingCommand): void {
     this.recording?.send(command);
   }
 
   /** A live pool's page stays at that moment until `goLive`, but still gets new events. */
   moveTo(atMs: number): void {
-    if (this.recording !== undefined) return this.tellRecording({ kind: "moveTo", atMs });
+    if (this.recording !== undefined) return this.controlRecording({ kind: "moveTo", atMs });
     this.pastMs = atMs;
     this.sendSnapshot();
   }
@@ -150,14 +150,14 @@ export class DashboardPanel {
     this.sendSnapshot();
   }
 
-  hear(news: RecordingNews): void {
+  handle(update: RecordingUpdate): void {
     const isPast = this.pastMs !== undefined;
-    if (isPast && (news.kind === "delta" || news.kind === "view")) return;
-    if (news.kind === "view") this.sendSnapshot();
-    else if (news.kind === "problem") this.pushProblem(news.problem);
-    else if (news.kind === "ended")
-      this.push({ kind: "detached", reason: news.reason ?? t`You detached from this pool.` });
-    else this.push(news);
+    if (isPast && (update.kind === "delta" || update.kind === "view")) return;
+    if (update.kind === "view") this.sendSnapshot();
+    else if (update.kind === "problem") this.pushProblem(update.problem);
+    else if (update.kind === "ended")
+      this.push({ kind: "detached", reason: update.reason ?? t`You detached from this pool.` });
+    else this.push(update);
   }
 
   /** Sends the status of all pools to the page, and updates the tab's title. */
@@ -206,7 +206,7 @@ export class DashboardPanel {
   /** The latest view, or the one at the past moment that the page shows. */
   private viewOf(session: PoolSession | undefined): PoolView | undefined {
     if (session === undefined || this.pastMs === undefined) return session?.view;
-    return this.services.pasts.viewAt(session, this.pastMs) ?? session.view;
+    return this.services.histories.viewAt(session, this.pastMs) ?? session.view;
   }
 
   async agentMetrics(): Promise<AgentMetricsAnswer> {

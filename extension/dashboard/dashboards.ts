@@ -23,19 +23,19 @@ export class Dashboards implements vscode.Disposable {
     private readonly services: Services,
     private readonly load: () => Promise<{ readonly DashboardPanel: typeof DashboardPanel }>,
   ) {
-    const { sessions, statuses, clusters, pasts, recordings, remediations } = services;
+    const { sessions, statuses, clusters, histories, recordings, remediations } = services;
     const { panels } = this;
     this.listening = vscode.Disposable.from(
       // After a reload of the window.
       vscode.window.registerWebviewPanelSerializer(PANEL_TYPE, {
         deserializeWebviewPanel: (panel, state: unknown) => this.fill(poolIdOf(state), panel),
       }),
-      sessions.onNews(({ session, news }) => {
-        pasts.hear(session, news);
-        this.of(session.pool.id).forEach((panel) => panel.hear(news));
+      sessions.onUpdate(({ session, update }) => {
+        histories.handle(session, update);
+        this.of(session.pool.id).forEach((panel) => panel.handle(update));
       }),
-      recordings.open.onNews(({ recording, news }) =>
-        this.of(recording.id).forEach((panel) => panel.hear(news)),
+      recordings.open.onUpdate(({ recording, update }) =>
+        this.of(recording.id).forEach((panel) => panel.handle(update)),
       ),
       sessions.onListChange(() => panels.forEach((panel) => panel.sendSnapshot())),
       statuses.onChange(() => panels.forEach((panel) => panel.sendPools())),
@@ -51,11 +51,11 @@ export class Dashboards implements vscode.Disposable {
     const create = (): vscode.WebviewPanel => {
       const name = poolId === ALL_POOLS ? t`All Pools` : (this.services.statuses.get(poolId)?.name ?? poolId);
       const viewColumn = toSide ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
-      const place = { viewColumn, preserveFocus: target.keepsFocus === true };
+      const column = { viewColumn, preserveFocus: target.keepsFocus === true };
       return vscode.window.createWebviewPanel(
         PANEL_TYPE,
         `${name} — Lanekeeper`,
-        place,
+        column,
         webviewOptions(this.services),
       );
     };

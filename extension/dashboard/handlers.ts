@@ -30,7 +30,7 @@ export interface PanelPort {
   goLive(): void;
   noteSelected(members: readonly number[]): void;
   /** Does nothing unless the panel shows a recording. */
-  tellRecording(command: RecordingCommand): void;
+  controlRecording(command: RecordingCommand): void;
 }
 
 const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
@@ -81,8 +81,8 @@ function timeHandlers(panel: PanelPort): Pick<Handlers, "moveTo" | "goLive" | "s
   return {
     moveTo: ({ atMs }) => Promise.resolve(panel.moveTo(atMs)),
     goLive: () => Promise.resolve(panel.goLive()),
-    step: ({ by }) => Promise.resolve(panel.tellRecording({ kind: "step", by })),
-    play: ({ speed }) => Promise.resolve(panel.tellRecording({ kind: "play", speed })),
+    step: ({ by }) => Promise.resolve(panel.controlRecording({ kind: "step", by })),
+    play: ({ speed }) => Promise.resolve(panel.controlRecording({ kind: "play", speed })),
   };
 }
 

@@ -14,12 +14,12 @@ export interface PageAssets {
   /** The page keeps it in its state, so that VS Code can restore the panel, even if no view ever came. */
   readonly poolId: string;
   /** The translation that VS Code loaded, and its language; undefined for English. */
-  readonly words?: { readonly language: string; readonly bundle: Bundle } | undefined;
+  readonly translation?: { readonly language: string; readonly bundle: Bundle } | undefined;
 }
 
 /** The meta element with the nonce comes before the script, which reads it while it loads. */
 export function pageHtml(assets: PageAssets): string {
-  const { cspSource, scriptUri, styleUri, nonce, title, poolId, words } = assets;
+  const { cspSource, scriptUri, styleUri, nonce, title, poolId, translation } = assets;
   const csp = [
     "default-src 'none'",
     `img-src ${cspSource} data:`,
@@ -28,7 +28,7 @@ export function pageHtml(assets: PageAssets): string {
     `script-src 'nonce-${nonce}'`,
   ].join("; ");
   return `<!DOCTYPE html>
-<html lang="${words?.language ?? "en"}">
+<html lang="${translation?.language ?? "en"}">
 <head>
 <meta charset="UTF-8">
 <meta http-equiv="Content-Security-Policy" content="${csp}">
@@ -38,7 +38,7 @@ export function pageHtml(assets: PageAssets): string {
 <link rel="stylesheet" nonce="${nonce}" href="${styleUri}">
 </head>
 <body>
-<div id="app" data-pool="${escapeHtml(poolId)}"${words === undefined ? "" : ` data-words="${escapeHtml(JSON.stringify(words.bundle))}"`}></div>
+<div id="app" data-pool="${escapeHtml(poolId)}"${translation === undefined ? "" : ` data-words="${escapeHtml(JSON.stringify(translation.bundle))}"`}></div>
 <script nonce="${nonce}" src="${scriptUri}"></script>
 </body>
 </html>`;

@@ -37,11 +37,11 @@ export function toDiagnostic(finding: LintFinding): vscode.Diagnostic {
   const diagnostic = new vscode.Diagnostic(toRange(finding), message, SEVERITIES[severity]);
   diagnostic.source = SOURCE;
   diagnostic.code = { value: rule, target: rulePageLink(rule) };
-  diagnostic.relatedInformation = related.flatMap((place) => {
-    const uri = uriOf(place.path);
+  diagnostic.relatedInformation = related.flatMap((location) => {
+    const uri = uriOf(location.path);
     if (uri === undefined) return [];
-    const location = new vscode.Location(uri, toRange(place));
-    return [new vscode.DiagnosticRelatedInformation(location, place.message)];
+    const target = new vscode.Location(uri, toRange(location));
+    return [new vscode.DiagnosticRelatedInformation(target, location.message)];
   });
   if (tags?.includes("unnecessary") === true) diagnostic.tags = [vscode.DiagnosticTag.Unnecessary];
   return diagnostic;
@@ -64,7 +64,7 @@ export function registerHovers(linting: Linting): vscode.Disposable {
         const text = new vscode.MarkdownString();
         text.appendMarkdown("**").appendText(hover.title).appendMarkdown("** · Lanekeeper");
         for (const sentence of hover.lines) text.appendMarkdown("\n\n").appendText(sentence);
-        return new vscode.Hover(text, toRange(hover.place));
+        return new vscode.Hover(text, toRange(hover.location));
       },
     },
   );

@@ -1,12 +1,12 @@
 /** The commands of linting, and what the quick fixes and lenses call. */
 import * as vscode from "vscode";
-import type { FindingPlace, FindingStart, LaneConflict } from "../../engine/index.ts";
+import type { FindingLocation, FindingStart, LaneConflict } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { COMMANDS, CONTEXTS, LINT_ACTIONS, SETTINGS, VIEWS } from "../contributions.ts";
 import { exists, writeInFolder, type ReportPages } from "../documents.ts";
 import { NeedsFirst, onCommand, setContext } from "../log.ts";
-import { askText, mention, pickOne } from "../quickInput.ts";
+import { askText, showStatusMessage, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { lintingIsOff, readLintSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -34,11 +34,11 @@ export function registerLintCommands({ linting, extension, reports }: Services):
   onCommand(LINT_ACTIONS.suppress, suppress);
   onCommand(LINT_ACTIONS.override, addOverride);
   onCommand(LINT_ACTIONS.showConflict, showConflict);
-  onCommand(LINT_ACTIONS.showPlace, (place: FindingPlace) => show(place, vscode.ViewColumn.Active));
+  onCommand(LINT_ACTIONS.showPlace, (location: FindingLocation) => show(location, vscode.ViewColumn.Active));
 }
 
 async function lintWorkspace(linting: Linting): Promise<void> {
-  mustBeOn();
+  requireLinting();
   if ((vscode.workspace.workspaceFolders ?? []).length === 0)
     throw new NeedsFirst(
       t`No folder is open. Open the folder with your agent configs.`,
@@ -60,11 +60,11 @@ async function lintWorkspace(linting: Linting): Promise<void> {
   await vscode.commands.executeCommand("workbench.actions.view.problems");
   const findings = [...linting.allFindings()].flatMap((file) => file.findings);
   const text = t`${countText(findings.length, "finding")} in ${countText(fileCount, "file")} of ${countText(lanes.length, "lane")}`;
-  mention(text);
+  showStatusMessage(text);
 }
 
 async function lintFile(linting: Linting): Promise<void> {
-  mustBeOn();
+  requireLinting();
   const document = vscode.window.activeTextEditor?.document;
   const path = document === undefined ? undefined : pathOf(document.uri);
   if (document === undefined || path === undefined) {
@@ -77,10 +77,10 @@ async function lintFile(linting: Linting): Promise<void> {
       t`${path} isn't recognized as an agent config. To check it anyway, add it to lanekeeper.lint.files.`,
     );
   const count = linting.findingsOf(path)?.findings.length ?? 0;
-  mention(t`${countText(count, "finding")} in ${path}`);
+  showStatusMessage(t`${countText(count, "finding")} in ${path}`);
 }
 
-function mustBeOn(): void {
+function requireLinting(): void {
   if (!readLintSettings().enable) throw lintingIsOff();
 }
 
@@ -115,7 +115,7 @@ async function createConfig(): Promise<void> {
  * Writes a new baseline, or adds the findings at one place to it. If no setting names a baseline, sets it.
  */
 async function createBaseline(linting: Linting, add?: FindingStart): Promise<void> {
-  mustBeOn();
+  requireLinting();
   const text = (await linting.ask({ kind: "baseline", add }))?.text;
   if (text === undefined) throw new Error(t`The linter didn't answer. The log has the reason.`);
   const { baseline } = readLintSettings();
@@ -124,7 +124,7 @@ async function createBaseline(linting: Linting, add?: FindingStart): Promise<voi
   const before = (await exists(uri))
     ? new TextDecoder().decode(await vscode.workspace.fs.readFile(uri))
     : undefined;
-  const problem = before === undefined ? undefined : await keptBaseline(before, add !== undefined);
+  const problem = before === undefined ? undefined : await whyKeepFile(before, add !== undefined);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
   if (baseline === "" && !(await maySetBaseline(name))) return;
   await writeFile(uri, text, before);
@@ -153,7 +153,7 @@ function writeFile(uri: vscode.Uri, text: string, replaces?: string): Promise<vo
  * Why the file must not be replaced: it isn't a baseline that this release can read, or adding to it would
  * lose its entries.
  */
-async function keptBaseline(text: string, isAddedTo: boolean): Promise<string | undefined> {
+async function whyKeepFile(text: string, isAddedTo: boolean): Promise<string | undefined> {
   const { whyKeepBaseline, readBaseline } = await loadTools();
   const known = readBaseline(text);
   return isAddedTo && !known.ok ? known.error : whyKeepBaseline(text);
@@ -161,14 +161,14 @@ async function keptBaseline(text: string, isAddedTo: boolean): Promise<string | 
 
 /** Rehearses the workspace in the linter's thread, and opens the result next to the editor. */
 async function rehearse(linting: Linting, reports: ReportPages): Promise<void> {
-  mustBeOn();
+  requireLinting();
   linting.start();
   if (linting.fleet === undefined) await linting.whenRead();
   const progress = { location: { viewId: VIEWS.agentConfigs } };
   const played = await vscode.window.withProgress(progress, () => linting.ask({ kind: "rehearse" }));
   if (played === undefined) throw new Error(t`The linter didn't answer. The log has the reason.`);
   await reports.open(t`Rehearsal`, played.markdown);
-  mention(t`Rehearsal: ${played.verdict}`);
+  showStatusMessage(t`Rehearsal: ${played.verdict}`);
 }
 
 async function suppress(uri: vscode.Uri, line: number, rule: string): Promise<void> {
@@ -192,9 +192,9 @@ async function addOverride(path: string, rule: string): Promise<void> {
   const document = isNew ? undefined : await vscode.workspace.openTextDocument(uri);
   const text = document?.getText() ?? "";
   const whole = new vscode.Range(0, 0, document?.lineCount ?? 0, 0);
-  const { newerConfig, parseYaml } = await loadTools();
+  const { checkConfigVersion, parseYaml } = await loadTools();
   const tree = parseYaml(text);
-  const newer = newerConfig(tree);
+  const newer = checkConfigVersion(tree);
   if (newer !== undefined) throw new Error(`${readLintSettings().configFile}: ${newer.message}`);
   edit.replace(uri, whole, withOverride(text, tree, path, rule));
   await vscode.workspace.applyEdit(edit);
@@ -207,11 +207,11 @@ async function showConflict({ here, there }: LaneConflict): Promise<void> {
   await show(there, vscode.ViewColumn.Two);
 }
 
-async function show(place: FindingPlace, viewColumn: vscode.ViewColumn): Promise<void> {
-  const { path } = place;
+async function show(location: FindingLocation, viewColumn: vscode.ViewColumn): Promise<void> {
+  const { path } = location;
   const uri = uriOf(path);
   if (uri === undefined) throw new Error(t`${path} is no longer in the workspace.`);
-  await vscode.window.showTextDocument(uri, { viewColumn, selection: toRange(place), preview: false });
+  await vscode.window.showTextDocument(uri, { viewColumn, selection: toRange(location), preview: false });
 }
 
 function inWorkspace(name: string): vscode.Uri {

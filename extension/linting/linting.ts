@@ -7,7 +7,7 @@ import * as vscode from "vscode";
 import type {
   EditorJoinLine,
   FileFindings,
-  FindingPlace,
+  FindingLocation,
   FleetSummary,
   JoinLines,
   LintCommand,
@@ -186,7 +186,7 @@ export class Linting implements vscode.Disposable {
   private begin(): void {
     const thread = new LintWorker(
       this.scriptPath,
-      (reply) => this.hear(reply),
+      (reply) => this.handle(reply),
       (reason) => this.crashed(reason),
     );
     this.thread = thread;
@@ -213,7 +213,7 @@ export class Linting implements vscode.Disposable {
     for (const uri of uris.filter(({ scheme }) => scheme !== "file")) await sendVirtualFile(thread, uri);
   }
 
-  private hear(reply: LintReply): void {
+  private handle(reply: LintReply): void {
     if (reply.kind === "findings") {
       for (const file of reply.files) {
         if (file.findings.length === 0) this.files.delete(file.path);
@@ -278,13 +278,13 @@ class LintWorker extends Thread<LintCommand, LintReply> {
   private readonly questions: Questions<LintReply | undefined>;
 
   /** `onCrash` is called at most once, with the reason, if the thread ends by itself. */
-  constructor(script: string, onNews: (reply: LintReply) => void, onCrash: (reason: string) => void) {
+  constructor(script: string, onReply: (reply: LintReply) => void, onCrash: (reason: string) => void) {
     const questions = new Questions<LintReply | undefined>(undefined);
     const onEnd = (reason: string | undefined): void => {
       questions.end();
       if (reason !== undefined) onCrash(reason);
     };
-    super(script, (reply) => ("id" in reply ? questions.answer(reply.id, reply) : onNews(reply)), onEnd);
+    super(script, (reply) => ("id" in reply ? questions.answer(reply.id, reply) : onReply(reply)), onEnd);
     this.questions = questions;
     // Linting never keeps the editor from closing.
     this.unref();
@@ -319,7 +319,7 @@ export function uriOf(name: string): vscode.Uri | undefined {
 }
 
 /** The linter counts from 1, VS Code from 0. */
-export function toRange({ line, column, endLine, endColumn }: Omit<FindingPlace, "span">): vscode.Range {
+export function toRange({ line, column, endLine, endColumn }: Omit<FindingLocation, "span">): vscode.Range {
   return new vscode.Range(line - 1, column - 1, endLine - 1, endColumn - 1);
 }
 

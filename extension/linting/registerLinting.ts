@@ -55,7 +55,7 @@ function registerLivePools(services: Services): vscode.Disposable {
   soon();
   onCommand(COMMANDS.lintAgainstPool, () => compare(services));
   return vscode.Disposable.from(
-    sessions.onNews(soon),
+    sessions.onUpdate(soon),
     sessions.onListChange(soon),
     vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration("lanekeeper.lint.livePool")) void look();
@@ -124,7 +124,7 @@ async function checkJoin({ sessions, secrets, program }: Services, address: unkn
   const title = t`Asking ${seedText(pool)} and ${to}`;
   const progress = { location: vscode.ProgressLocation.Notification, title };
   const { code, text } = await vscode.window.withProgress(progress, () =>
-    runCommandLine(program, wordsOf(pool, to, keys.length > 0), { keys }),
+    runCommandLine(program, argumentsOf(pool, to, keys.length > 0), { keys }),
   );
 
   await (code === 0 ? vscode.window.showInformationMessage(text) : vscode.window.showWarningMessage(text));
@@ -137,7 +137,7 @@ function askAddress(pool: KnownPool): Thenable<string | undefined> {
   });
 }
 
-function wordsOf(pool: KnownPool, to: string, hasKey: boolean): string[] {
+function argumentsOf(pool: KnownPool, to: string, hasKey: boolean): string[] {
   return [
     "check-join",
     ...["--plane", pool.poolType],

@@ -11,7 +11,7 @@ import { poolInfo, type KnownPool } from "../pools/pool.ts";
 import { poolItem } from "../pools/poolPick.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { askText, cancellable, chooseOne, confirms } from "../quickInput.ts";
+import { askText, cancellable, chooseOne, askInDialog } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 
@@ -67,7 +67,7 @@ async function hasConsent(
   plan: { readonly name: string; readonly consequences: string },
 ): Promise<boolean> {
   const detail = plan.consequences.replaceAll("\n", "\n\n");
-  if (!(await confirms(t`Join ${pool.name} as ${plan.name}?`, detail, t`Continue…`))) return false;
+  if (!(await askInDialog(t`Join ${pool.name} as ${plan.name}?`, detail, t`Continue…`))) return false;
   const typed = await askText({
     title: t`Join ${pool.name} as ${plan.name}`,
     prompt: t`Type the name of the pool, ${pool.name}, to join it now`,

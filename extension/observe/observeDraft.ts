@@ -101,14 +101,14 @@ export function poolOf(draft: ObserveDraft): KnownPool {
   const { choice, label } = draft;
   const { host, port } = draft.source ?? { host: "", port: 0 };
   const api = apiOf(draft);
-  const place = { poolType: choice.poolType, host, port, label, ...(api === undefined ? {} : { api }) };
-  const id = poolId(place);
+  const location = { poolType: choice.poolType, host, port, label, ...(api === undefined ? {} : { api }) };
+  const id = poolId(location);
   const known = draft.known?.id === id ? draft.known : undefined;
   return {
-    ...place,
+    ...location,
     ...(known?.environment === undefined ? {} : { environment: known.environment }),
     id,
-    name: nameOf(draft, known, place),
+    name: nameOf(draft, known, location),
     kind: choice.kind,
     confirmedCidrs: splitCidrs(draft.cidrs),
   };
@@ -127,10 +127,10 @@ export function typedSecrets({ key, token }: ObserveDraft): Partial<AttachSecret
 function nameOf(
   { choice, report }: ObserveDraft,
   known: KnownPool | undefined,
-  place: Parameters<typeof poolName>[2],
+  location: Parameters<typeof poolName>[2],
 ): string {
-  const isNamed = known !== undefined && known.name !== poolName(choice, undefined, place);
-  return isNamed ? known.name : poolName(choice, report, place);
+  const isNamed = known !== undefined && known.name !== poolName(choice, undefined, location);
+  return isNamed ? known.name : poolName(choice, report, location);
 }
 
 function apiOf({ source, tls }: ObserveDraft): KnownApi | undefined {

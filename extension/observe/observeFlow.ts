@@ -102,7 +102,7 @@ const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) => {
   const written = seeds.map((seed) => ({
     label: `$(file-code) ${seed.address}`,
     description: `${seedKind(seed)} · ${seed.lane}`,
-    detail: t`join address in ${seed.place}`,
+    detail: t`join address in ${seed.location}`,
     address: seed.address,
     // Several kinds of pool share a port, so the kind is still asked.
     choice: sourceChoices(seed.address).find(({ pool }) => pool === undefined),
@@ -116,7 +116,7 @@ const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) => {
       ...(text.trim() === "" ? written : []),
       ...sourceChoices(text).map((choice) => ({
         label: choice.label,
-        description: choice.place,
+        description: choice.location,
         detail: choice.detail,
         address: text,
         choice,

@@ -107,7 +107,7 @@ export interface SourceChoice {
   readonly kind: SourceKind;
   readonly label: string;
   /** The address with its port. Not in the label, where VS Code would sort the choices by its position. */
-  readonly place: string;
+  readonly location: string;
   readonly detail: string;
   /** Undefined: the address is asked for in the next step. */
   readonly source: PoolAddress | undefined;
@@ -140,7 +140,7 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
     return kinds.map((kind) => ({
       kind,
       label: NAMES[kind],
-      place: t`such as ${SOURCE_EXAMPLES[kind]}`,
+      location: t`such as ${SOURCE_EXAMPLES[kind]}`,
       detail: DETAILS[kind],
       source: undefined,
     }));
@@ -149,8 +149,8 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
     const source = readSource(kind, text);
     if (!source.ok) return [];
     const { url, host, isPortOpen } = source.value;
-    const place = url ?? (isPortOpen ? host : seedText(source.value));
-    const choice = { kind, label: NAMES[kind], place, detail: DETAILS[kind], source: source.value };
+    const location = url ?? (isPortOpen ? host : seedText(source.value));
+    const choice = { kind, label: NAMES[kind], location, detail: DETAILS[kind], source: source.value };
     const isNamed = kind === "gossip" && isPortOpen !== true;
     const usual = POOL_CHOICES.filter(({ defaultPort }) => isNamed && defaultPort === source.value.port);
     if (usual.length === 0) return [choice];
@@ -186,11 +186,11 @@ export function readSource(
     const url = parseApiUrl(text);
     return url.ok ? { ok: true, value: { kind, ...url.value } } : url;
   }
-  const place = parseHostPort(text, kind === "serfRpc" ? 7373 : 8301);
-  if (!place.ok) return place;
-  const other = kind === "gossip" ? parseHostPort(text, 7946) : place;
-  const isPortOpen = other.ok && other.value.port !== place.value.port;
-  return { ok: true, value: { kind, ...place.value, ...(isPortOpen ? { isPortOpen } : {}) } };
+  const location = parseHostPort(text, kind === "serfRpc" ? 7373 : 8301);
+  if (!location.ok) return location;
+  const other = kind === "gossip" ? parseHostPort(text, 7946) : location;
+  const isPortOpen = other.ok && other.value.port !== location.value.port;
+  return { ok: true, value: { kind, ...location.value, ...(isPortOpen ? { isPortOpen } : {}) } };
 }
 
 /** Guesses by the scheme, then by upstream's default ports. */
@@ -213,7 +213,7 @@ export interface FoundSeed {
   readonly address: string;
   readonly lane: string;
   /** `dc1/agent.hcl:12`, counted from 1. */
-  readonly place: string;
+  readonly location: string;
 }
 
 /** At most this many are offered; the Agent Configs view has them all. */
@@ -231,8 +231,8 @@ export function workspaceSeeds(fleet: FleetSummary | undefined): readonly FoundS
       if (read?.ok !== true) continue;
       const { host, port } = read.value;
       const address = formatAddress({ ip: host, port });
-      const place = `${path}:${line}`;
-      if (!found.has(address)) found.set(address, { address, lane: name, place });
+      const location = `${path}:${line}`;
+      if (!found.has(address)) found.set(address, { address, lane: name, location });
     }
   }
   return [...found.values()].slice(0, SEEDS_MAX);

@@ -7,7 +7,7 @@ import { seedText, type AttachSecrets, type KnownPool } from "../pools/pool.ts";
 import { keyProblem } from "../pools/secrets.ts";
 import type { PreflightAnswer, Sessions } from "../pools/sessions.ts";
 import {
-  agrees,
+  askInNotification,
   cancellable,
   inputStep,
   pickStep,
@@ -124,7 +124,7 @@ export async function offerRanges(
   if (ranges.length === 0) return;
 
   const message = t`${pool.name} also has members in ${ranges.join(", ")}. They are listed, but not contacted.`;
-  if (await agrees(message, t`Include These Members`)) await sessions.allow(pool.id, ranges);
+  if (await askInNotification(message, t`Include These Members`)) await sessions.allow(pool.id, ranges);
 }
 
 const askLabel: ObserveStep = async (frame, draft) => {

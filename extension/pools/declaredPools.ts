@@ -64,9 +64,9 @@ function poolOf(entry: v.InferOutput<ReturnType<typeof declaredPool>>): KnownPoo
   if (!source.ok) return source.error;
   const { host, port } = source.value;
   const api = apiOf(source.value);
-  const place = { poolType, host, port, label, ...(api === undefined ? {} : { api }) };
+  const location = { poolType, host, port, label, ...(api === undefined ? {} : { api }) };
   const more = environment === undefined ? {} : { environment };
-  return { ...place, ...more, id: poolId(place), name, kind, confirmedCidrs: cidrs };
+  return { ...location, ...more, id: poolId(location), name, kind, confirmedCidrs: cidrs };
 }
 
 function apiOf({ kind, url = "" }: PoolAddress): KnownApi | undefined {

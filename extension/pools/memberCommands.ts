@@ -10,7 +10,7 @@ import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst, onCommand } from "../log.ts";
 import { observePool } from "../observe/observeFlow.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
-import { askText, chooseOne, mention } from "../quickInput.ts";
+import { askText, chooseOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
@@ -106,7 +106,7 @@ async function setKey({ sessions, secrets }: Services, row: TreeRow | undefined)
     await sessions.detach(pool.id);
     await sessions.attach(pool);
   }
-  mention(stored);
+  showStatusMessage(stored);
 }
 
 async function typeKey(pool: KnownPool, secrets: PoolSecrets): Promise<string | undefined> {

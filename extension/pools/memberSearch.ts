@@ -21,7 +21,7 @@ export interface FoundMember {
   readonly address: string;
   readonly state: string;
   /** Notes besides its state: another datacenter, a finding, its role in Raft. */
-  readonly marks: readonly string[];
+  readonly notes: readonly string[];
 }
 
 /** More items would make a quick pick slow. */
@@ -58,14 +58,14 @@ export function findMembers(
       name,
       address,
       state,
-      marks: marksOf(view, id),
+      notes: notesOf(view, id),
     };
     if (state !== "reaped" && isOffered(member)) found.push(member);
   }
   return found;
 }
 
-function marksOf(view: PoolView, id: MemberId): string[] {
+function notesOf(view: PoolView, id: MemberId): string[] {
   const odd = isForeign(view, id) ? foreignText(view) : isInFinding(view, id) ? t`⚠ finding` : "";
-  return [odd, raftText(view, id)].filter((mark) => mark !== "");
+  return [odd, raftText(view, id)].filter((note) => note !== "");
 }

@@ -48,7 +48,7 @@ function pickMember(
   const show = (text: string): void => {
     const items = findMembers(views, text, isOffered).map((found) => ({
       label: found.name,
-      description: [found.state, ...found.marks, found.address].join(" · "),
+      description: [found.state, ...found.notes, found.address].join(" · "),
       detail: found.poolName,
       alwaysShow: true,
       found,

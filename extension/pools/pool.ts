@@ -36,16 +36,16 @@ export interface KnownPool {
   readonly environment?: PoolInfo["environment"];
 }
 
-type Place = Pick<KnownPool, "host" | "port" | "api">;
+type PoolLocation = Pick<KnownPool, "host" | "port" | "api">;
 
 /** Two pools with the same address, pool type, label and API are the same pool. */
-export function poolId(pool: Place & Pick<KnownPool, "poolType" | "label">): string {
+export function poolId(pool: PoolLocation & Pick<KnownPool, "poolType" | "label">): string {
   const way = pool.api === undefined ? "" : pool.api.kind === "serfRpc" ? "rpc/" : "api/";
   return `${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
 }
 
 /** `host:port` or the URL, as shown. */
-export function seedText({ host, port, api }: Place): string {
+export function seedText({ host, port, api }: PoolLocation): string {
   if (api?.kind === "consulHttp") return api.url;
   return formatAddress({ ip: host, port });
 }
@@ -61,7 +61,7 @@ export interface AttachSecrets {
 }
 
 /** Adds the secrets and the limits from the settings to a known pool. */
-export function requestOfPool(
+export function createAttachRequest(
   pool: KnownPool,
   secrets: AttachSecrets,
   pace: Pick<AttachRequest, "updatesPerSecondMax" | "intervalMs" | "bindIp" | "membersMax" | "isTraced">,

@@ -10,7 +10,7 @@ import { cidrsProblem, splitCidrs } from "../observe/observeDraft.ts";
 import { describePool } from "../observe/observeFlow.ts";
 import { preflightMarkdown } from "../observe/preflightReport.ts";
 import { preflight } from "../observe/steps.ts";
-import { askText, mention, pickOne } from "../quickInput.ts";
+import { askText, showStatusMessage, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
@@ -129,7 +129,7 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
 async function openOrigin({ name }: KnownPool, origin: string): Promise<void> {
   if (origin !== POOLS_SETTING)
     throw new Error(t`${name} comes from ${origin}. You can change it only there.`);
-  mention(t`${name} is defined in the setting lanekeeper.pools`);
+  showStatusMessage(t`${name} is defined in the setting lanekeeper.pools`);
   await vscode.commands.executeCommand("workbench.action.openSettings", POOLS_SETTING);
 }
 
@@ -149,7 +149,7 @@ export function registerPoolMetrics(sessions: Sessions): void {
       counters,
     }));
     await vscode.env.clipboard.writeText(expositionText(poolFamilies(readings)));
-    mention(t`Metrics of ${chosen.map(({ pool }) => pool.name).join(", ")} copied`);
+    showStatusMessage(t`Metrics of ${chosen.map(({ pool }) => pool.name).join(", ")} copied`);
   });
 }
 

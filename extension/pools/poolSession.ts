@@ -25,7 +25,7 @@ import { Questions, Thread } from "../thread.ts";
 import type { KnownPool } from "./pool.ts";
 
 /** What a session emits to its listeners. */
-export type SessionNews =
+export type SessionUpdate =
   | PoolUpdate
   | { readonly kind: "problem"; readonly problem: PoolProblem }
   | { readonly kind: "ended"; readonly reason: string | undefined };
@@ -95,7 +95,7 @@ export class PoolSession {
   private readonly metrics = new Questions<AgentMetricsAnswer>(NOT_OBSERVED);
   private readonly keyrings = new Questions<KeyringAnswer>(NOT_OBSERVED);
   private readonly wishes = new Questions<WireAnswer>(NOT_OBSERVED);
-  private readonly listeners = new Set<(news: SessionNews) => void>();
+  private readonly listeners = new Set<(update: SessionUpdate) => void>();
 
   /**
    * `observation` is shared with the previous session if only the pool's settings changed, so that its
@@ -117,12 +117,12 @@ export class PoolSession {
   }
 
   /** Calls the listener with every update until the returned function is called. */
-  onNews(listener: (news: SessionNews) => void): () => void {
+  onUpdate(listener: (update: SessionUpdate) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  hear(reply: WorkerReply): void {
+  handle(reply: WorkerReply): void {
     switch (reply.kind) {
       case "ready":
       case "preflight":
@@ -148,7 +148,7 @@ export class PoolSession {
         return this.wishes.answer(reply.id, reply.answer);
       case "problem":
         this.state = { kind: "failing", problem: reply.problem };
-        return this.tell(reply);
+        return this.emit(reply);
       default:
         return unreachable(reply);
     }
@@ -183,28 +183,28 @@ export class PoolSession {
       problem: reason === undefined ? this.problem : { kind: "internal", message, advice },
     };
     for (const questions of [this.probes, this.metrics, this.keyrings, this.wishes]) questions.end();
-    this.tell({ kind: "ended", reason });
+    this.emit({ kind: "ended", reason });
   }
 
-  private pass(heard: PoolUpdate): void {
-    const news = this.mirror.handle(heard);
-    if (news === undefined) return;
+  private pass(received: PoolUpdate): void {
+    const update = this.mirror.handle(received);
+    if (update === undefined) return;
     const { view } = this.mirror;
-    if (news.kind === "events" || view === undefined) return this.tell(news);
+    if (update.kind === "events" || view === undefined) return this.emit(update);
     this.aheadMs = Math.max(0, view.atMs - Date.now());
     const ids = this.meant.map(({ finding }) => finding);
     const lists = ids.length === 0 ? {} : withoutMeant(view, ids);
     this.view = ids.length === 0 ? view : { ...view, ...lists };
-    if (news.kind === "view") this.tell({ ...news, view: this.view });
+    if (update.kind === "view") this.emit({ ...update, view: this.view });
     else
-      this.tell({
-        ...news,
-        delta: { ...news.delta, ...((news.delta.findings ?? news.delta.edges) && lists) },
+      this.emit({
+        ...update,
+        delta: { ...update.delta, ...((update.delta.findings ?? update.delta.edges) && lists) },
       });
   }
 
-  private tell(news: SessionNews): void {
-    for (const listener of [...this.listeners]) listener(news);
+  private emit(update: SessionUpdate): void {
+    for (const listener of [...this.listeners]) listener(update);
   }
 }
 
@@ -237,8 +237,8 @@ export class PendingJoin {
   ): Promise<JoinPlanAnswer> {
     return new Promise((resolve, reject) => {
       let planned: PendingJoin | undefined;
-      const hear = (reply: WorkerReply): void => {
-        if (planned !== undefined) return planned.session?.hear(reply);
+      const handleReply = (reply: WorkerReply): void => {
+        if (planned !== undefined) return planned.session?.handle(reply);
         if (reply.kind === "joinPlan") {
           planned = new PendingJoin(worker, reply.plan);
           resolve({ ok: true, planned });
@@ -251,7 +251,7 @@ export class PendingJoin {
         planned?.session?.ended(reason);
         reject(new Error(reason ?? t`The check was canceled.`));
       };
-      const worker = startPoolWorker(workerPath, hear, end, LEAVE_MS_MAX);
+      const worker = startPoolWorker(workerPath, handleReply, end, LEAVE_MS_MAX);
       cancel.onCancellationRequested(() => planned === undefined && void worker.kill());
       worker.send({ kind: "planJoin", request, name });
     });

@@ -25,7 +25,7 @@ export class PoolStatuses implements vscode.Disposable {
     this.subscriptions = vscode.Disposable.from(
       refresh,
       this.changes,
-      sessions.onNews(({ news }) => news.kind !== "events" && refresh.soon()),
+      sessions.onUpdate(({ update }) => update.kind !== "events" && refresh.soon()),
       sessions.onListChange(() => this.renew()),
     );
   }

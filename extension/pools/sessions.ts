@@ -14,16 +14,16 @@ import {
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { messageOf, type Log } from "../log.ts";
-import { agrees, cancellable } from "../quickInput.ts";
+import { askInNotification, cancellable } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { declaredPools } from "./declaredPools.ts";
-import { readTlsFiles, requestOfPool, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
+import { readTlsFiles, createAttachRequest, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
 import {
   PendingJoin,
   PoolSession,
   startPoolWorker,
   type JoinPlanAnswer,
-  type SessionNews,
+  type SessionUpdate,
 } from "./poolSession.ts";
 import type { PoolSecrets } from "./secrets.ts";
 
@@ -40,17 +40,17 @@ export type PreflightAnswer =
   | { readonly ok: true; readonly report: PreflightReport }
   | { readonly ok: false; readonly problem: PoolProblem };
 
-export interface SessionsNews {
+export interface SessionsUpdate {
   readonly session: PoolSession;
-  readonly news: SessionNews;
+  readonly update: SessionUpdate;
 }
 
 export class Sessions implements vscode.Disposable {
   private readonly attached = new Map<string, PoolSession>();
-  private readonly newsEmitter = new vscode.EventEmitter<SessionsNews>();
+  private readonly updateEmitter = new vscode.EventEmitter<SessionsUpdate>();
   private readonly listEmitter = new vscode.EventEmitter<void>();
   /** The updates of all sessions. */
-  readonly onNews = this.newsEmitter.event;
+  readonly onUpdate = this.updateEmitter.event;
   /** A pool was attached, detached or forgotten. */
   readonly onListChange = this.listEmitter.event;
 
@@ -125,7 +125,7 @@ export class Sessions implements vscode.Disposable {
     cancel: vscode.CancellationToken,
   ): Promise<PreflightAnswer> {
     requireNetwork();
-    const request = requestOfPool(pool, { ...(await this.secretsOf(pool)), ...typed }, readSettings());
+    const request = createAttachRequest(pool, { ...(await this.secretsOf(pool)), ...typed }, readSettings());
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
@@ -167,19 +167,19 @@ export class Sessions implements vscode.Disposable {
   private startSession(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
     const worker = startPoolWorker(
       this.workerPath,
-      (reply) => session.hear(reply),
+      (reply) => session.handle(reply),
       (reason) => session.ended(reason),
     );
     const session = new PoolSession(pool, "guest", worker, continued?.observation);
     session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
-    worker.send({ kind: "attach", request: requestOfPool(pool, secrets, readSettings()) });
+    worker.send({ kind: "attach", request: createAttachRequest(pool, secrets, readSettings()) });
     return session;
   }
 
   /** Adds a session without remembering its pool. */
   adopt(session: PoolSession): void {
     session.meant = this.meant()[session.pool.id] ?? [];
-    session.onNews((news) => this.hear(session, news));
+    session.onUpdate((update) => this.handle(session, update));
     this.attached.set(session.pool.id, session);
     this.listEmitter.fire();
   }
@@ -204,7 +204,7 @@ export class Sessions implements vscode.Disposable {
   /** Looks at the pool as a guest and says what joining under that name would mean; joins nothing. */
   async planJoin(pool: KnownPool, name: string, cancel: vscode.CancellationToken): Promise<JoinPlanAnswer> {
     requireNetwork();
-    const request = requestOfPool(pool, await this.secretsOf(pool), readSettings());
+    const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
     return PendingJoin.ask(this.workerPath, request, name, cancel);
   }
 
@@ -256,7 +256,7 @@ export class Sessions implements vscode.Disposable {
     await this.update({ ...pool, confirmedCidrs: [...new Set([...pool.confirmedCidrs, ...ranges])] });
     const session = this.attached.get(id);
     if (session?.view === undefined && session?.problem === undefined && session?.hasEnded === false)
-      await new Promise((resolve) => session.onNews(resolve));
+      await new Promise((resolve) => session.onUpdate(resolve));
   }
 
   async detach(id: string): Promise<void> {
@@ -278,21 +278,21 @@ export class Sessions implements vscode.Disposable {
   dispose(): void {
     void this.detachAll();
     this.listening.dispose();
-    this.newsEmitter.dispose();
+    this.updateEmitter.dispose();
     this.listEmitter.dispose();
   }
 
-  private hear(session: PoolSession, news: SessionNews): void {
-    if (news.kind === "events" && session.role === "member")
-      for (const event of news.events) this.log.info(eventText(session.pool, event));
-    if (news.kind === "problem") this.log.warn(`${session.pool.name}: ${textOf(news.problem.message)}`);
-    if (news.kind === "ended") {
-      if (news.reason !== undefined) this.log.error(`${session.pool.name}: ${news.reason}`);
+  private handle(session: PoolSession, update: SessionUpdate): void {
+    if (update.kind === "events" && session.role === "member")
+      for (const event of update.events) this.log.info(eventText(session.pool, event));
+    if (update.kind === "problem") this.log.warn(`${session.pool.name}: ${textOf(update.problem.message)}`);
+    if (update.kind === "ended") {
+      if (update.reason !== undefined) this.log.error(`${session.pool.name}: ${update.reason}`);
       // A session that failed stays in the list with its problem; a detached one is removed.
       else this.drop(session);
     }
-    this.newsEmitter.fire({ session, news });
-    if (news.kind === "ended") this.listEmitter.fire();
+    this.updateEmitter.fire({ session, update });
+    if (update.kind === "ended") this.listEmitter.fire();
   }
 
   /** Removes this session, but not a newer one of the same pool. */
@@ -379,7 +379,7 @@ export function registerLastSession(
   const pools = sessions.detachedPools().filter(({ id }) => ids.includes(id));
   const { onStartup } = readSettings();
   const start = (): void => {
-    if (onStartup !== "never" && pools.length > 0) void bringBack(sessions, pools, onStartup === "ask", log);
+    if (onStartup !== "never" && pools.length > 0) void reattach(sessions, pools, onStartup === "ask", log);
   };
   if (vscode.workspace.isTrusted) start();
   return vscode.Disposable.from(
@@ -392,14 +392,17 @@ export function registerLastSession(
   );
 }
 
-async function bringBack(
+async function reattach(
   sessions: Sessions,
   pools: readonly KnownPool[],
   asks: boolean,
   log: Log,
 ): Promise<void> {
   const names = pools.map(({ name }) => name).join(", ");
-  if (asks && !(await agrees(t`Observed when this window was last closed: ${names}`, t`Observe Again`)))
+  if (
+    asks &&
+    !(await askInNotification(t`Observed when this window was last closed: ${names}`, t`Observe Again`))
+  )
     return;
   for (const pool of pools)
     await sessions.attach(pool).catch((cause: unknown) => log.error(`${pool.name}: ${messageOf(cause)}`));

@@ -10,7 +10,7 @@ import {
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
-import { PoolSession, type SessionNews } from "../pools/poolSession.ts";
+import { PoolSession, type SessionUpdate } from "../pools/poolSession.ts";
 import { Thread } from "../thread.ts";
 
 /** The part of a thread that a recording needs; tests implement their own. */
@@ -60,10 +60,10 @@ export class SessionRecording {
     startThread: StartThread,
     private readonly onChange: () => void,
   ) {
-    this.thread = startThread((reply) => this.hear(reply));
+    this.thread = startThread((reply) => this.handle(reply));
     this.thread.send({ kind: "record", request });
     if (session.view !== undefined) this.write({ kind: "view", view: session.view });
-    this.forget = session.onNews((news) => this.follow(news));
+    this.forget = session.onUpdate((update) => this.follow(update));
   }
 
   stop(reason: string): Promise<RecordingEnd> {
@@ -71,17 +71,17 @@ export class SessionRecording {
     return this.ended;
   }
 
-  private follow(news: SessionNews): void {
+  private follow(update: SessionUpdate): void {
     // Stays English, because it is written to the file.
-    if (news.kind === "ended") void this.stop("Lanekeeper stopped observing the pool");
-    else if (news.kind !== "problem") this.write(news);
+    if (update.kind === "ended") void this.stop("Lanekeeper stopped observing the pool");
+    else if (update.kind !== "problem") this.write(update);
   }
 
   private write(entry: RecordedUpdate): void {
     this.thread.send({ kind: "update", entry });
   }
 
-  private hear(reply: RecordingReply): void {
+  private handle(reply: RecordingReply): void {
     if (reply.kind === "recording") {
       this.length = reply.length;
       this.onChange();
@@ -96,7 +96,7 @@ export class SessionRecording {
   }
 }
 
-export type RecordingNews = SessionNews | { readonly kind: "playback"; readonly playback: Playback };
+export type RecordingUpdate = SessionUpdate | { readonly kind: "playback"; readonly playback: Playback };
 
 /** A recording with such a name opens at that moment, ms since 1970, wherever it is copied to. */
 export function nameAtMoment(atMs: number): string {
@@ -117,7 +117,7 @@ export class RecordingInEditor {
   constructor(
     readonly id: string,
     readonly path: string,
-    private readonly onNews: (news: RecordingNews) => void,
+    private readonly onUpdate: (update: RecordingUpdate) => void,
     startThread: StartThread | undefined,
   ) {
     // A pool without an address: nothing is ever sent for a recording.
@@ -132,7 +132,7 @@ export class RecordingInEditor {
       confirmedCidrs: [],
     };
     this.session = this.newSession();
-    this.thread = startThread?.((reply) => this.hear(reply));
+    this.thread = startThread?.((reply) => this.handle(reply));
   }
 
   send(command: RecordingCommand): void {
@@ -141,14 +141,14 @@ export class RecordingInEditor {
 
   /** Reports why the recording cannot be shown, or cannot be shown any further. */
   fail(problem: Pick<PoolProblem, "message" | "advice">): void {
-    this.session.hear({ kind: "problem", problem: { kind: "internal", ...problem } });
+    this.session.handle({ kind: "problem", problem: { kind: "internal", ...problem } });
   }
 
   close(): void {
     this.thread?.end();
   }
 
-  private hear(reply: RecordingReply): void {
+  private handle(reply: RecordingReply): void {
     switch (reply.kind) {
       case "reading":
         this.part = reply.part;
@@ -157,16 +157,16 @@ export class RecordingInEditor {
         // Listens last, so that pages get one snapshot, after the earlier events are in the session.
         this.session = this.newSession(false);
         this.session.mirror.events.begin(reply.past.fromMs);
-        this.session.hear({ kind: "snapshot", view: reply.view });
-        this.session.hear({ kind: "events", events: reply.past.events });
-        this.session.onNews((news) => this.onNews(news));
-        return this.onNews({ kind: "view", view: reply.view });
+        this.session.handle({ kind: "snapshot", view: reply.view });
+        this.session.handle({ kind: "events", events: reply.past.events });
+        this.session.onUpdate((update) => this.onUpdate(update));
+        return this.onUpdate({ kind: "view", view: reply.view });
       case "pool":
-        return this.session.hear(reply.reply);
+        return this.session.handle(reply.reply);
       case "playback":
         if (this.playback === undefined) this.moveToNamedMoment();
         this.playback = reply.playback;
-        return this.onNews(reply);
+        return this.onUpdate(reply);
       case "failed":
         return this.fail({ message: reply.message, advice: "" });
       case "recording":
@@ -183,7 +183,7 @@ export class RecordingInEditor {
     if (moment !== undefined) this.send({ kind: "moveTo", atMs: Number(moment) });
   }
 
-  private newSession(isHeard = true): PoolSession {
+  private newSession(shouldListen = true): PoolSession {
     const session = new PoolSession(this.pool, "followed", {
       send: (command) => {
         if (command.kind === "snapshot") this.send({ kind: "snapshot" });
@@ -191,7 +191,7 @@ export class RecordingInEditor {
       end: () => Promise.resolve(),
       kill: () => Promise.resolve(),
     });
-    if (isHeard) session.onNews((news) => this.onNews(news));
+    if (shouldListen) session.onUpdate((update) => this.onUpdate(update));
     return session;
   }
 }

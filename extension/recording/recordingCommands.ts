@@ -9,7 +9,7 @@ import { writeInFolder } from "../documents.ts";
 import { onCommand, type Log } from "../log.ts";
 import { choosePool, noPool, type PoolArgument } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { agrees, pickOne } from "../quickInput.ts";
+import { askInNotification, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -32,7 +32,7 @@ export function registerRecordingCommands({ recordings, sessions, log }: Service
     if (uri !== undefined) await saveRedacted(startThread, uri);
   });
   // Only a command starts a recording, and the listener ends with `running`.
-  running.onEnd(({ recording, end }) => void tellEnd(log, recording, end));
+  running.onEnd(({ recording, end }) => void reportEnd(log, recording, end));
 }
 
 async function start(
@@ -81,7 +81,7 @@ async function stop(running: RunningRecordings, row: TreeRow | undefined): Promi
 }
 
 /** Tells the user where the recording is, or why it stopped and what to do. */
-async function tellEnd(log: Log, { request, session }: SessionRecording, end: RecordingEnd): Promise<void> {
+async function reportEnd(log: Log, { request, session }: SessionRecording, end: RecordingEnd): Promise<void> {
   const look = t`Open Recording`;
   const buttons = end.length > 0 ? [look] : [];
   const { name } = session.pool;
@@ -114,7 +114,7 @@ async function saveRedacted(startThread: StartThread, from: vscode.Uri): Promise
     copyRedacted(startThread, from.fsPath, to.fsPath),
   );
   const text = t`Saved ${to.fsPath}, with pseudonyms for names, addresses, and tags. ${report}`;
-  if (await agrees(text.trim(), t`Open Recording`)) await show(to);
+  if (await askInNotification(text.trim(), t`Open Recording`)) await show(to);
 }
 
 /** Returns what was wrong with the original, or "". */
@@ -167,7 +167,7 @@ function fileName(pool: string, now: Date): string {
  * The command *Save Incident Report…*: a folder with a summary, a picture and a recording, made from the
  * pool's history.
  */
-export function registerIncidentReport({ sessions, pasts, remediations }: Services): void {
+export function registerIncidentReport({ sessions, histories, remediations }: Services): void {
   onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
     const pools = sessions.list().map(({ pool }) => pool);
     const poolId = about?.poolId ?? (await choosePool(pools, undefined, sessions.inFront))?.id;
@@ -185,7 +185,7 @@ export function registerIncidentReport({ sessions, pasts, remediations }: Servic
       title: t`Writing the incident report`,
     };
     const { report, recording } = await vscode.window.withProgress(progress, () =>
-      replay(pasts.entries(session), session.observation.sinceMs ?? 0, isRedacted),
+      replay(histories.entries(session), session.observation.sinceMs ?? 0, isRedacted),
     );
     const { runbooks, joinLines } = await remediations.of(poolId);
     const name = nameAtMoment(report.incident?.view.atMs ?? 0);

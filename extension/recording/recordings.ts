@@ -10,7 +10,7 @@ import {
   RecordingInEditor,
   SessionRecording,
   type RecordingEnd,
-  type RecordingNews,
+  type RecordingUpdate,
   type StartThread,
 } from "./recording.ts";
 
@@ -67,9 +67,12 @@ export class RunningRecordings implements vscode.Disposable {
 /** The recordings that are open in this window. */
 export class OpenRecordings implements vscode.Disposable {
   private readonly open = new Map<string, RecordingInEditor>();
-  private readonly news = new vscode.EventEmitter<{ recording: RecordingInEditor; news: RecordingNews }>();
+  private readonly updates = new vscode.EventEmitter<{
+    recording: RecordingInEditor;
+    update: RecordingUpdate;
+  }>();
   private readonly changes = new vscode.EventEmitter<void>();
-  readonly onNews = this.news.event;
+  readonly onUpdate = this.updates.event;
   /** A recording was opened or closed, or shows another moment. */
   readonly onChange = this.changes.event;
 
@@ -90,9 +93,9 @@ export class OpenRecordings implements vscode.Disposable {
     const recording = new RecordingInEditor(
       id,
       isOnDisk ? uri.fsPath : uri.path,
-      (news) => {
-        this.news.fire({ recording, news });
-        if (news.kind !== "delta" && news.kind !== "events") this.changes.fire();
+      (update) => {
+        this.updates.fire({ recording, update });
+        if (update.kind !== "delta" && update.kind !== "events") this.changes.fire();
       },
       isOnDisk ? this.startThread : undefined,
     );
@@ -116,7 +119,7 @@ export class OpenRecordings implements vscode.Disposable {
 
   dispose(): void {
     for (const id of [...this.open.keys()]) this.close(id);
-    this.news.dispose();
+    this.updates.dispose();
     this.changes.dispose();
   }
 }

@@ -4,7 +4,7 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { CLUSTER_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst, onCommand } from "../log.ts";
-import { cancellable, chooseOne, mention, pickOne } from "../quickInput.ts";
+import { cancellable, chooseOne, showStatusMessage, pickOne } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
 import type { ClusterRow } from "../trees/clusterRows.ts";
 import { askCluster, askFault, freeName } from "./clusterQuestions.ts";
@@ -143,8 +143,8 @@ async function runUntil(cluster: TestCluster): Promise<void> {
   const chosen = await pickOne(items, { placeHolder: t`Run until …` });
   if (chosen === undefined) return;
   await cancellable(t`Running until ${chosen.label}`, async (cancel) => {
-    cancel.onCancellationRequested(() => void cluster.tell({ kind: "cancel" }));
-    const { isDone, text } = await cluster.tell({ kind: "runUntil", what: chosen.what });
+    cancel.onCancellationRequested(() => void cluster.send({ kind: "cancel" }));
+    const { isDone, text } = await cluster.send({ kind: "runUntil", what: chosen.what });
     if (!isDone) throw new Error(text);
   });
 }
@@ -162,5 +162,5 @@ async function copyAttach(cluster: TestCluster, row: ClusterRow | undefined): Pr
   }));
   if (command === undefined) return;
   await vscode.env.clipboard.writeText(command);
-  mention(t`Command copied. Run it in a terminal on this machine.`);
+  showStatusMessage(t`Command copied. Run it in a terminal on this machine.`);
 }

@@ -66,8 +66,8 @@ export class TestCluster {
   run(scriptPath: string, updatesPerSecondMax: number): Promise<void> {
     const options = this.start.spec.runs === "simulated" ? { resourceLimits: ROOMY } : {};
     return new Promise((resolve) => {
-      const hear = (reply: ClusterWorkerReply): void => {
-        this.hear(reply);
+      const handle = (reply: ClusterWorkerReply): void => {
+        this.handle(reply);
         if (reply.kind === "failed" || reply.kind === "pool") resolve();
       };
       const end = (reason: string | undefined): void => {
@@ -75,12 +75,12 @@ export class TestCluster {
         this.ended();
         resolve();
       };
-      this.worker = new Thread(scriptPath, hear, end, options);
+      this.worker = new Thread(scriptPath, handle, end, options);
       this.worker.send({ kind: "start", ...this.start, updatesPerSecondMax });
     });
   }
 
-  tell(command: ClusterCommand): Promise<ClusterAnswer> {
+  send(command: ClusterCommand): Promise<ClusterAnswer> {
     const { worker } = this;
     if (worker === undefined)
       return Promise.resolve({ isDone: false, text: t`The test cluster ${this.name} is stopped.` });
@@ -89,18 +89,18 @@ export class TestCluster {
 
   /** Like `send`, but throws with the reason if the command fails. */
   async order(command: ClusterCommand): Promise<string> {
-    const { isDone, text } = await this.tell(command);
+    const { isDone, text } = await this.send(command);
     if (!isDone) throw new Error(text);
     return text;
   }
 
   /** Replaces a runbook's rules without a gap, or removes them. */
   async setRules(runbook: string, fault: Fault | undefined): Promise<void> {
-    const answer = fault && (await this.tell({ kind: "fault", request: { fault } }));
+    const answer = fault && (await this.send({ kind: "fault", request: { fault } }));
     if (answer?.isDone === false) throw new Error(answer.text);
     const before = this.rules.get(runbook);
     this.rules.set(runbook, answer?.status.faults.at(-1)?.id);
-    if (before !== undefined) await this.tell({ kind: "undo", id: before });
+    if (before !== undefined) await this.send({ kind: "undo", id: before });
   }
 
   sessionOf(poolId: string): PoolSession | undefined {
@@ -120,7 +120,7 @@ export class TestCluster {
     await this.worker?.endAfter({ kind: "command", id: 0, command: { kind: "stop" } }, END_MS_MAX);
   }
 
-  private hear(reply: ClusterWorkerReply): void {
+  private handle(reply: ClusterWorkerReply): void {
     switch (reply.kind) {
       case "failed":
         this.failure = reply.reason;
@@ -133,7 +133,7 @@ export class TestCluster {
       case "pool":
         if (reply.reply.kind === "snapshot" && !this.sessions.has(reply.pool))
           this.addSession(reply.pool, reply.reply.view.info.name);
-        this.sessions.get(reply.pool)?.hear(named(reply.reply, `${this.name}: `));
+        this.sessions.get(reply.pool)?.handle(named(reply.reply, `${this.name}: `));
         return this.isWatched();
       default:
         return unreachable(reply);

@@ -1,5 +1,11 @@
 /** The rows of the *Agent Configs* view. No VS Code here. */
-import type { FindingPlace, FleetSummary, LaneConflict, LaneSummary, LiveLane } from "../../engine/index.ts";
+import type {
+  FindingLocation,
+  FleetSummary,
+  LaneConflict,
+  LaneSummary,
+  LiveLane,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import type { BaseRow } from "./treeRow.ts";
@@ -8,7 +14,7 @@ export interface ConfigRow extends BaseRow<
   "lane" | "live" | "error" | "warning" | "files" | "file" | "seeds" | "seed" | "key" | "unnamed"
 > {
   /** What a click opens. */
-  readonly open?: { readonly conflict: LaneConflict } | { readonly place: FindingPlace };
+  readonly open?: { readonly conflict: LaneConflict } | { readonly location: FindingLocation };
   /** Ids of the two lanes in a conflict: the sides for firewall rules. */
   readonly lanes?: readonly [a: string, b: string];
 }
@@ -72,16 +78,16 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
   const size = [where, countText(files.length, "file"), countText(seeds.length, "seed")];
   // The difference from the live pool comes first, because a narrow view cuts off the end.
   const description = [...(live === undefined ? [] : [live.text]), ...size].join(" · ");
-  const spoken = t`lane ${name}, ${description}`;
+  const summary = t`lane ${name}, ${description}`;
   return {
     id,
     label: name,
     description,
     icon: worst(conflicts) ?? "lane",
-    spoken:
+    ariaLabel:
       conflicts.length === 0
-        ? spoken
-        : t`${spoken}, could merge with ${conflicts.map(({ otherName }) => otherName).join(", ")}`,
+        ? summary
+        : t`${summary}, could merge with ${conflicts.map(({ otherName }) => otherName).join(", ")}`,
     contextValue: "lane",
     expansion: conflicts.length > 0 ? "expanded" : "collapsed",
     children: [
@@ -116,11 +122,11 @@ function conflictRow(laneId: string, index: number, conflict: LaneConflict): Con
   const id = `${laneId}/conflict/${index}`;
   const label = t`could merge with lane ${conflict.otherName}`;
   // A tree shows no Markdown.
-  const words = conflict.message.replaceAll("`", "");
-  return leaf(id, label, words, conflict.severity === "error" ? "error" : "warning", "conflict", {
+  const plainMessage = conflict.message.replaceAll("`", "");
+  return leaf(id, label, plainMessage, conflict.severity === "error" ? "error" : "warning", "conflict", {
     open: { conflict },
     lanes: [laneId, conflict.otherId],
-    tooltip: `${words}\n${conflict.here.path} · ${conflict.there.path}`,
+    tooltip: `${plainMessage}\n${conflict.here.path} · ${conflict.there.path}`,
   });
 }
 
@@ -136,14 +142,16 @@ function keyRow(id: string, fingerprint: string): ConfigRow {
 }
 
 function fileRow(id: string, file: string): ConfigRow {
-  const place = { path: file, ...FILE_START };
+  const location = { path: file, ...FILE_START };
   const name = file.slice(file.lastIndexOf("/") + 1);
   const folder = file.slice(0, Math.max(0, file.length - name.length - 1));
-  return leaf(`${id}/file/${file}`, name, folder, "file", "file", { open: { place } });
+  return leaf(`${id}/file/${file}`, name, folder, "file", "file", { open: { location } });
 }
 
-function seedRow(id: string, { text, ...place }: LaneSummary["seeds"][number]): ConfigRow {
-  return leaf(`${id}/seed/${text}`, text, `${place.path}:${place.line}`, "seed", "seed", { open: { place } });
+function seedRow(id: string, { text, ...location }: LaneSummary["seeds"][number]): ConfigRow {
+  return leaf(`${id}/seed/${text}`, text, `${location.path}:${location.line}`, "seed", "seed", {
+    open: { location },
+  });
 }
 
 function unnamedRow(files: readonly string[]): ConfigRow {

@@ -38,7 +38,7 @@ export function findingItem(poolId: string, view: PoolView, finding: FindingRow)
         .filter((line) => line !== "")
         .join("\n"),
     ),
-    spoken: plain(t`Finding, ${sure}: ${sentence} First step: ${firstStep}`),
+    ariaLabel: plain(t`Finding, ${sure}: ${sentence} First step: ${firstStep}`),
   };
 }
 
@@ -63,7 +63,7 @@ export function edgesGroup(poolId: string, { edges }: PoolView): TreeRow | undef
     contextValue: "edges",
     expansion: unexpected === 0 ? "collapsed" : "expanded",
     poolId,
-    spoken: t`Links between datacenters, ${description}`,
+    ariaLabel: t`Links between datacenters, ${description}`,
   };
 }
 
@@ -104,7 +104,7 @@ function edgeItem(poolId: string, view: PoolView, edge: EdgeRow): TreeRow {
         ? t`Expected: servers share the WAN pool.`
         : t`Unexpected: these datacenters shouldn't gossip here.`,
     ].join("\n"),
-    spoken: expected
+    ariaLabel: expected
       ? t`Link between ${datacenterText(from)} and ${datacenterText(to)}, expected, ${description}`
       : t`Link between ${datacenterText(from)} and ${datacenterText(to)}, unexpected, ${description}`,
   };

@@ -229,8 +229,8 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
   for (const [index, { message, advice }] of problems.entries())
     rows.push(group(facts, `problem/${index}`, "problem", textOf(message), textOf(advice)));
   for (const other of facts.sameAs ?? []) {
-    const words = t`${seedText(other)}: each lists the other as alive`;
-    rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, words));
+    const detail = t`${seedText(other)}: each lists the other as alive`;
+    rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
   if (view === undefined) return rows;
   rows.push(
@@ -273,14 +273,14 @@ function group({ pool }: PoolFacts, key: string, icon: RowIcon, label: string, d
   };
 }
 
-function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: string): TreeRow {
+function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, location: string): TreeRow {
   const member = memberRow(view, id);
   const isOther = isForeign(view, id);
   const isOdd = isOther || isInFinding(view, id);
   const since = member.stateSinceMs === 0 ? "" : ` ${durationText(view.atMs - member.stateSinceMs)}`;
   const state = member.state === "alive" ? "" : `${STATE_WORDS[member.state]}${since}`;
   const where =
-    place !== "attention"
+    location !== "attention"
       ? ""
       : isOther
         ? t`dc=${member.datacenter}, but in this pool`
@@ -292,7 +292,7 @@ function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: st
     .join(" · ");
   const role = roleOf(view, id);
   return {
-    id: `${pool.id}/${place}/m${id}`,
+    id: `${pool.id}/${location}/m${id}`,
     label: member.name,
     description,
     icon: isOdd && member.state === "alive" ? "merge" : member.state,
@@ -301,7 +301,7 @@ function memberItem({ pool }: PoolFacts, view: PoolView, id: MemberId, place: st
       .join("."),
     poolId: pool.id,
     member: id,
-    spoken: `${member.name}, ${isOther ? `${t`other datacenter`}, ` : ""}${state || STATE_WORDS.alive}, ${member.address}, ${member.datacenter}`,
+    ariaLabel: `${member.name}, ${isOther ? `${t`other datacenter`}, ` : ""}${state || STATE_WORDS.alive}, ${member.address}, ${member.datacenter}`,
   };
 }
 
@@ -339,8 +339,8 @@ function bucketRows(
     const key = `dc/${encodeURIComponent(datacenter)}/${index}`;
     const troubled = inside.filter((id) => troubleOf(view, id) < TROUBLE_NONE).length;
     const size = countText(inside.length, "member");
-    const words = troubled === 0 ? size : t`${size}, ${troubled} in trouble`;
-    const row = group(facts, key, troubled === 0 ? "group" : "problem", `${first} … ${last}`, words);
+    const detail = troubled === 0 ? size : t`${size}, ${troubled} in trouble`;
+    const row = group(facts, key, troubled === 0 ? "group" : "problem", `${first} … ${last}`, detail);
     return { ...row, contextValue: "bucket" };
   });
 }

@@ -33,7 +33,7 @@ export function runningRow({ id }: KnownPool, { length, request }: RunningFacts)
     contextValue: "recording.running",
     poolId: id,
     tooltip: request.path,
-    spoken: t`Recording to ${description}`,
+    ariaLabel: t`Recording to ${description}`,
   };
 }
 
@@ -49,7 +49,7 @@ export function recordingsGroup(count: number): TreeRow[] {
       contextValue: "recordings",
       expansion: "expanded",
       poolId: "",
-      spoken: t`${count} open recordings`,
+      ariaLabel: t`${count} open recordings`,
     },
   ];
 }
@@ -68,7 +68,7 @@ export function recordingRow({ id, path, playback, part, session }: OpenFacts): 
     tooltip: [path, textOf(session.problem?.message ?? playback?.report ?? "")]
       .filter((line) => line !== "")
       .join("\n"),
-    spoken: t`Recording ${label}, ${description}`,
+    ariaLabel: t`Recording ${label}, ${description}`,
   };
 }
 

@@ -29,7 +29,10 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   readonly onDidChangeTreeData = this.emitter.event;
   readonly view: vscode.TreeView<Shown>;
   /** What VS Code last got as the rows below each expanded row, by its id; `""` is the top. */
-  private readonly told = new Map<string, { readonly parent: Shown | undefined; readonly looks: string }>();
+  private readonly sentRows = new Map<
+    string,
+    { readonly parent: Shown | undefined; readonly looks: string }
+  >();
   private readonly parts: vscode.Disposable;
 
   constructor(
@@ -48,8 +51,8 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
     const rows = this.rowsBelow(parent);
     // VS Code will ask again for everything further below.
     const below = parent === undefined ? "" : `${parent.id}/`;
-    for (const id of [...this.told.keys()]) if (id.startsWith(below)) this.told.delete(id);
-    this.told.set(parent?.id ?? "", { parent, looks: JSON.stringify(rows) });
+    for (const id of [...this.sentRows.keys()]) if (id.startsWith(below)) this.sentRows.delete(id);
+    this.sentRows.set(parent?.id ?? "", { parent, looks: JSON.stringify(rows) });
     return [...rows];
   }
 
@@ -68,7 +71,7 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
       icon,
       colour === undefined ? undefined : new vscode.ThemeColor(colour),
     );
-    item.accessibilityInformation = { label: row.spoken ?? plainText(row, ", ") };
+    item.accessibilityInformation = { label: row.ariaLabel ?? plainText(row, ", ") };
     return Object.assign(item, this.source.item?.(row));
   }
 
@@ -95,11 +98,11 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   /** A refresh closes an open tooltip. A hidden view asks for its rows only when it is shown again. */
   private show(): void {
     this.source.renew?.(this.view);
-    if (!this.view.visible && this.told.size > 0) {
-      this.told.clear();
+    if (!this.view.visible && this.sentRows.size > 0) {
+      this.sentRows.clear();
       return this.emitter.fire(undefined);
     }
-    for (const { parent, looks } of [...this.told.values()])
+    for (const { parent, looks } of [...this.sentRows.values()])
       if (JSON.stringify(this.rowsBelow(parent)) !== looks) this.emitter.fire(parent);
   }
 }

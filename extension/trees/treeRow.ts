@@ -14,7 +14,7 @@ export interface BaseRow<Icon extends string = string> {
   readonly children?: readonly this[];
   /** Plain text, and what a screen reader says. Without them, it is the label and the description. */
   readonly tooltip?: string;
-  readonly spoken?: string;
+  readonly ariaLabel?: string;
 }
 
 /** A row of the *Pools* view. */

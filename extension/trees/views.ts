@@ -65,7 +65,7 @@ export function poolsView(services: Services): PoolsView {
   };
   const { running, open } = recordings;
   const changes = [
-    sessions.onNews,
+    sessions.onUpdate,
     sessions.onListChange,
     statuses.onChange,
     running.onChange,
@@ -118,9 +118,9 @@ export function agentConfigsView({ linting }: Services): Tree<ConfigRow> {
     if (open === undefined) return {};
     if ("conflict" in open) return onRowClick(LINT_ACTIONS.showConflict, open.conflict);
     // Gives the row the icon and decorations of the file; the label stays as it is.
-    const resourceUri = icon === "file" ? uriOf(open.place.path) : undefined;
+    const resourceUri = icon === "file" ? uriOf(open.location.path) : undefined;
     const file = resourceUri && { resourceUri, iconPath: vscode.ThemeIcon.File };
-    return { ...onRowClick(LINT_ACTIONS.showPlace, open.place), ...file };
+    return { ...onRowClick(LINT_ACTIONS.showPlace, open.location), ...file };
   };
   const renew = (view: vscode.TreeView<ConfigRow>): void => {
     const { fleet, state } = linting;

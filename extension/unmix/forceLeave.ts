@@ -8,7 +8,7 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
-import { agrees, mention } from "../quickInput.ts";
+import { askInNotification, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -59,8 +59,13 @@ async function generateForceLeave({ sessions }: Services, click: Click): Promise
 async function offerLine(line: string): Promise<void> {
   // A notification turns `[text](command:…)` into a link, and the line has a name from the network.
   const shown = line.replaceAll("](", "] (");
-  if (!(await agrees(t`If the member is gone for good, run this on a live agent: ${shown}`, t`Copy Command`)))
+  if (
+    !(await askInNotification(
+      t`If the member is gone for good, run this on a live agent: ${shown}`,
+      t`Copy Command`,
+    ))
+  )
     return;
   await vscode.env.clipboard.writeText(line);
-  mention(t`Copied the force-leave command`);
+  showStatusMessage(t`Copied the force-leave command`);
 }

@@ -39,8 +39,9 @@ export class MergeCauses implements vscode.Disposable {
       this.changes,
       linting.onFleet(() => refresh.soon()),
       sessions.onListChange(() => refresh.soon()),
-      sessions.onNews(({ news }) => {
-        if (news.kind === "view" || (news.kind === "delta" && news.delta.edges !== undefined)) refresh.soon();
+      sessions.onUpdate(({ update }) => {
+        if (update.kind === "view" || (update.kind === "delta" && update.delta.edges !== undefined))
+          refresh.soon();
       }),
       runbooks.onChange(() => {
         const before = cases;

@@ -8,7 +8,7 @@ import { REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument, type ReportPages } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { chooseOne, confirms, mention } from "../quickInput.ts";
+import { chooseOne, askInDialog, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
@@ -36,7 +36,7 @@ export function registerRuleSetCommands({ sessions, ruleSets, reports }: Service
     if (undo === undefined)
       throw new Error(t`There is no undo script for ${set.firewallFormat}. Remove the added rules by hand.`);
     await vscode.env.clipboard.writeText(undo.text);
-    mention(t`Copied undo.sh of ${set.policyId}`);
+    showStatusMessage(t`Copied undo.sh of ${set.policyId}`);
   });
   onClick(REMEDY_COMMANDS.removeSet, async (click) => {
     const set = await pick(ruleSets, click);
@@ -89,7 +89,7 @@ function onPage(reports: ReportPages): (markdown: string) => Promise<void> {
 async function forget(ruleSets: RuleSets, { id, policyId }: RuleSetRecord): Promise<void> {
   const question = t`Remove rule set ${policyId} from this list?`;
   const detail = t`Rules on hosts and saved files stay as they are. undo.sh still removes the rules.`;
-  if (await confirms(question, detail, t`Remove`)) await ruleSets.remove(id);
+  if (await askInDialog(question, detail, t`Remove`)) await ruleSets.remove(id);
 }
 
 /** The rule set that was clicked, the only one, or the one that the user picks. */

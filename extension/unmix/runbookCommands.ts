@@ -5,7 +5,7 @@ import { joinMessages, t, textOf } from "../../webview/l10n.ts";
 import { UNMIX_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst } from "../log.ts";
-import { chooseOne, confirms, mention, pickOne } from "../quickInput.ts";
+import { chooseOne, askInDialog, showStatusMessage, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { runbookRow } from "../trees/remediationRows.ts";
@@ -73,7 +73,7 @@ async function removeRunbook(runbooks: Runbooks, { journal, status }: OpenRunboo
     status.current === undefined
       ? t`All steps are done.`
       : t`This runbook isn't finished, and its rules may still be active on hosts. undo.sh removes them and works without the runbook.`;
-  if (await confirms(question, detail, t`Remove`)) await runbooks.remove(journal.case.id);
+  if (await askInDialog(question, detail, t`Remove`)) await runbooks.remove(journal.case.id);
 }
 
 /** Plays the runbook in virtual time, and opens a page that says whether it would work. Sends nothing. */
@@ -84,7 +84,7 @@ async function rehearseRunbook({ reports, linting }: Services, journal: Journal)
   );
   if (played === undefined) throw new Error(t`The runbook wasn't simulated. The log has the reason.`);
   await reports.open(t`Unmix Rehearsal`, played.markdown);
-  mention(t`Rehearsal: ${played.verdict}`);
+  showStatusMessage(t`Rehearsal: ${played.verdict}`);
 }
 
 interface Choice extends vscode.QuickPickItem {

@@ -6,7 +6,7 @@ import * as vscode from "vscode";
 import type { IsolationPlan, RoundResult, Split } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
-import { agrees } from "../quickInput.ts";
+import { askInNotification } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
 
 /** Roughly how long one probe takes under the guest's rate limit. */
@@ -61,7 +61,7 @@ export async function verifyIsolation(
 async function askConsent({ plan, names, hasTimer }: VerifyQuestion): Promise<boolean | undefined> {
   const minutes = Math.ceil((plan.probeCount * PROBE_SECONDS) / 60);
   const question = t`In ${plan.rounds.length} rounds, members of ${names.a} and ${names.b} are asked to ping each other. This sends ${plan.probeCount} small UDP packets from this machine and takes about ${minutes} min. Nothing changes in the pool.`;
-  if (!hasTimer) return (await agrees(question, t`Send ${plan.probeCount} Packets`)) || undefined;
+  if (!hasTimer) return (await askInNotification(question, t`Send ${plan.probeCount} Packets`)) || undefined;
   const confirmed = t`Rules Are Confirmed`;
   const anyway = t`Verify Anyway`;
   const timer = t`A “blocked” result doesn't count while a rollback timer is running, because the rules may still be undone.`;

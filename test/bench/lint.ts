@@ -15,12 +15,12 @@ import { SeededRandom } from "../../engine/base/random.ts";
 import { discover } from "../../engine/io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../../engine/io/files/rulePages.ts";
 import { DEFAULT_CONFIG } from "../../engine/lint/config/config.ts";
-import { judge, refiner } from "../../engine/lint/config/judge.ts";
+import { filterFindings, createRefiner } from "../../engine/lint/config/filterFindings.ts";
 import { fleetSummary } from "../../engine/lint/editor/fleetSummary.ts";
 import { parseHcl1 } from "../../engine/lint/parse/hcl1.ts";
 import { parseJsonConfig } from "../../engine/lint/parse/json.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
-import { FleetSession, sessionOf } from "../../engine/lint/session.ts";
+import { FleetSession, createSession } from "../../engine/lint/session.ts";
 import { findAgent } from "../support/agents/agents.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
@@ -297,14 +297,14 @@ function amongAlike(lines: number, count: number): Latency {
 /** Types one character at random places of an agent's file, and measures until there is plain data for an editor; in ms. */
 function keystrokes(files: Iterable<readonly [string, string]>, text: string, warmUp: number): Latency {
   const random = new SeededRandom(7);
-  const session = sessionOf(files, options);
-  const refine = refiner(DEFAULT_CONFIG, RULE_NAMES);
+  const session = createSession(files, options);
+  const refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
   const times = Array.from({ length: 200 + warmUp }, () => {
     const at = random.below(text.length);
     return cpuMs(1, () => {
       session.open("edited.hcl", text.slice(0, at) + "x" + text.slice(at));
       session.update();
-      const { fresh } = judge(session, [], { refine, baseline: [] });
+      const { fresh } = filterFindings(session, [], { refine, baseline: [] });
       return fleetSummary(session.fleet, fresh, session.sourceOf);
     });
   }).slice(warmUp);

@@ -39,8 +39,8 @@ it("takes seeds that are addresses, each once, and leaves templates and clouds a
   ];
   const lane = { name: "dc1", product: "consul", seeds: texts.map(seed) };
   expect(workspaceSeeds({ lanes: [lane] } as unknown as FleetSummary)).toEqual([
-    { address: "10.1.0.4:8301", lane: "dc1", place: "dc1/agent.hcl:5" },
-    { address: "[fd00::1]:8302", lane: "dc1", place: "dc1/agent.hcl:5" },
+    { address: "10.1.0.4:8301", lane: "dc1", location: "dc1/agent.hcl:5" },
+    { address: "[fd00::1]:8302", lane: "dc1", location: "dc1/agent.hcl:5" },
   ]);
   expect(workspaceSeeds(undefined)).toEqual([]);
 });

@@ -29,13 +29,13 @@ events.addEventListener("error", () => {
 
 async function send(message: unknown): Promise<void> {
   await opened;
-  if (await copied(message)) return;
+  if (await handleCopy(message)) return;
   const answer = await fetch("messages", { method: "POST", body: JSON.stringify(message) });
   if (answer.ok) receive(await answer.text());
 }
 
 /** Handles `copy` with the browser's clipboard; returns false for other requests. */
-async function copied(message: unknown): Promise<boolean> {
+async function handleCopy(message: unknown): Promise<boolean> {
   const { id, request, params } = message as { id: number; request: string; params: { text?: unknown } };
   if (request !== "copy") return false;
   await navigator.clipboard.writeText(String(params.text));

@@ -4,13 +4,13 @@ const VISIBLE_MS = 2_000;
 
 /** A chart over time is redrawn when its content has changed, or else after this time, ms. */
 export class Pace {
-  private shown: { readonly atMs: number; readonly words: string } | undefined;
+  private shown: { readonly atMs: number; readonly contentKey: string } | undefined;
 
   /** Whether to draw the chart for `atMs`. `contentKey` changes whenever its content does. */
-  isDue(atMs: number, words: string): boolean {
+  isDue(atMs: number, contentKey: string): boolean {
     const { shown } = this;
-    if (shown?.words === words && Math.abs(atMs - shown.atMs) < VISIBLE_MS) return false;
-    this.shown = { atMs, words };
+    if (shown?.contentKey === contentKey && Math.abs(atMs - shown.atMs) < VISIBLE_MS) return false;
+    this.shown = { atMs, contentKey };
     return true;
   }
 }
@@ -50,7 +50,7 @@ export interface Brush extends Theme {
 }
 
 /** Clears the canvas and gives it this size; what is painted then is in px of the page. */
-export function brushOf(
+export function prepareCanvas(
   canvas: HTMLCanvasElement,
   size: { readonly widthPx: number; readonly heightPx: number },
 ): Brush | undefined {

@@ -45,7 +45,7 @@ const TEXT = "input, textarea, select, vscode-text-field";
 const PRESSED = `${TEXT}, button, a, summary, vscode-button, [role=grid], [role=tab], [role=option]`;
 
 /** What a key does; undefined if the focused element needs the key, or if single keys are off. */
-export function actOf(event: KeyboardEvent, arePlainOn: boolean): KeyAct | undefined {
+export function actionForKey(event: KeyboardEvent, arePlainOn: boolean): KeyAct | undefined {
   if (!arePlainOn || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey)
     return undefined;
   const act = ACTS[event.key.length === 1 ? event.key.toLowerCase() : event.key];

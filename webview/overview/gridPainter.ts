@@ -1,11 +1,12 @@
 /**
- * Paints the state grid: all of it if cells have moved, otherwise only the cells that changed. The looks of a cell are one
- * number, its kind. Each kind is drawn once and then copied, which makes ten thousand cells fast.
+ * Paints the state grid: all of it if cells have moved, otherwise only the cells that changed. The looks of a
+ * cell are one number, its kind. Each kind is drawn once and then copied, which makes ten thousand cells
+ * fast.
  */
 import { isInFinding } from "../../engine/view/role.ts";
 import { MEMBER_STATES, stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import { wholeText } from "../../engine/view/formatting.ts";
-import { brushOf, type Theme } from "../controls/canvas.ts";
+import { prepareCanvas, type Theme } from "../controls/canvas.ts";
 import { datacenterText, stateColourName } from "../words.ts";
 import { cellAt, isSameLayout, TITLE_PX, type GridLayout } from "./stateGrid.ts";
 
@@ -171,7 +172,7 @@ export class GridPainter {
     this.kinds = new Uint8Array(layout.order.length);
     this.next = new Uint8Array(layout.order.length);
     this.focusIndex = undefined;
-    const brush = brushOf(this.canvas, { widthPx, heightPx: layout.heightPx });
+    const brush = prepareCanvas(this.canvas, { widthPx, heightPx: layout.heightPx });
     if (brush === undefined) return;
     this.stamps = drawKinds(layout.cellPx, ratio, brush);
     this.aliveColour = plainAliveColour(brush);

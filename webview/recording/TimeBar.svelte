@@ -2,7 +2,7 @@
   /** The time bar of a recording: play, step from event to event, scrub. All pages show the moment chosen here. */
   import { SPEEDS, type Playback } from "../../engine/view/playback.ts";
   import { clockText, durationText, wholeText } from "../../engine/view/formatting.ts";
-  import { actOf } from "../frame/shortcuts.ts";
+  import { actionForKey } from "../frame/shortcuts.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { keyStep, momentSentence } from "./playback.ts";
@@ -45,7 +45,7 @@
 
   /** Space plays or pauses, unless the focused element needs it. */
   function onWindowKey(event: KeyboardEvent): void {
-    if (actOf(event, arePlainKeysOn) !== "pause") return;
+    if (actionForKey(event, arePlainKeysOn) !== "pause") return;
     event.preventDefault();
     play(isPlaying ? 0 : chosenSpeed);
   }

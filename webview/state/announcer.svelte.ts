@@ -8,15 +8,15 @@ const PAUSE_MS = 10_000;
 export class Announcer {
   /** The text of the live region. */
   sentence = $state("");
-  private told: readonly string[] = [];
+  private announced: readonly string[] = [];
   private waiting: string[] = [];
-  private toldAtMs = -Infinity;
+  private announcedAtMs = -Infinity;
 
   /** Findings of the first view are not announced: they are on screen already. */
-  hear(view: PoolView, nowMs: number, isFirst: boolean): void {
+  handle(view: PoolView, nowMs: number, isFirst: boolean): void {
     for (const { id, sentence, certainty } of view.findings) {
-      if (this.told.includes(id)) continue;
-      this.told = [...this.told, id];
+      if (this.announced.includes(id)) continue;
+      this.announced = [...this.announced, id];
       if (!isFirst) this.waiting.push(t`New finding, ${CERTAINTY_LABELS[certainty]}: ${sentence}`);
     }
     this.tick(nowMs);
@@ -25,7 +25,7 @@ export class Announcer {
   /** Announces the waiting findings once the pause is over: the first, and how many more there are. */
   tick(nowMs: number): void {
     const [first] = this.waiting;
-    if (first === undefined || nowMs - this.toldAtMs < PAUSE_MS) return;
+    if (first === undefined || nowMs - this.announcedAtMs < PAUSE_MS) return;
     const more = this.waiting.length - 1;
     this.sentence =
       more === 0
@@ -34,6 +34,6 @@ export class Announcer {
           ? t`${first} And 1 more finding.`
           : t`${first} And ${more} more findings.`;
     this.waiting = [];
-    this.toldAtMs = nowMs;
+    this.announcedAtMs = nowMs;
   }
 }

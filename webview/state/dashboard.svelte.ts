@@ -19,7 +19,7 @@ import { FilterState, PictureState, RemedyState, SelectionState } from "./choice
 import { MomentState, PoolState } from "./pool.svelte.ts";
 
 class Dashboard {
-  private readonly channel = new PageChannel(postMessage, (push) => this.hear(push));
+  private readonly channel = new PageChannel(postMessage, (push) => this.handle(push));
   readonly ask = this.channel.ask.bind(this.channel);
   readonly pool = new PoolState(() => this.send("snapshot", {}));
   readonly moment = new MomentState(
@@ -89,18 +89,18 @@ class Dashboard {
     this.goTo("members");
   }
 
-  private hear(push: PostedPush): void {
+  private handle(push: PostedPush): void {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
-    pool.hear(push);
+    pool.handle(push);
     // Members get new ids when their pool is observed again.
     if (push.kind === "detached") this.selection.restore([]);
-    if (pool.view !== undefined && pool.isLive) this.announcer.hear(pool.view, Date.now(), isFirst);
+    if (pool.view !== undefined && pool.isLive) this.announcer.handle(pool.view, Date.now(), isFirst);
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below carries the moment.
-      if (pool.playback === undefined) moment.heard();
+      if (pool.playback === undefined) moment.finishRequest();
       this.page ??= PAGES.find((page) => page === push.settings.defaultPage) ?? "overview";
-    } else if (push.kind === "playback" || push.kind === "detached") moment.heard();
+    } else if (push.kind === "playback" || push.kind === "detached") moment.finishRequest();
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);
       this.goTo(push.page);

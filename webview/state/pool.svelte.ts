@@ -30,7 +30,7 @@ export class PoolState {
     this.mirror = new PoolMirror(askSnapshot);
   }
 
-  hear(push: PostedPush): void {
+  handle(push: PostedPush): void {
     if (push.kind === "snapshot") {
       this.settings = push.settings;
       this.pastMs = push.pastMs;
@@ -83,7 +83,7 @@ export class MomentState {
     ask: (atMs: number) => Promise<unknown>,
     private readonly live: () => void,
   ) {
-    this.queue = new MomentQueue((atMs) => void ask(atMs).catch(() => this.heard()));
+    this.queue = new MomentQueue((atMs) => void ask(atMs).catch(() => this.finishRequest()));
   }
 
   /** ms since 1970; undefined while the pages are live, or a recording plays. */
@@ -116,7 +116,7 @@ export class MomentState {
   }
 
   /** Call when a view came, or when none will: sends the next request. */
-  heard(): void {
+  finishRequest(): void {
     this.queue.shown(this.pool.shownMs ?? this.pool.playback?.atMs ?? 0);
     if (!this.queue.isWaiting) this.wantedMs = undefined;
   }

@@ -1,7 +1,7 @@
 /** Where each row of the swimlanes stands, and how it is painted. */
 import type { MemberState } from "../../engine/view/view.ts";
 import { clockText } from "../../engine/view/formatting.ts";
-import { brushOf, type Brush } from "../controls/canvas.ts";
+import { prepareCanvas, type Brush } from "../controls/canvas.ts";
 import { stateColourName } from "../words.ts";
 import { isWithin, type Mark, type Swimlane, type TimeWindow } from "./swimlanes.ts";
 
@@ -72,7 +72,7 @@ export interface Cursor {
 type Painter = Brush & { readonly picture: Picture };
 
 export function paintPicture(canvas: HTMLCanvasElement, picture: Picture, cursor: Cursor): void {
-  const plain = brushOf(canvas, picture);
+  const plain = prepareCanvas(canvas, picture);
   if (plain === undefined) return;
   const brush = { ...plain, picture };
   paintAxis(brush);
@@ -146,7 +146,9 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   }
 }
 
-/** Alive is a line, suspect a hatched box, failed a full one with a cross, gone an empty one, unknown dots. */
+/**
+ * Alive is a line, suspect a hatched box, failed a full one with a cross, gone an empty one, unknown dots.
+ */
 function paintSpan(brush: Painter, state: MemberState, from: number, to: number, middle: number): void {
   const { context, colour, background } = brush;
   const tint = colour(stateColourName(state));

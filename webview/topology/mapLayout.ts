@@ -1,6 +1,6 @@
 /** A round-trip map on the screen: where its members are, px, its scale, and how it is painted. */
 import { stateOf, type MemberId, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { brushOf, type Brush } from "../controls/canvas.ts";
+import { prepareCanvas, type Brush } from "../controls/canvas.ts";
 import { t } from "../l10n.ts";
 import { countText, datacenterText, STATE_SHAPES, stateColourName } from "../words.ts";
 import type { Region, RoundTripMap } from "./roundTripMap.ts";
@@ -26,7 +26,10 @@ export interface MapLabel {
   /** The middle of the datacenter. */
   readonly x: number;
   readonly y: number;
-  /** Half the length of its error bars; undefined if they are larger than the picture, so that it has no place yet. */
+  /**
+   * Half the length of its error bars; undefined if they are larger than the picture, so that it has no place
+   * yet.
+   */
   readonly errorPx: number | undefined;
   /** Vertical middle of its name, which moves to avoid other names. */
   readonly nameY: number;
@@ -124,7 +127,7 @@ export function paintMap(
   view: PoolView,
   focus: MapDot | undefined,
 ): void {
-  const brush = brushOf(canvas, layout);
+  const brush = prepareCanvas(canvas, layout);
   if (brush === undefined) return;
   const { context } = brush;
   context.textAlign = "center";

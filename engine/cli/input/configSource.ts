@@ -6,7 +6,7 @@ import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/v
 import { agentName, type GossipProduct } from "../../lint/model/agent.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import type { ConfigLane } from "../../lint/model/lane.ts";
-import { sessionOf } from "../../lint/session.ts";
+import { createSession } from "../../lint/session.ts";
 import { prepareReading } from "../commands/lint/prepareRun.ts";
 import { ownAddresses, type RosterSource, type SideOptions } from "./rosterSource.ts";
 import { warn } from "../terminal.ts";
@@ -31,7 +31,7 @@ export async function readConfigRoster(
   const { workspace, options: session } = run.value;
   for (const { path, reason } of workspace.unreadable)
     warn(`note: the rules lack any agents of ${path}, which was not read: ${reason}`);
-  const configs = sessionOf(workspace.texts, session).fleet;
+  const configs = createSession(workspace.texts, session).fleet;
   const lanes = lanesOfSides(configs, [a.value, b.value], options.product);
   if (!lanes.ok) return lanes;
   return ok({ roster: rosterOfLanes(configs, ...lanes.value).roster, observerIps: ownAddresses() });

@@ -14,7 +14,7 @@ import path from "node:path";
 import { reasonOf } from "./fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/model/snapshot.ts";
 import { FOLDERS_IGNORED } from "../../lint/fileNames.ts";
-import { isToldByText, isUnnamed, mayMatter } from "../../lint/session.ts";
+import { isRecognizedByContent, isUnnamed, mayMatter } from "../../lint/session.ts";
 import { decoderFor, encodeText, encodingOf } from "./decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
@@ -169,7 +169,7 @@ class Walk {
         SNAPSHOT_PATH.test(name) ? Buffer.from(bytes.map((byte) => byte || 0x20)) : bytes,
       );
       if (text !== undefined) {
-        if (isNamed || isToldByText(name, text)) this.texts.set(name, text);
+        if (isNamed || isRecognizedByContent(name, text)) this.texts.set(name, text);
       } else if (isNamed || (!isUnnamed(name) && /[-_]join\b|\bdatacenter\b/.test(bytes.toString())))
         this.leaveOut(file, NOT_TEXT);
     }

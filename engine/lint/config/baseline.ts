@@ -21,12 +21,12 @@ export interface BaselineEntry {
 /** The text of a baseline with the entries of `before`, followed by all the findings. */
 export function writeBaseline(
   findings: readonly LintFinding[],
-  fingerprints: ReadonlyMap<LintFinding, string>,
+  computeFingerprints: ReadonlyMap<LintFinding, string>,
   before: readonly BaselineEntry[] = [],
 ): string {
   const added = findings.map((finding): BaselineEntry => {
     const { path, rule, message } = finding;
-    return { path, rule, message, fingerprint: fingerprints.get(finding) ?? "" };
+    return { path, rule, message, fingerprint: computeFingerprints.get(finding) ?? "" };
   });
   return `${jsonText({ version: VERSION, findings: [...before, ...added] }, 2)}\n`;
 }
@@ -36,14 +36,14 @@ const BASELINE_START = /^\s*\{\s*"version":\s*\d+,\s*"findings":\s*\[\s*(?:\]|\{
 
 /** Why a file must not be replaced by a new baseline: it is something else, or a newer release wrote it. */
 export function whyKeepBaseline(text: string): string | undefined {
-  const newer = newerFormat(parsed(text)?.version, VERSION);
+  const newer = newerFormat(parseJson(text)?.version, VERSION);
   if (newer !== undefined) return newer;
   if (text.trim() === "" || BASELINE_START.test(text) || readBaseline(text).ok) return undefined;
   return t`it exists and isn't a baseline. Give the baseline a file of its own, such as lanekeeper-baseline.json`;
 }
 
 export function readBaseline(text: string): Result<readonly BaselineEntry[], string> {
-  const value = parsed(text);
+  const value = parseJson(text);
   if (value === undefined) return fail(t`it isn't JSON. Write a new one with --write-baseline`);
   const { version, findings } = value;
   const newer = newerFormat(version, VERSION);
@@ -56,7 +56,7 @@ export function readBaseline(text: string): Result<readonly BaselineEntry[], str
   return ok(findings);
 }
 
-function parsed(text: string): { readonly version?: unknown; readonly findings?: unknown } | undefined {
+function parseJson(text: string): { readonly version?: unknown; readonly findings?: unknown } | undefined {
   try {
     return (JSON.parse(text) ?? {}) as object;
   } catch {

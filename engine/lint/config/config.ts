@@ -6,7 +6,7 @@ import { newerFormat } from "../../base/newerFormat.ts";
 import { t } from "../../base/message.ts";
 import { NO_SETTINGS, type FleetSettings } from "../model/facts.ts";
 import type { ConfigNode, ConfigEntry, ObjectNode, Parsed, SyntaxProblem } from "../parse/tree.ts";
-import { nearest, type RuleNames } from "./ruleNames.ts";
+import { closestName, type RuleNames } from "./ruleNames.ts";
 
 /** `default` is the rule's own severity; an override uses it to undo a setting. */
 export type RuleSetting = "off" | "information" | "warning" | "error" | "default";
@@ -82,7 +82,7 @@ export interface ConfigReading {
 /**
  * A problem if the file's format is newer than this release can read. A file without a version has version 1.
  */
-export function newerConfig({ root }: Pick<Parsed, "root">): SyntaxProblem | undefined {
+export function checkConfigVersion({ root }: Pick<Parsed, "root">): SyntaxProblem | undefined {
   const value = root.entries.find(({ keys }) => keys[0]?.text === "version")?.value;
   const message = value?.kind === "number" ? newerFormat(value.value, VERSION) : undefined;
   return value === undefined || message === undefined ? undefined : { message, span: value.span };
@@ -90,7 +90,7 @@ export function newerConfig({ root }: Pick<Parsed, "root">): SyntaxProblem | und
 
 /** An empty file, or one in a newer format, gives the default config. */
 export function readConfig({ root, problems }: Parsed, names: RuleNames): ConfigReading {
-  const newer = newerConfig({ root });
+  const newer = checkConfigVersion({ root });
   if (newer !== undefined) return { config: DEFAULT_CONFIG, problems: [newer] };
   const reader = new ConfigReader(names, [...problems]);
   return { config: reader.config(root), problems: reader.problems };
@@ -183,15 +183,15 @@ class ConfigReader {
     return found;
   }
 
-  private word<T extends string>(entry: ConfigEntry | undefined, words: readonly T[]): T | undefined {
+  private word<T extends string>(entry: ConfigEntry | undefined, choices: readonly T[]): T | undefined {
     if (entry === undefined) return undefined;
     const { value } = entry;
     // YAML 1.1 reads a bare `off` as false, but the user meant the level `off`.
     const text =
       value.kind === "boolean" && !value.value ? "off" : value.kind === "string" ? value.value : "";
-    const word = words.find((candidate) => candidate === text);
+    const word = choices.find((candidate) => candidate === text);
     if (word === undefined) {
-      this.problem(value, t`\`${entry.keys[0]?.text ?? ""}\` must be one of ${words.join(", ")}`);
+      this.problem(value, t`\`${entry.keys[0]?.text ?? ""}\` must be one of ${choices.join(", ")}`);
     }
     return word;
   }
@@ -231,7 +231,7 @@ class ConfigReader {
 }
 
 function unknownKey(key: string, known: readonly string[]): string {
-  const guess = nearest(key, known);
+  const guess = closestName(key, known);
   const hint = guess === undefined ? t`use one of ${known.join(", ")}` : t`did you mean \`${guess}\`?`;
   return t`\`${key}\` isn't a setting here; ${hint}`;
 }

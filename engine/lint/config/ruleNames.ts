@@ -27,7 +27,7 @@ export class RuleNames {
 
   /** `there is no rule "x"`, with the one that was probably meant. */
   unknown(name: string): string {
-    const guess = nearest(name, [...new Set(this.idOf.values())]);
+    const guess = closestName(name, [...new Set(this.idOf.values())]);
     const hint = guess === undefined ? t`for a list, run \`lanekeeper rules\`` : t`did you mean "${guess}"?`;
     return t`there is no rule "${name}"; ${hint}`;
   }
@@ -37,7 +37,7 @@ export class RuleNames {
 const CHANGES_MAX = 3;
 
 /** The candidate with the smallest edit distance, or undefined if none is close. */
-export function nearest(
+export function closestName(
   text: string,
   candidates: readonly string[],
   changesMax = CHANGES_MAX,
@@ -109,5 +109,5 @@ export function findingAt(
   span: Span,
   message: string,
 ): LintFinding {
-  return { ...source.place(span), rule: id, code, severity, message, related: [] };
+  return { ...source.locate(span), rule: id, code, severity, message, related: [] };
 }

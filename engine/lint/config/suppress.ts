@@ -9,7 +9,7 @@
  * A rule is named by its id or its code.
  */
 import { t } from "../../base/message.ts";
-import type { LintFinding, PlacedFix, TextEdit } from "../finding.ts";
+import type { LintFinding, ResolvedFix, TextEdit } from "../finding.ts";
 import type { Source } from "../model/source.ts";
 import type { Comment, Span } from "../parse/tree.ts";
 import type { LintedFile } from "../session.ts";
@@ -42,7 +42,7 @@ export interface DirectiveRule {
 const FORM = /^(\W*lanekeeper-(disable-next-line|disable-line|disable|enable)(?=\s|\*|$))([\s\S]*)$/;
 
 /** Parses a suppression comment; undefined for any other comment. */
-export function directiveOf(text: string, { span }: Comment): Directive | undefined {
+export function parseDirective(text: string, { span }: Comment): Directive | undefined {
   const match = FORM.exec(text.slice(span.start, span.end));
   if (match === null) return undefined;
   const [, head = "", kind = "", rest = ""] = match;
@@ -105,7 +105,7 @@ class CommentReading {
   ) {
     this.source = file.source;
     for (const comment of file.comments) {
-      const directive = directiveOf(file.source.text, comment);
+      const directive = parseDirective(file.source.text, comment);
       if (directive !== undefined) this.read(directive);
     }
   }
@@ -126,7 +126,7 @@ class CommentReading {
         const message = t`"${suppression.written.name}" finds nothing here, so this comment has no effect. Remove it.`;
         const { directive, written } = suppression;
         const removal = removalOf(this.file, directive, written, this.isUsedWith(suppression));
-        const fix: PlacedFix = {
+        const fix: ResolvedFix = {
           title: t`Remove the unused rule from the comment`,
           edits: [this.source.edit(removal)],
           // The rule may depend on files that were not linted this time, and deleting the comment loses its

@@ -9,7 +9,7 @@ import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SourceOf, Location } from "../model/source.ts";
-import type { FindingPlace, FleetSummary, LaneConflict, LaneLens, LaneSummary } from "./lintProtocol.ts";
+import type { FindingLocation, FleetSummary, LaneConflict, LaneLens, LaneSummary } from "./lintProtocol.ts";
 
 /** Plain data about the fleet and its findings. */
 export function fleetSummary(
@@ -22,11 +22,11 @@ export function fleetSummary(
   const { index } = fleet;
   const lanesOf = (path: string): ConfigLane[] =>
     index.sorted(
-      [...new Set(index.marked(filesOf, path).flatMap((agent) => fleet.laneOf(agent) ?? []))],
+      [...new Set(index.withKey(filesOf, path).flatMap((agent) => fleet.laneOf(agent) ?? []))],
       ({ agents }) => agents[0],
     );
   const conflicts = conflictsByLane(findings, lanesOf);
-  const unnamed = new Set(index.those(isUnnamed).flatMap(filesOf));
+  const unnamed = new Set(index.filter(isUnnamed).flatMap(filesOf));
   const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
   const shown = fleet.lanes.map((lane) => ({ lane, ...shownOf(lane, sourceOf) }));
   return {
@@ -71,10 +71,10 @@ function worstFirst(conflicts: readonly LaneConflict[]): LaneConflict[] {
 
 function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
   const keys = flattened(lane.agents, ({ key }) => (key?.kind === "literal" ? [key.fingerprint] : []));
-  const seeds = new Map<string, FindingPlace>();
+  const seeds = new Map<string, FindingLocation>();
   for (const { text, at } of lane.seeds) {
-    const place = seeds.has(text) ? undefined : sourceOf(at.path)?.place(at.span);
-    if (place !== undefined) seeds.set(text, place);
+    const location = seeds.has(text) ? undefined : sourceOf(at.path)?.locate(at.span);
+    if (location !== undefined) seeds.set(text, location);
   }
   return {
     id: lane.id,
@@ -85,7 +85,7 @@ function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
     serverCount: lane.servers.length,
     agentCount: lane.agents.length,
     files: [...new Set(flattened(lane.agents, filesOf))].sort(),
-    seeds: [...seeds].map(([text, place]) => ({ text: hideSecrets(text), ...place })),
+    seeds: [...seeds].map(([text, location]) => ({ text: hideSecrets(text), ...location })),
   };
 }
 
@@ -108,8 +108,8 @@ function conflictsByLane(
         rule,
         message,
         severity,
-        here: placeOf(finding),
-        there: placeOf(there),
+        here: locationOf(finding),
+        there: locationOf(there),
       };
       addTo(found, lane, conflict);
     }
@@ -126,8 +126,8 @@ function foreignLane(lane: ConfigLane, lanes: readonly ConfigLane[]): ConfigLane
 function lensesOf({ id, agents }: ConfigLane, sourceOf: SourceOf): LaneLens[] {
   const lenses = new Map<string, LaneLens>();
   const add = ({ path, span }: Location): void => {
-    const place = lenses.has(path) ? undefined : sourceOf(path)?.place(span);
-    if (place !== undefined) lenses.set(path, Object.assign(place, { laneId: id }));
+    const location = lenses.has(path) ? undefined : sourceOf(path)?.locate(span);
+    if (location !== undefined) lenses.set(path, Object.assign(location, { laneId: id }));
   };
   for (const { cluster, joins } of agents) {
     if (cluster.kind === "named") add(cluster.setting.entry);
@@ -136,6 +136,6 @@ function lensesOf({ id, agents }: ConfigLane, sourceOf: SourceOf): LaneLens[] {
   return [...lenses.values()];
 }
 
-function placeOf({ path, span, line, column, endLine, endColumn }: FindingPlace): FindingPlace {
+function locationOf({ path, span, line, column, endLine, endColumn }: FindingLocation): FindingLocation {
   return { path, span, line, column, endLine, endColumn };
 }

@@ -3,8 +3,8 @@ import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import type { JoinLines, MergedPool, MergedSide } from "../../view/remediation.ts";
-import { removeJoin } from "../edits.ts";
-import { isAsAnnounced, readingOf } from "../effect.ts";
+import { removeJoin } from "../fixes/edits.ts";
+import { changesAsDeclared, readForEdits } from "../fixes/checkEdits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
@@ -39,15 +39,15 @@ export function joinLines(
   for (const agent of fleet.agents) {
     const cluster = agent.cluster.kind === "unknown" ? undefined : agent.cluster.name.toLowerCase();
     const named = sides.filter((_, at) => cluster !== undefined && datacenters[at]?.has(cluster) === true);
-    const from = only(selvesOf(agent, members).map(({ side }) => side)) ?? only(named);
+    const from = only(matchingMembers(agent, members).map(({ side }) => side)) ?? only(named);
     const isOfKind = agent.product === (kind === "ring" ? "memberlist" : kind);
     if (from !== undefined && isOfKind) unseen.delete(from);
     for (const join of agent.joins) {
-      const place = `${join.at.path}:${join.at.span.start}`;
+      const location = `${join.at.path}:${join.at.span.start}`;
       const reached = reachedBy(join, agent, members);
       const to = reached?.find(({ side }) => side !== from);
-      if (from !== undefined && to !== undefined) crossings.set(place, { join, from, to });
-      else if (to !== undefined || (reached === undefined && isOfKind)) unchecked.add(place);
+      if (from !== undefined && to !== undefined) crossings.set(location, { join, from, to });
+      else if (to !== undefined || (reached === undefined && isOfKind)) unchecked.add(location);
     }
   }
   return {
@@ -74,7 +74,10 @@ function membersOf(sides: readonly MergedSide[]): Members {
  * The members that this config may belong to. Addresses match before names, because other clusters reuse
  * names.
  */
-function selvesOf({ addresses, nodeName, ports, cluster }: Agent, members: Members): readonly Member[] {
+function matchingMembers(
+  { addresses, nodeName, ports, cluster }: Agent,
+  members: Members,
+): readonly Member[] {
   const ips = addresses.flatMap(({ host, isName }) => (isName ? [] : [host]));
   const keys = ips.length > 0 ? ips : [known(nodeName)?.toLowerCase() ?? []].flat();
   const isOfCluster = (datacenter: string): boolean =>
@@ -110,11 +113,11 @@ function lineOf({ join, from, to }: Crossing, fleet: Fleet, sourceOf: SourceOf):
   const source = sourceOf(path);
   if (source === undefined) return undefined;
   const edit = removeJoin(join, fleet);
-  const isProven = edit.path === path && isAsAnnounced(readingOf(source), [edit]);
-  const removal = isProven ? source.place(edit.span) : undefined;
+  const isProven = edit.path === path && changesAsDeclared(readForEdits(source), [edit]);
+  const removal = isProven ? source.locate(edit.span) : undefined;
   const address = escapeControlChars(hideSecrets(join.text));
   const sentence = escapeControlChars(
     t`${join.written} of ${from.name} has ${address}, which is ${to.name} of ${to.side.name}.`,
   );
-  return { ...source.place(span), address, sentence, removal, isRemovable: removal !== undefined };
+  return { ...source.locate(span), address, sentence, removal, isRemovable: removal !== undefined };
 }

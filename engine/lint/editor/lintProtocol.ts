@@ -3,21 +3,21 @@
  * paths.
  */
 import type { JoinLine, JoinLines, MergedPool } from "../../view/remediation.ts";
-import type { LintFinding, FindingPlace, PlacedFix, Severity } from "../finding.ts";
+import type { LintFinding, FindingLocation, ResolvedFix, Severity } from "../finding.ts";
 import type { LaneIsolation } from "../laneIsolation.ts";
 import type { LiveLane, LivePool } from "../live/comparison.ts";
 
-export type { LintFinding, FindingPlace, LaneIsolation, LiveLane, LivePool };
+export type { LintFinding, FindingLocation, LaneIsolation, LiveLane, LivePool };
 
 /** A finding with one verified fix, which may be one of its choices. */
-export type FixedFinding = LintFinding & { readonly fix: PlacedFix };
+export type FixedFinding = LintFinding & { readonly fix: ResolvedFix };
 
 /** Where a finding begins. */
-export type FindingStart = Pick<FindingPlace, "path" | "line" | "column">;
+export type FindingStart = Pick<FindingLocation, "path" | "line" | "column">;
 
-export interface EditorJoinLine extends JoinLine, FindingPlace {
+export interface EditorJoinLine extends JoinLine, FindingLocation {
   /** What to delete so that only this address is gone. */
-  readonly removal: FindingPlace | undefined;
+  readonly removal: FindingLocation | undefined;
 }
 
 /** All findings of a file; an empty list clears it. */
@@ -40,7 +40,7 @@ export interface LaneSummary {
   readonly serverCount: number;
   readonly agentCount: number;
   readonly files: readonly string[];
-  readonly seeds: readonly (FindingPlace & { readonly text: string })[];
+  readonly seeds: readonly (FindingLocation & { readonly text: string })[];
   /** Errors first. */
   readonly conflicts: readonly LaneConflict[];
 }
@@ -52,12 +52,12 @@ export interface LaneConflict {
   readonly rule: string;
   readonly message: string;
   readonly severity: Severity;
-  readonly here: FindingPlace;
-  readonly there: FindingPlace;
+  readonly here: FindingLocation;
+  readonly there: FindingLocation;
 }
 
 /** A code lens that says which lane a file belongs to. */
-export interface LaneLens extends FindingPlace {
+export interface LaneLens extends FindingLocation {
   readonly laneId: string;
 }
 
@@ -78,7 +78,7 @@ export interface FleetSummary {
 
 /** What is known about the setting under the pointer: plain sentences. */
 export interface SettingHover {
-  readonly place: FindingPlace;
+  readonly location: FindingLocation;
   readonly title: string;
   readonly lines: readonly string[];
 }

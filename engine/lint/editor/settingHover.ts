@@ -8,7 +8,7 @@ import type { Agent } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
-import { isSamePlace, type SourceOf, type Location } from "../model/source.ts";
+import { isSameLocation, type SourceOf, type Location } from "../model/source.ts";
 import type { SettingHover } from "./lintProtocol.ts";
 
 /** File names shown in one sentence. */
@@ -27,15 +27,15 @@ export function settingHover(
   const join = agent.joins.find(
     ({ at }) => at.path === path && at.span.start <= offset && offset <= at.span.end,
   );
-  const place = sourceOf(path)?.place((join ?? assignment).at.span);
-  if (place === undefined) return undefined;
+  const location = sourceOf(path)?.locate((join ?? assignment).at.span);
+  if (location === undefined) return undefined;
   const lines = [
     ...(join === undefined ? [] : [joinLine(fleet, agent, join)]),
     ...keyLines(fleet, agent, assignment),
     ...valueLines(agent, assignment),
     ...laneLines(fleet, agent),
   ];
-  return { place, title: assignment.key, lines };
+  return { location, title: assignment.key, lines };
 }
 
 /** The innermost setting around the offset. */
@@ -104,7 +104,7 @@ function joinLine(fleet: Fleet, agent: Agent, join: Join): string {
 }
 
 function keyLines(fleet: Fleet, { key }: Agent, { entry }: Assignment): string[] {
-  if (key?.kind !== "literal" || !isSamePlace(key.setting.entry, entry)) return [];
+  if (key?.kind !== "literal" || !isSameLocation(key.setting.entry, entry)) return [];
   const sharing = fleet.agents.filter(
     (other) => other.key?.kind === "literal" && other.key.identity === key.identity,
   );

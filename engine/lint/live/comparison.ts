@@ -87,8 +87,8 @@ function hitFact(
 ): LiveFact {
   const { name, state, datacenter, lastSeenMs } = member;
   const noun = clusterNoun(product);
-  const place = datacenter === "" ? pool.name : datacenter;
-  const is = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(place)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
+  const location = datacenter === "" ? pool.name : datacenter;
+  const is = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(location)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
   if (list === "lan" && GUARDED.has(product)) {
     const isOther =
       datacenter === ""
@@ -152,7 +152,7 @@ function askedText({ askedOf }: LivePool): string {
   return askedOf.length < 2 ? first : t`${first} and ${askedOf.length - 1} more`;
 }
 
-/** At most one finding for each place. */
+/** At most one finding for each location. */
 export function liveFindings(
   fleet: Fleet,
   pools: readonly LivePool[],
@@ -161,11 +161,11 @@ export function liveFindings(
 ): LintFinding[] {
   const found = new Map<string, LintFinding>();
   for (const { at, severity, message } of liveFacts(fleet, pools, nowMs)) {
-    const place = sourceOf(at.path)?.place(at.span);
+    const location = sourceOf(at.path)?.locate(at.span);
     const key = `${at.path}|${at.span.start}`;
-    if (place === undefined || found.has(key)) continue;
+    if (location === undefined || found.has(key)) continue;
     const { id: rule, code } = DIFFERS_FROM_LIVE_POOL;
-    found.set(key, { ...place, rule, code, severity, message, related: [] });
+    found.set(key, { ...location, rule, code, severity, message, related: [] });
   }
   return [...found.values()];
 }
@@ -200,7 +200,7 @@ export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: nu
   const pool = lanesPool(lane, pools);
   if (pool === undefined) return undefined;
   const alive = pool.members.filter(({ state }) => state === "alive" || state === "suspect");
-  const differences = [...absent(lane, pool), ...strangers(lane, alive), ...keys(lane, pool)];
+  const differences = [...absent(lane, pool), ...foreignMembers(lane, alive), ...keys(lane, pool)];
   const text =
     differences.length === 0
       ? t`matches ${pool.name}`
@@ -234,7 +234,7 @@ function absent(lane: ConfigLane, { members, isWhole, name }: LivePool): string[
 }
 
 /** Members of another datacenter in the lane's own pool. */
-function strangers(lane: ConfigLane, alive: readonly LivePoolMember[]): string[] {
+function foreignMembers(lane: ConfigLane, alive: readonly LivePoolMember[]): string[] {
   const foreign = alive.filter((member) => member.datacenter !== "" && !isOf(lane, member));
   if (foreign.length === 0 || lane.product === "nomad") return [];
   return [
@@ -262,7 +262,7 @@ function seedIps(lane: ConfigLane): ReadonlySet<string> {
   );
 }
 
-const WORDS: Readonly<Record<Severity, Message>> = {
+const LABELS: Readonly<Record<Severity, Message>> = {
   error: msg`**wrong**`,
   warning: msg`**look**`,
   information: msg`note`,
@@ -276,7 +276,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
   });
   const facts = liveFacts(fleet, pools, nowMs).map(
     ({ at, severity, message }) =>
-      `- ${textOf(WORDS[severity])} ${text(fleet.describe(at))}: ${text(message)}`,
+      `- ${textOf(LABELS[severity])} ${text(fleet.describe(at))}: ${text(message)}`,
   );
   const seen = pools.map(
     (pool) =>
@@ -296,8 +296,8 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
 }
 
 /** Escapes Markdown, except backticks, which our own messages use. */
-function text(words: string): string {
-  return escapeControlChars(hideSecrets(words)).replace(/[\\<>[\]*_|!#&~]/g, (character) => `\\${character}`);
+function text(plain: string): string {
+  return escapeControlChars(hideSecrets(plain)).replace(/[\\<>[\]*_|!#&~]/g, (character) => `\\${character}`);
 }
 
 // What the linter needs to know of a live pool: its members, and when and by whom they were seen.

@@ -4,10 +4,17 @@
  * `isServer` and `ports` include the product's defaults.
  */
 import { t } from "../../base/message.ts";
-import { scalarOf, type Assignments } from "./assignments.ts";
+import { readScalar, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";
-import { known, type Known, type Located, type Scalar, type SettingPlace, type Location } from "./source.ts";
+import {
+  known,
+  type Known,
+  type Located,
+  type Scalar,
+  type SettingLocation,
+  type Location,
+} from "./source.ts";
 
 export type GossipProduct = "consul" | "nomad" | "serf" | "memberlist";
 
@@ -148,12 +155,12 @@ export function isSerf({ product }: Agent): boolean {
 }
 
 /** Where the cluster's name is written, or else the agent as a whole. */
-export function clusterPlace({ cluster, home }: Agent): Location {
+export function clusterLocation({ cluster, home }: Agent): Location {
   return cluster.kind === "implicit" ? home : (cluster.setting?.at ?? home);
 }
 
 /** The key of a setting, or the flag's name. */
-export function keyPlace({ entry, written }: SettingPlace): Location {
+export function keyLocation({ entry, written }: SettingLocation): Location {
   const { start, end } = entry.span;
   const name = written.split(" › ").at(-1) ?? written;
   return { path: entry.path, span: { start, end: Math.min(end, start + name.length) } };
@@ -209,7 +216,9 @@ export function segmentsOf(agent: Agent): readonly Segment[] {
       if (item.kind !== "object") return [];
       const at = (key: string): Located<Scalar> | undefined => {
         const found = item.entries.filter(({ keys }) => keys.length === 1 && keys[0]?.text === key).at(-1);
-        return found === undefined ? undefined : scalarOf(found.value, document, entry, `segments › ${key}`);
+        return found === undefined
+          ? undefined
+          : readScalar(found.value, document, entry, `segments › ${key}`);
       };
       const name = known(at("name"));
       const port = at("port");

@@ -6,7 +6,7 @@ import { ipToBytes, parseIp } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import type { Agent } from "./agent.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
-import { known, type SettingPlace } from "./source.ts";
+import { known, type SettingLocation } from "./source.ts";
 
 export type AllowListKey = "serf_lan_allowed_cidrs" | "serf_wan_allowed_cidrs";
 
@@ -16,11 +16,11 @@ export interface AllowList {
   /** False if a placeholder hides part of the list, so that what it covers is unknown. */
   readonly isComplete: boolean;
   /** Where to report about the whole list: its first entry, or the setting if it is empty. */
-  readonly origin: SettingPlace;
+  readonly origin: SettingLocation;
 }
 
 export interface AllowListEntry {
-  readonly origin: SettingPlace;
+  readonly origin: SettingLocation;
   readonly text: string;
   /** The range, or why Consul refuses it. */
   readonly range: AllowedRange | undefined;
@@ -85,7 +85,7 @@ export function covers({ base, prefixBits }: AllowedRange, ip: Uint8Array): bool
 }
 
 /** Consul masks host bits itself, and refuses a bare address. Source: Go net.ParseCIDR. */
-function entryOf(text: string, origin: SettingPlace): AllowListEntry {
+function entryOf(text: string, origin: SettingLocation): AllowListEntry {
   const [address = "", bits] = text.trim().split("/");
   if (bits === undefined) {
     return {

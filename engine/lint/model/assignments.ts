@@ -5,7 +5,7 @@
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
 import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
-import type { Located, Scalar, SettingPlace, Source, Location } from "./source.ts";
+import type { Located, Scalar, SettingLocation, Source, Location } from "./source.ts";
 
 /**
  * A parsed tree that can map its spans to locations in the file. It comes from a whole file, an embedded
@@ -15,12 +15,12 @@ export interface Document {
   /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
   readonly text: string;
   readonly root: ObjectNode;
-  place(span: Span): Location;
+  locate(span: Span): Location;
 }
 
 /** The tree of a whole file. */
 export function fileDocument(source: Source, root: ObjectNode): Document {
-  return { text: source.text, root, place: (span) => source.at(span) };
+  return { text: source.text, root, locate: (span) => source.at(span) };
 }
 
 /** The span without the quotes around it, or without the opening line of a heredoc or YAML block. */
@@ -34,13 +34,13 @@ export function innerSpan(text: string, { start, end }: Span): Span {
 }
 
 /** Reads a scalar; `undefined` for null, lists and objects. A value with a placeholder in it is unknown. */
-export function scalarOf(
+export function readScalar(
   node: ConfigNode,
   document: Document,
   entry: Location,
   written: string,
 ): Located<Scalar> | undefined {
-  const at = document.place(innerSpan(document.text, node.span));
+  const at = document.locate(innerSpan(document.text, node.span));
   switch (node.kind) {
     case "string":
       if (hasPlaceholder(node.value)) return { known: false, text: node.value, at, entry, written };
@@ -58,7 +58,7 @@ export function scalarOf(
 }
 
 /** One setting as one file, flag or variable gives it. */
-export interface Assignment extends SettingPlace {
+export interface Assignment extends SettingLocation {
   /**
    * Canonical and dotted, in lower case as the agents compare names: `ports.serf_lan`,
    * `server.server_join.retry_join`.
@@ -91,7 +91,7 @@ export class Assignments {
     let last = this.scalars.get(key);
     if (last !== undefined) return last;
     for (const { node, document, entry, written } of all)
-      last = scalarOf(node, document, entry, written) ?? last;
+      last = readScalar(node, document, entry, written) ?? last;
     this.scalars.set(key, last);
     return last;
   }
@@ -117,9 +117,9 @@ export class Assignments {
 
 function itemsOf({ node, document, entry, written, from }: Assignment): ListItem[] {
   const nodes = node.kind === "list" ? node.items : [node];
-  const inList = node.kind === "list" ? document.place(node.span) : undefined;
+  const inList = node.kind === "list" ? document.locate(node.span) : undefined;
   return nodes.flatMap((item) => {
-    const value = scalarOf(item, document, entry, written);
+    const value = readScalar(item, document, entry, written);
     return value === undefined ? [] : [{ value, inList, from }];
   });
 }
@@ -142,7 +142,7 @@ const NOT_OF_AGENT = new Set(["service", "services", "check", "checks"]);
 const DEPTH_MAX = 12;
 
 /** Every setting of a tree by its dotted key, in the order of the file; blocks themselves included. */
-export function assignmentsOf(document: Document, prefix = ""): Assignment[] {
+export function readAssignments(document: Document, prefix = ""): Assignment[] {
   const found: Assignment[] = [];
   collect(document, document.root.entries, prefix, found, 0);
   return found;
@@ -163,8 +163,8 @@ function collect(
       key,
       node: value,
       document,
-      at: document.place(value.span),
-      entry: document.place(span),
+      at: document.locate(value.span),
+      entry: document.locate(span),
       written,
       from: "file",
     });

@@ -170,6 +170,6 @@ export function isScoped({ values }: AutoJoin): boolean {
 }
 
 /** Whether equal strings may find different machines, depending on where the agent runs. */
-export function dependsOnPlace({ provider, values }: AutoJoin): boolean {
+export function dependsOnHost({ provider, values }: AutoJoin): boolean {
   return provider === "k8s" || (REGIONAL.has(provider) && (values.get("region") ?? "") === "");
 }

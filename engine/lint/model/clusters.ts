@@ -15,10 +15,10 @@ import {
   UnionFind,
 } from "../../base/collections.ts";
 import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
-import { understandEachOther } from "./gossip.ts";
+import { canGossipTogether } from "./gossip.ts";
 import type { Join } from "./join.ts";
 import type { ListIndex } from "./listIndex.ts";
-import { placeOf, type Relation } from "./relation.ts";
+import { configFolderOf, type Relation } from "./relation.ts";
 import { areTwoEnvironments } from "./site.ts";
 import { known } from "./source.ts";
 
@@ -84,7 +84,7 @@ export class Clusters {
         for (const agent of agents) this.byAgent.set(agent, cluster);
       }
     }
-    this.follow(new Set(index.those(isFollower)));
+    this.assignFollowers(new Set(index.filter(isFollower)));
   }
 
   /** One division for each cluster name. */
@@ -116,14 +116,14 @@ export class Clusters {
   /** The LAN joins that lead from one cluster into another one. */
   get crossings(): readonly Crossing[] {
     if (this.found !== undefined) return this.found;
-    const open = this.divisions.filter((division) => !this.isByItself(division));
-    const agents = [...open.flatMap(({ sets }) => sets.flat()), ...this.index.those(isFollower)];
+    const open = this.divisions.filter((division) => !this.isSelfContained(division));
+    const agents = [...open.flatMap(({ sets }) => sets.flat()), ...this.index.filter(isFollower)];
     this.index.sorted(agents, (agent) => agent);
     return (this.found = agents.flatMap((agent) => this.crossingsOf(agent)));
   }
 
   /** Whether no join leaves the division. A shortcut, because thousands of agents may share a seed. */
-  private isByItself(division: Division): boolean {
+  private isSelfContained(division: Division): boolean {
     const { seeds, isClosed } = reachOf(division);
     const [first] = division.components.keys();
     const own = first && this.of(first);
@@ -144,17 +144,17 @@ export class Clusters {
   }
 
   private divide(members: readonly Agent[]): Omit<Division, "contacts"> {
-    const bonds = this.edgesOf(members);
+    const edges = this.edgesOf(members);
     const isNamed = members[0]?.cluster.kind !== "unknown";
-    const inside = bonds.filter(
-      ({ ends: [a, b], isByFolder }) => !this.areStrange(members[a], members[b]) && (isNamed || !isByFolder),
+    const inside = edges.filter(
+      ({ ends: [a, b], isByFolder }) => !this.areSeparate(members[a], members[b]) && (isNamed || !isByFolder),
     );
-    const links = linked(members, inside);
-    if (inside.length < bonds.length) this.joinHalves(members, bonds, links);
-    const byAll = linked(members, bonds);
-    const byLists = linked(
+    const links = linkEdges(members, inside);
+    if (inside.length < edges.length) this.joinHalves(members, edges, links);
+    const byAll = linkEdges(members, edges);
+    const byLists = linkEdges(
       members,
-      bonds.filter(({ isByFolder }) => !isByFolder),
+      edges.filter(({ isByFolder }) => !isByFolder),
     );
     const [components, joined] = [new Map<Agent, string>(), new Map<Agent, string>()];
     const groups = new Map<number, Agent[]>();
@@ -164,21 +164,21 @@ export class Clusters {
       joined.set(agent, members[byLists.find(at)]?.id ?? "");
       addTo(groups, links.find(at), agent);
     });
-    return { sets: [...groups.values()].flatMap((group) => this.apart(group)), components, joined };
+    return { sets: [...groups.values()].flatMap((group) => this.splitGroup(group)), components, joined };
   }
 
   private edgesOf(members: readonly Agent[]): readonly Edge[] {
     const index = new Map(members.map((agent, at) => [agent, at]));
     const first = new Map<string, Map<string, number>>();
-    const bonds: Edge[] = [];
+    const edges: Edge[] = [];
     const bind = (at: number, other: number, isByFolder: boolean): void => {
-      const last = bonds.at(-1);
+      const last = edges.at(-1);
       // Skip repeats: the seeds of one list usually connect an agent to the same other agent.
-      if (last?.ends[0] !== at || last.ends[1] !== other) bonds.push({ ends: [at, other], isByFolder });
+      if (last?.ends[0] !== at || last.ends[1] !== other) edges.push({ ends: [at, other], isByFolder });
     };
     // Connect agents with the same key to the first one of each environment, because edges between
     // environments may be dropped later.
-    const mark = (text: string, agent: Agent, at: number, isByFolder: boolean): void => {
+    const connectByKey = (text: string, agent: Agent, at: number, isByFolder: boolean): void => {
       const bySite = first.get(text);
       if (bySite === undefined) return void first.set(text, new Map([[agent.site, at]]));
       for (const [site, other] of bySite)
@@ -191,35 +191,35 @@ export class Clusters {
           const other = index.get(owner);
           if (other !== undefined) bind(at, other, false);
         }
-        if (seed !== undefined) mark(seed, agent, at, false);
+        if (seed !== undefined) connectByKey(seed, agent, at, false);
       }
       const mdns = agent.product === "serf" ? known(agent.settings.scalar("discover")) : undefined;
-      if (mdns !== undefined && mdns !== "") mark(`mDNS ${String(mdns)}`, agent, at, false);
-      mark(folderMark(agent), agent, at, true);
+      if (mdns !== undefined && mdns !== "") connectByKey(`mDNS ${String(mdns)}`, agent, at, false);
+      connectByKey(folderKey(agent), agent, at, true);
     });
-    return bonds;
+    return edges;
   }
 
-  private areStrange(one: Agent | undefined, other: Agent | undefined): boolean {
+  private areSeparate(one: Agent | undefined, other: Agent | undefined): boolean {
     if (one === undefined || other === undefined) return true;
     return (
       areTwoEnvironments(one.site, other.site) ||
       this.ownership.areIsolated(one.site, other.site) ||
-      !understandEachOther(one, other)
+      !canGossipTogether(one, other)
     );
   }
 
   /** Joins servers from two environments into one cluster if they can only elect a leader together. */
-  private joinHalves(members: readonly Agent[], bonds: readonly Edge[], links: UnionFind): void {
+  private joinHalves(members: readonly Agent[], edges: readonly Edge[], links: UnionFind): void {
     const groups = new Map<number, Agent[]>();
     members.forEach((agent, at) => addTo(groups, links.find(at), agent));
     const lacking = new Set([...groups].flatMap(([root, group]) => (this.lacksServers(group) ? [root] : [])));
     const roots = new Map(members.map((agent, at) => [agent, links.find(at)]));
-    for (const { ends } of bonds) {
+    for (const { ends } of edges) {
       const [one, other] = ends.map((at) => members[at]);
       if (one === undefined || other === undefined) continue;
       const isHalf = [one, other].some((agent) => lacking.has(roots.get(agent) ?? -1));
-      if (isHalf && !this.ownership.areIsolated(one.site, other.site) && understandEachOther(one, other))
+      if (isHalf && !this.ownership.areIsolated(one.site, other.site) && canGossipTogether(one, other))
         links.join(...ends);
     }
   }
@@ -248,7 +248,7 @@ export class Clusters {
    * Splits connected agents into independent sets. Every other agent goes to the set that it joins most
    * often.
    */
-  private apart(group: readonly Agent[]): readonly (readonly Agent[])[] {
+  private splitGroup(group: readonly Agent[]): readonly (readonly Agent[])[] {
     const sets =
       group.length < 2 ? [] : group[0]?.product === "serf" ? this.serfPools(group) : this.serverSets(group);
     const [first] = sets;
@@ -277,7 +277,7 @@ export class Clusters {
     if (most !== undefined) return most[0];
     const joins = (other: Agent): boolean =>
       this.contacts.of(other).some(({ owners }) => owners.includes(agent));
-    return [...setOf].find(([other]) => joins(other) || placeOf(other) === placeOf(agent))?.[1];
+    return [...setOf].find(([other]) => joins(other) || configFolderOf(other) === configFolderOf(agent))?.[1];
   }
 
   /**
@@ -286,26 +286,26 @@ export class Clusters {
    */
   private serverSets(group: readonly Agent[]): Agent[][] {
     const servers = group.filter(isElector);
-    const circles = stronglyConnectedComponents(servers, (server) =>
+    const candidates = stronglyConnectedComponents(servers, (server) =>
       flattened(this.contacts.of(server), ({ owners }) => owners),
-    ).flatMap(byPlace);
+    ).flatMap(splitByFolder);
     const users = new Map<string, number>();
-    for (const circle of circles)
-      for (const seed of this.seedsOf(circle)) users.set(seed, (users.get(seed) ?? 0) + 1);
-    const complete = circles.filter((circle) => {
-      const expected = Math.max(0, ...circle.map(expectedServers));
-      const elsewhere = [...this.seedsOf(circle)].filter((seed) => users.get(seed) === 1).length;
-      return expected > 0 && circle.length + (expected > 1 ? elsewhere : 0) >= expected;
+    for (const component of candidates)
+      for (const seed of this.seedsOf(component)) users.set(seed, (users.get(seed) ?? 0) + 1);
+    const complete = candidates.filter((component) => {
+      const expected = Math.max(0, ...component.map(expectedServers));
+      const elsewhere = [...this.seedsOf(component)].filter((seed) => users.get(seed) === 1).length;
+      return expected > 0 && component.length + (expected > 1 ? elsewhere : 0) >= expected;
     });
-    return withoutRivals(complete);
+    return mergeSelfBootstrapping(complete);
   }
 
   /** Pools of Serf agents without a cluster name: agents in one folder that join each other. */
   private serfPools(group: readonly Agent[]): Agent[][] {
     if (group[0]?.cluster.kind !== "unknown") return [];
-    const places = new Map<string, Agent[]>();
-    for (const agent of group) addTo(places, `${placeOf(agent)}|${stemOf(agent)}`, agent);
-    return [...places.values()].filter((agents) =>
+    const byFolder = new Map<string, Agent[]>();
+    for (const agent of group) addTo(byFolder, `${configFolderOf(agent)}|${stemOf(agent)}`, agent);
+    return [...byFolder.values()].filter((agents) =>
       agents.some((agent) =>
         this.contacts
           .of(agent)
@@ -318,7 +318,7 @@ export class Clusters {
    * Assigns each agent without a cluster name to the cluster of an agent that it joins, is joined by, or
    * shares a seed with.
    */
-  private follow(followers: ReadonlySet<Agent>): void {
+  private assignFollowers(followers: ReadonlySet<Agent>): void {
     if (followers.size === 0) return;
     const near = new Map<Agent, Agent[]>();
     for (const agent of this.index.items)
@@ -330,14 +330,14 @@ export class Clusters {
           addTo(near, other, agent);
         }
       }
-    const spread = (placed: Agent[]): void => {
-      for (const agent of placed) {
+    const spread = (assigned: Agent[]): void => {
+      for (const agent of assigned) {
         const cluster = this.byAgent.get(agent);
         for (const other of near.get(agent) ?? []) {
-          if (cluster === undefined || this.byAgent.has(other) || this.areStrange(agent, other)) continue;
+          if (cluster === undefined || this.byAgent.has(other) || this.areSeparate(agent, other)) continue;
           cluster.agents.push(other);
           this.byAgent.set(other, cluster);
-          placed.push(other);
+          assigned.push(other);
         }
       }
     };
@@ -359,9 +359,9 @@ const reachOf = memoize(({ contacts, components }: Division) => {
   };
 });
 
-function linked(members: readonly Agent[], bonds: readonly Edge[]): UnionFind {
+function linkEdges(members: readonly Agent[], edges: readonly Edge[]): UnionFind {
   const links = new UnionFind(members.length);
-  for (const { ends } of bonds) links.join(...ends);
+  for (const { ends } of edges) links.join(...ends);
   return links;
 }
 
@@ -386,7 +386,7 @@ function isFollower(agent: Agent): boolean {
 }
 
 /** A Compose project or a Helm release counts as a folder of its own, whatever files are beside it. */
-function folderMark({ nameScope, home }: Agent): string {
+function folderKey({ nameScope, home }: Agent): string {
   return `folder ${nameScope === "" ? folderOf(home.path) : nameScope}`;
 }
 
@@ -408,14 +408,14 @@ export function expectedServers({ bootstrap, bootstrapExpect }: Agent): number {
  * Merges self-bootstrapping servers of one config folder into one set: they are one misconfigured cluster,
  * not several.
  */
-function withoutRivals(sets: readonly Agent[][]): Agent[][] {
+function mergeSelfBootstrapping(sets: readonly Agent[][]): Agent[][] {
   const alone = new Map<string, Agent[]>();
   return sets.flatMap((set) => {
     const [only] = set;
     if (only === undefined || set.length > 1 || expectedServers(only) !== 1) return [set];
-    const rivals = alone.get(placeOf(only));
+    const rivals = alone.get(configFolderOf(only));
     rivals?.push(only);
-    if (rivals === undefined) alone.set(placeOf(only), set);
+    if (rivals === undefined) alone.set(configFolderOf(only), set);
     return rivals === undefined ? [set] : [];
   });
 }
@@ -424,14 +424,14 @@ function withoutRivals(sets: readonly Agent[][]): Agent[][] {
  * Splits servers by config folder if each folder has as many as they expect, even though their join lists
  * name the others.
  */
-function byPlace(circle: readonly Agent[]): Agent[][] {
-  if (circle.length < 2) return [[...circle]];
-  const expected = Math.max(0, ...circle.map(expectedServers));
-  const places = new Map<string, Agent[]>();
-  for (const server of circle) addTo(places, placeOf(server), server);
-  const parts = [...places.values()];
+function splitByFolder(component: readonly Agent[]): Agent[][] {
+  if (component.length < 2) return [[...component]];
+  const expected = Math.max(0, ...component.map(expectedServers));
+  const byFolder = new Map<string, Agent[]>();
+  for (const server of component) addTo(byFolder, configFolderOf(server), server);
+  const parts = [...byFolder.values()];
   const areComplete = parts.every(
     (part) => part.filter((one) => expectedServers(one) === expected).length >= expected,
   );
-  return expected > 1 && parts.length > 1 && areComplete ? parts : [[...circle]];
+  return expected > 1 && parts.length > 1 && areComplete ? parts : [[...component]];
 }

@@ -16,23 +16,23 @@ export interface ConfigIndex {
   readonly paths: ReadonlySet<string>;
   readonly folders: ReadonlySet<string>;
   /** Folders and files by the last part of their path. */
-  readonly byName: ReadonlyMap<string, readonly ConfigPlace[]>;
+  readonly byName: ReadonlyMap<string, readonly ConfigPathEntry[]>;
   /** What each Dockerfile copies into its image, by the Dockerfile's path. */
   readonly images: ReadonlyMap<string, readonly Mount[]>;
 }
 
-export interface ConfigPlace {
+export interface ConfigPathEntry {
   readonly path: string;
   readonly parts: readonly string[];
   readonly isFile: boolean;
 }
 
 /** Indexes paths by their last part, which a path on the machine has in common with one in the workspace. */
-export function placesByName(
+export function indexByName(
   folders: Iterable<string>,
   files: Iterable<string>,
-): ReadonlyMap<string, readonly ConfigPlace[]> {
-  const byName = new Map<string, ConfigPlace[]>();
+): ReadonlyMap<string, readonly ConfigPathEntry[]> {
+  const byName = new Map<string, ConfigPathEntry[]>();
   const add = (path: string, isFile: boolean): void => {
     const parts = segments(withoutTemplateEnding(path));
     addTo(byName, parts.at(-1) ?? "", { path, parts, isFile });
@@ -43,31 +43,33 @@ export function placesByName(
 }
 
 /** Folder names that match anywhere. Any other name must be unique, or near the command line. */
-const TELLING = /^(?:.*\.d|consul|nomad|serf)$/;
+const DISTINCTIVE_NAME = /^(?:.*\.d|consul|nomad|serf)$/;
 
 /** All equally good matches for the path, each as its files in reading order. */
-export function placesOf(path: string, from: string, index: ConfigIndex): Fragment[][] {
+export function findConfigFiles(path: string, from: string, index: ConfigIndex): Fragment[][] {
   const wanted = segments(path);
   if (wanted.length === 0 || /[${}%<]/.test(path)) return [];
   const isFile = /\.(?:hcl|json|ya?ml)$/.test(path);
   const home = segments(from).slice(0, -1);
-  const alike = (index.byName.get(wanted.at(-1) ?? "") ?? []).filter((place) => place.isFile === isFile);
+  const alike = (index.byName.get(wanted.at(-1) ?? "") ?? []).filter(
+    (candidate) => candidate.isFile === isFile,
+  );
   let best = 0;
-  let places: ConfigPlace[] = [];
-  for (const place of alike) {
-    const score = scoreOf(place, wanted, home, alike.length === 1);
-    if (score > best) places = [];
+  let matches: ConfigPathEntry[] = [];
+  for (const candidate of alike) {
+    const score = scoreOf(candidate, wanted, home, alike.length === 1);
+    if (score > best) matches = [];
     best = Math.max(best, score);
-    if (score > 0 && score === best) places.push(place);
+    if (score > 0 && score === best) matches.push(candidate);
   }
-  return places.map(({ path: found }) =>
+  return matches.map(({ path: found }) =>
     isFile ? [index.byPath.get(found)].flatMap((file) => file ?? []) : filesIn(found, index),
   );
 }
 
 /** How well the candidate matches; 0 if it can't be the one that is meant. */
 function scoreOf(
-  { parts, isFile }: ConfigPlace,
+  { parts, isFile }: ConfigPathEntry,
   wanted: readonly string[],
   home: readonly string[],
   isOnly: boolean,
@@ -75,9 +77,9 @@ function scoreOf(
   const equal = commonEnd(parts, wanted);
   const near = commonStart(parts, home);
   const isNear = home.length === 0 || near >= Math.max(1, home.length - 1);
-  const isTelling = equal >= 2 || (!isFile && TELLING.test(parts.at(-1) ?? ""));
+  const isDistinctive = equal >= 2 || (!isFile && DISTINCTIVE_NAME.test(parts.at(-1) ?? ""));
   // A folder far from the command line counts only if it is the only one with its name.
-  const isMeant = isOnly || isNear || (near > 0 && isTelling);
+  const isMeant = isOnly || isNear || (near > 0 && isDistinctive);
   return isMeant ? equal * 1_000 + near : 0;
 }
 

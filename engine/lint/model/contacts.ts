@@ -1,6 +1,6 @@
 /** Resolves join lists: which configured agents each join reaches, and which seeds no file describes. */
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
-import { dependsOnPlace, isIncomparable } from "./autoJoin.ts";
+import { dependsOnHost, isIncomparable } from "./autoJoin.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
@@ -14,7 +14,7 @@ interface Claim {
   readonly address: AgentAddress;
 }
 
-const NOBODY = [[]] as const;
+const NO_MACHINES = [[]] as const;
 
 /**
  * Finds the agents at an address: by bind and advertise settings, names, host folders, Compose services,
@@ -24,7 +24,7 @@ export class Ownership {
   private readonly claims = new Map<string, readonly Claim[]>();
   private readonly ips = new Map<string, string[]>();
   /** Names for which DNS, or one hosts file, has several addresses: an agent joins all of them. */
-  private readonly rounds = new Map<string, readonly string[]>();
+  private readonly roundRobinNames = new Map<string, readonly string[]>();
   /** A cache, because many rules ask. A join belongs to one agent, so it is enough as a key. */
   private readonly machines = new Map<Join, readonly (readonly Agent[])[]>();
   /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
@@ -41,13 +41,13 @@ export class Ownership {
     for (const { name, ip, nameScope, at } of records)
       if (nameScope === "") addTo(inFiles, `${at.path}\n${name}`, ip);
     for (const [key, ips] of [...inFiles, ...resolved])
-      if (ips.length > 1) this.rounds.set(key.slice(key.indexOf("\n") + 1), ips);
+      if (ips.length > 1) this.roundRobinNames.set(key.slice(key.indexOf("\n") + 1), ips);
     const shared = new Set(index.sharing(hostsOf, areOfSeveralSites).flatMap(hostsOf));
     for (const host of shared) this.noteIsolation(this.claimsAt(host));
   }
 
   /** The agents whose joins may resolve differently than in the previous fleet, including new agents. */
-  movedSince(before: Ownership): readonly Agent[] {
+  affectedSince(before: Ownership): readonly Agent[] {
     const agents = this.index.items;
     const { removed, added } = this.index.changeSince(before.index.items);
     const isolated = [this, before].map((each) => [...each.isolated].sort().join("\n"));
@@ -56,8 +56,8 @@ export class Ownership {
     const names = [...this.ips].flatMap(([key, ips]) =>
       ips.some((ip) => hosts.has(ip)) ? [key.slice(key.lastIndexOf("|") + 1)] : [],
     );
-    const marks = new Set([...hosts, ...names].flatMap((host) => [host, firstLabel(host)]));
-    return [...new Set([...added, ...[...marks].flatMap((mark) => this.index.marked(joinedHosts, mark))])];
+    const keys = new Set([...hosts, ...names].flatMap((host) => [host, firstLabel(host)]));
+    return [...new Set([...added, ...[...keys].flatMap((key) => this.index.withKey(joinedHosts, key))])];
   }
 
   /** The agents that the join reaches, perhaps the joiner itself; empty if no file describes one. */
@@ -68,12 +68,12 @@ export class Ownership {
 
   /** For each machine that the join reaches, the agents that may be there. */
   machinesOf(join: Join, joiner: Agent): readonly (readonly Agent[])[] {
-    if (join.target.kind !== "host") return NOBODY;
+    if (join.target.kind !== "host") return NO_MACHINES;
     const { host, isName, port } = join.target;
-    if (!isName && this.index.marked(hostsOf, host).length === 0) return NOBODY;
+    if (!isName && this.index.withKey(hostsOf, host).length === 0) return NO_MACHINES;
     const before = this.machines.get(join);
     if (before !== undefined) return before;
-    const round = this.rounds.get(host)?.map((ip) => this.claimsAt(ip));
+    const round = this.roundRobinNames.get(host)?.map((ip) => this.claimsAt(ip));
     const found = (round ?? [])
       .map((all) => this.nearest(all, host, joiner))
       .filter(({ length }) => length > 0);
@@ -116,7 +116,7 @@ export class Ownership {
   private claimsAt(host: string): readonly Claim[] {
     const claims =
       this.claims.get(host) ??
-      flattened(this.index.marked(hostsOf, host), claimsOf).filter(({ address }) => address.host === host);
+      flattened(this.index.withKey(hostsOf, host), claimsOf).filter(({ address }) => address.host === host);
     this.claims.set(host, claims);
     return claims;
   }
@@ -130,7 +130,7 @@ export class Ownership {
     if (exact.length + resolved.length > 0) return [...exact, ...resolved];
     // Within one site, a short name matches the first label of a full one.
     const label = firstLabel(host);
-    const alike = this.index.marked(labelsOf, label).filter(({ site }) => site === joiner.site);
+    const alike = this.index.withKey(labelsOf, label).filter(({ site }) => site === joiner.site);
     return alike
       .flatMap(claimsOf)
       .filter(({ address }) => address.isName && firstLabel(address.host) === label)
@@ -237,7 +237,7 @@ const seedsOf = memoize((agent: Agent): readonly Omit<JoinContact, "owners">[] =
     }),
 );
 
-function seedMarks(agent: Agent): string[] {
+function seedKeys(agent: Agent): string[] {
   return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
 }
 
@@ -255,7 +255,7 @@ export class Contacts {
     this.byAgent = new Map(before?.byAgent);
     for (const agent of before === undefined ? [] : index.changeSince(before.index.items).removed)
       this.byAgent.delete(agent);
-    for (const agent of before === undefined ? index.items : ownership.movedSince(before.ownership))
+    for (const agent of before === undefined ? index.items : ownership.affectedSince(before.ownership))
       this.byAgent.set(agent, this.contactsOf(agent));
   }
 
@@ -268,7 +268,7 @@ export class Contacts {
   }
 
   usersOf(seed: string | undefined): readonly Agent[] {
-    return seed === undefined ? [] : this.index.marked(seedMarks, seed);
+    return seed === undefined ? [] : this.index.withKey(seedKeys, seed);
   }
 
   /** The first agent for which the contact's seed means the same machine. May be the agent itself. */
@@ -279,13 +279,13 @@ export class Contacts {
   /** Whether the address leads both agents to the same machine. */
   meansOneMachine({ target }: Join, one: Agent, other: Agent): boolean {
     if (this.ownership.areIsolated(one.site, other.site) || !areOneFleet(one.site, other.site)) return false;
-    const isOnePlace = one.site === other.site && one.nameScope === other.nameScope;
+    const isSameScope = one.site === other.site && one.nameScope === other.nameScope;
     if (target.kind === "autoJoin")
-      return !isIncomparable(target.autoJoin) && (isOnePlace || !dependsOnPlace(target.autoJoin));
+      return !isIncomparable(target.autoJoin) && (isSameScope || !dependsOnHost(target.autoJoin));
     if (target.kind !== "host" || isLoopbackHost(target.host)) return false;
     if (!target.isName) return true;
     if (isAnsweredNearby(target.host) || this.splitNames.has(target.host)) return false;
-    return isOnePlace || !isShortName(target.host);
+    return isSameScope || !isShortName(target.host);
   }
 
   private contactsOf(agent: Agent): JoinContact[] {

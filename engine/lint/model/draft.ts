@@ -6,7 +6,7 @@ import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
-import { copiedFiles, mountedFiles, placesByName, placesOf, type ConfigIndex } from "./configPaths.ts";
+import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import { hostFolderOf } from "./relation.ts";
 import type { Location } from "./source.ts";
@@ -108,13 +108,13 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
   let index: ConfigIndex | undefined;
   const used = new Set<string>();
-  const launches = apartVariants(flattened(files, (file) => file.launches));
+  const launches = separateVariants(flattened(files, (file) => file.launches));
   const started = launches
     .filter(isAgent)
     .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments)), fragments, used));
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
-  for (const launch of launches.filter((each) => !isAgent(each))) adopt(launch, drafts);
+  for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
   drafts.push(...chartDefaults(all, drafts));
   return drafts.sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
 }
@@ -123,7 +123,7 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
  * `compose.override.yaml` and `compose.prod.yaml` beside `compose.yaml` describe the same services again, not
  * further ones, so each file gets a name scope of its own.
  */
-function apartVariants(launches: readonly Launch[]): Launch[] {
+function separateVariants(launches: readonly Launch[]): Launch[] {
   const first = new Map<string, string>();
   return launches.map((launch) => {
     const { nameScope, names, path } = launch;
@@ -185,7 +185,7 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): C
   const images = new Map(
     files.flatMap(({ source, copies = [] }) => (copies.length > 0 ? [[source.path, copies]] : [])),
   );
-  return { byPath, byFolder, paths, folders, images, byName: placesByName(folders, byPath.keys()) };
+  return { byPath, byFolder, paths, folders, images, byName: indexByName(folders, byPath.keys()) };
 }
 
 /**
@@ -205,20 +205,22 @@ function draftsOf(
   );
   const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
   const mounted = unique(inImage.flatMap(({ files }) => files));
-  const places =
+  const matches =
     mounted.length > 0 || mapped.length > 0
       ? []
       : paths.map((path) => {
           const copied = copiedFiles(path, launch.path, index);
-          return (copied.length > 0 ? [copied] : placesOf(path, launch.path, index)).flatMap(apartMachines);
+          return (copied.length > 0 ? [copied] : findConfigFiles(path, launch.path, index)).flatMap(
+            splitByMachine,
+          );
         });
   const foundAll =
     inImage.every(({ isWhole }) => isWhole) &&
-    (mounted.length > 0 || mapped.length > 0 || places.every((place) => place.length > 0));
-  const alternatives = places.find((place) => place.length > 1) ?? places[0] ?? [[]];
+    (mounted.length > 0 || mapped.length > 0 || matches.every((location) => location.length > 0));
+  const alternatives = matches.find((location) => location.length > 1) ?? matches[0] ?? [[]];
   return (alternatives.length === 0 ? [[]] : alternatives).map((alternative) => {
     const files = unique([
-      ...places.flatMap((place) => (place.includes(alternative) ? alternative : (place[0] ?? []))),
+      ...matches.flatMap((location) => (location.includes(alternative) ? alternative : (location[0] ?? []))),
       ...mounted,
       ...mapped,
     ]);
@@ -231,19 +233,19 @@ function draftsOf(
  * Splits a folder whose files describe several machines: each machine gets its own file, plus all shared
  * files.
  */
-function apartMachines(files: readonly Fragment[]): (readonly Fragment[])[] {
+function splitByMachine(files: readonly Fragment[]): (readonly Fragment[])[] {
   const isOfOne = ({ assignments }: Fragment): boolean =>
-    assignments.some(({ key }) => MACHINES_OWN.has(key));
+    assignments.some(({ key }) => MACHINE_SETTINGS.has(key));
   const own = files.filter(isOfOne);
-  const isContradiction = [...MACHINES_OWN].some((key) => valuesOf(key, files).size > 1);
+  const isContradiction = [...MACHINE_SETTINGS].some((key) => valuesOf(key, files).size > 1);
   if (!isContradiction || own.length < 2) return [files];
   return own.map((file) => files.filter((each) => each === file || !isOfOne(each)));
 }
 
 /** Whether an agent reads `file` if its command line names `path`, a file or directory. */
 function isRead(file: string, path: string): boolean {
-  const place = path.replace(/\/+$/, "");
-  return file === place || folderOf(file) === place;
+  const location = path.replace(/\/+$/, "");
+  return file === location || folderOf(file) === location;
 }
 
 /** Takes the host from the launch's own path, else from its first config file's. */
@@ -255,7 +257,7 @@ function withHost(launch: Launch, files: readonly Fragment[]): Launch {
  * Attaches a script that only runs `consul join` to the container that it names, or else to the only agent in
  * its folder. Otherwise it becomes a draft of its own.
  */
-function adopt(launch: Launch, drafts: AgentDraft[]): void {
+function attachJoinScript(launch: Launch, drafts: AgentDraft[]): void {
   const draft = launchedDraft(launch, [], false);
   const folder = folderOf(launch.path);
   // Other join-only scripts aren't agents.
@@ -346,23 +348,23 @@ function withBase(files: readonly Fragment[]): Fragment[][] {
 /** If a file's keys fit several products, its name decides, then the files beside it, then its folders. */
 function productOf(
   { products, path, writtenTo }: Fragment,
-  neighbours: ReadonlySet<GossipProduct | undefined>,
+  neighbors: ReadonlySet<GossipProduct | undefined>,
 ): GossipProduct {
   const [first = "consul"] = products;
   if (products.length < 2) return first;
-  const place = (writtenTo ?? path).toLowerCase();
-  const name = place.slice(place.lastIndexOf("/") + 1);
-  const near = products.filter((product) => neighbours.has(product));
+  const location = (writtenTo ?? path).toLowerCase();
+  const name = location.slice(location.lastIndexOf("/") + 1);
+  const near = products.filter((product) => neighbors.has(product));
   return (
     products.find((product) => name.includes(product)) ??
     (near.length === 1 ? near[0] : undefined) ??
-    products.find((product) => place.includes(product)) ??
+    products.find((product) => location.includes(product)) ??
     first
   );
 }
 
 /** Settings that are unique to each machine. */
-const MACHINES_OWN = new Set(["node_name", "bind_addr", "advertise_addr"]);
+const MACHINE_SETTINGS = new Set(["node_name", "bind_addr", "advertise_addr"]);
 /** An agent has one value for each of these settings: two values mean two agents. */
 const ONE_EACH = [
   "node_name",

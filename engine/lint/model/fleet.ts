@@ -114,7 +114,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
  */
 export function agentsOfDatacenter(agent: Agent, fleet: Fleet): readonly Agent[] {
   const key = datacenterKey(agent);
-  return key === undefined ? [] : fleet.index.marked(datacenterMarks, key);
+  return key === undefined ? [] : fleet.index.withKey(datacenterKeys, key);
 }
 
 /** Equal for agents of one datacenter and environment; undefined where the agent's is unknown. */
@@ -130,7 +130,7 @@ export function areInDatacenterOf(agent: Agent, others: readonly Agent[]): boole
   return names.includes(own) ? undefined : false;
 }
 
-function datacenterMarks(agent: Agent): string[] {
+function datacenterKeys(agent: Agent): string[] {
   const key = agent.isDev ? undefined : datacenterKey(agent);
   return key === undefined ? [] : [key];
 }
@@ -140,7 +140,7 @@ function datacenterMarks(agent: Agent): string[] {
  * name means a different machine in each network.
  */
 export function agentsAnywhereAt(host: string, { index }: Fleet): readonly Agent[] {
-  return index.marked(globalHosts, host);
+  return index.withKey(globalHosts, host);
 }
 
 function globalHosts({ addresses }: Agent): string[] {

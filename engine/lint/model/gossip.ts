@@ -9,7 +9,7 @@ import { known, located, type Known, type Located } from "./source.ts";
 // Encryption. Source: memberlist net.go, readStream and sendMsgStream.
 
 /** `any`: the key isn't in the files, so it may match any other. */
-export type GossipSeal =
+export type GossipEncryption =
   | { readonly kind: "none" }
   | { readonly kind: "any" }
   | {
@@ -18,14 +18,14 @@ export type GossipSeal =
       /** Whether it refuses what is not encrypted. */
       readonly verifiesIncoming: boolean;
       /** Whether it encrypts what it sends. */
-      readonly sealsOutgoing: boolean;
+      readonly encryptsOutgoing: boolean;
     };
 
 /**
  * The agent's encryption. If its key may be in a file that is missing: the only key of its `mates`, or else
  * `any`.
  */
-export function sealOf(agent: Agent, mates: readonly Agent[] = []): GossipSeal {
+export function encryptionOf(agent: Agent, mates: readonly Agent[] = []): GossipEncryption {
   const isHidden = isKeyHidden(agent);
   const identity = usableKey(agent)?.identity ?? (isHidden ? onlyKey(mates) : undefined);
   if (identity === undefined) return { kind: isHidden ? "any" : "none" };
@@ -34,28 +34,28 @@ export function sealOf(agent: Agent, mates: readonly Agent[] = []): GossipSeal {
     kind: "key",
     identity,
     verifiesIncoming: isOn("encrypt_verify_incoming"),
-    sealsOutgoing: isOn("encrypt_verify_outgoing"),
+    encryptsOutgoing: isOn("encrypt_verify_outgoing"),
   };
 }
 
 /** Whether `to` accepts what `from` sends. */
-function canRead(to: GossipSeal, from: GossipSeal): boolean {
+function canRead(to: GossipEncryption, from: GossipEncryption): boolean {
   if (to.kind === "any" || from.kind === "any") return true;
-  const isSealed = from.kind === "key" && from.sealsOutgoing;
-  if (!isSealed) return to.kind === "none" || !to.verifiesIncoming;
+  const isEncrypted = from.kind === "key" && from.encryptsOutgoing;
+  if (!isEncrypted) return to.kind === "none" || !to.verifiesIncoming;
   return to.kind === "key" && to.identity === from.identity;
 }
 
 /** Whether the joined agent accepts the joiner's first message. If not, the join fails. */
-export function letsIn(joined: Agent, joiner: Agent): boolean {
-  return canRead(ownSeal(joined), ownSeal(joiner));
+export function acceptsJoin(joined: Agent, joiner: Agent): boolean {
+  return canRead(ownEncryption(joined), ownEncryption(joiner));
 }
 
-const ownSeal = memoize((agent: Agent) => sealOf(agent));
+const ownEncryption = memoize((agent: Agent) => encryptionOf(agent));
 
 /** Whether each agent accepts the other's messages, as members of one pool must. */
-export function understandEachOther(one: Agent, other: Agent): boolean {
-  return letsIn(one, other) && letsIn(other, one);
+export function canGossipTogether(one: Agent, other: Agent): boolean {
+  return acceptsJoin(one, other) && acceptsJoin(other, one);
 }
 
 /** Whether both keys are in the files and differ. That suggests two clusters, even if verification is off. */

@@ -7,13 +7,13 @@ import { keyFingerprint } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
 import { memoizeByText } from "../../base/collections.ts";
 import { isPlaceholderAddress } from "./placeholder.ts";
-import type { Located, Scalar, SettingPlace } from "./source.ts";
+import type { Located, Scalar, SettingLocation } from "./source.ts";
 
-export type GossipKey = LiteralKey | { readonly kind: "unknown"; readonly setting: SettingPlace };
+export type GossipKey = LiteralKey | { readonly kind: "unknown"; readonly setting: SettingLocation };
 
 export interface LiteralKey {
   readonly kind: "literal";
-  readonly setting: SettingPlace;
+  readonly setting: SettingLocation;
   /** Short hash for people, such as `4f:9a:11:c0`. */
   readonly fingerprint: string;
   /** A hash too, equal only for equal keys. */
@@ -29,7 +29,7 @@ export interface LiteralKey {
 /** Reads a key, as `consul keygen`, `serf keygen` and `nomad operator gossip keyring generate` print it. */
 export function readGossipKey(setting: Located<Scalar> | undefined): GossipKey | undefined {
   if (setting === undefined) return undefined;
-  const origin: SettingPlace = { at: setting.at, entry: setting.entry, written: setting.written };
+  const origin: SettingLocation = { at: setting.at, entry: setting.entry, written: setting.written };
   if (!setting.known) return { kind: "unknown", setting: origin };
   const text = String(setting.value).trim();
   if (text === "") return undefined;

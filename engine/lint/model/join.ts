@@ -4,7 +4,7 @@ import type { ListItem } from "./assignments.ts";
 import { looksLikeAutoJoin, readAutoJoin, type AutoJoin } from "./autoJoin.ts";
 import { canonicalHost, ipOfHost } from "./host.ts";
 import { isPlaceholderAddress, isSockaddrTemplate } from "./placeholder.ts";
-import type { SettingPlace, Location } from "./source.ts";
+import type { SettingLocation, Location } from "./source.ts";
 
 export type JoinTarget =
   /** `host` canonical as in `AgentAddress`; the port as written. */
@@ -29,7 +29,7 @@ export type JoinTarget =
 /** lan, wan: gossip. rpc: the server list of a Nomad client, which talks RPC and joins no pool. */
 export type JoinList = "lan" | "wan" | "rpc";
 
-export interface Join extends SettingPlace {
+export interface Join extends SettingLocation {
   readonly list: JoinList;
   /** `command` is `consul join A`, which runs once. */
   readonly source: "setting" | "flag" | "command";
@@ -135,9 +135,9 @@ export function addressesIn(text: string): readonly string[] | undefined {
   if (hosts.every((host) => ipOfHost(host) !== undefined)) return parts;
   const areNames = hosts.every((host) => /^[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?$/i.test(host));
   const hasCommas = /^[^\s,;]+(?:\s*[,;]\s*[^\s,;]+)*$/.test(text);
-  const areAlike = hasCommas || [/\./, /\d/].some((mark) => hosts.every((host) => mark.test(host)));
-  const isMixed = hosts.some((host) => ipOfHost(host) !== undefined);
-  return areNames && (parts.length === 1 || (areAlike && !isMixed)) ? parts : undefined;
+  const areAlike = hasCommas || [/\./, /\d/].some((pattern) => hosts.every((host) => pattern.test(host)));
+  const hasIp = hosts.some((host) => ipOfHost(host) !== undefined);
+  return areNames && (parts.length === 1 || (areAlike && !hasIp)) ? parts : undefined;
 }
 
 function colonProblem(text: string): JoinTarget | undefined {

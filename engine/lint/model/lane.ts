@@ -73,7 +73,7 @@ export class Federation {
       for (const primary of primariesOf(lane, lanes)) this.join(lane, primary);
     }
     const primaries = new Set(lanes.flatMap(primaryNames));
-    this.joinAlike(lanes, (lane) => marksOf(lane, primaries));
+    this.joinAlike(lanes, (lane) => federationKeys(lane, primaries));
     this.joinAlike(lanes, (lane) => groupsOf(lane, settings));
   }
 
@@ -87,12 +87,12 @@ export class Federation {
     if (a !== undefined && b !== undefined && one.product === other.product) this.links.join(a, b);
   }
 
-  private joinAlike(lanes: readonly ConfigLane[], marks: (lane: ConfigLane) => Iterable<string>): void {
+  private joinAlike(lanes: readonly ConfigLane[], keysOf: (lane: ConfigLane) => Iterable<string>): void {
     const seen = new Map<string, ConfigLane>();
     for (const lane of lanes) {
-      for (const mark of marks(lane)) {
-        const other = seen.get(`${lane.product} ${mark}`);
-        if (other === undefined) seen.set(`${lane.product} ${mark}`, lane);
+      for (const key of keysOf(lane)) {
+        const other = seen.get(`${lane.product} ${key}`);
+        if (other === undefined) seen.set(`${lane.product} ${key}`, lane);
         else this.join(lane, other);
       }
     }
@@ -110,7 +110,7 @@ const wanJoinsOf = memoize(({ product, agents }: ConfigLane) => {
 /**
  * Keys that federated lanes have in common: a WAN seed or selector, or mesh gateways with the same primary.
  */
-function marksOf(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
+function federationKeys(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
   if (lane.product !== "consul" && lane.product !== "nomad") return [];
   const seeds = wanJoinsOf(lane).flatMap(({ join, agent }) => seedOf(join, agent) ?? []);
   const centre = primaryNames(lane)[0] ?? (primaries.has(lane.name) ? lane.name : "");

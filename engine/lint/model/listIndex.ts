@@ -7,7 +7,7 @@
  */
 import { addTo, changeBetween, memoize } from "../../base/collections.ts";
 
-type MarksOf<T> = (item: T) => readonly string[];
+type KeysOf<T> = (item: T) => readonly string[];
 
 interface Answer<T> {
   /** The list that the groups were computed for. Successive indexes share this object. */
@@ -32,28 +32,28 @@ export class ListIndex<T> {
     this.answers = before?.answers ?? new WeakMap();
   }
 
-  those(test: (item: T) => boolean): readonly T[] {
+  filter(test: (item: T) => boolean): readonly T[] {
     return this.answer(test, (item) => (test(item) ? PICKED : NONE)).get("") ?? NONE;
   }
 
-  marked(marksOf: MarksOf<T>, mark: string): readonly T[] {
-    return this.answer(marksOf, marksOf).get(mark) ?? NONE;
+  withKey(keysOf: KeysOf<T>, key: string): readonly T[] {
+    return this.answer(keysOf, keysOf).get(key) ?? NONE;
   }
 
   /** The number of distinct keys. */
-  count(marksOf: MarksOf<T>): number {
-    return this.answer(marksOf, marksOf).size;
+  count(keysOf: KeysOf<T>): number {
+    return this.answer(keysOf, keysOf).size;
   }
 
   /** The items grouped by key. Each item must have at most one key. */
-  groups(marksOf: MarksOf<T>): (readonly T[])[] {
-    return this.sorted([...this.answer(marksOf, marksOf).values()], (group) => group[0]);
+  groups(keysOf: KeysOf<T>): (readonly T[])[] {
+    return this.sorted([...this.answer(keysOf, keysOf).values()], (group) => group[0]);
   }
 
   /** The items that share a key with another item, in groups for which `matters` is true. */
-  sharing(marksOf: MarksOf<T>, matters: (group: readonly T[]) => boolean = () => true): T[] {
+  sharing(keysOf: KeysOf<T>, matters: (group: readonly T[]) => boolean = () => true): T[] {
     const found = new Set<T>();
-    for (const group of this.answer(marksOf, marksOf).values())
+    for (const group of this.answer(keysOf, keysOf).values())
       if (group.length > 1 && matters(group)) for (const item of group) found.add(item);
     return this.sorted([...found], (item) => item);
   }
@@ -71,31 +71,31 @@ export class ListIndex<T> {
     return this.positions.get(item) ?? -1;
   }
 
-  private answer(asked: object, marksOf: MarksOf<T>): Answer<T>["groups"] {
+  private answer(asked: object, keysOf: KeysOf<T>): Answer<T>["groups"] {
     let answer = this.answers.get(asked);
     if (answer === undefined)
-      this.answers.set(asked, (answer = { items: this.items, groups: grouped(this.items, marksOf) }));
-    else if (answer.items !== this.items) this.renew(answer, marksOf);
+      this.answers.set(asked, (answer = { items: this.items, groups: groupByKey(this.items, keysOf) }));
+    else if (answer.items !== this.items) this.renew(answer, keysOf);
     return answer.groups;
   }
 
-  private renew(answer: Answer<T>, marksOf: MarksOf<T>): void {
+  private renew(answer: Answer<T>, keysOf: KeysOf<T>): void {
     const { removed, added } = this.changeSince(answer.items);
-    const [gone, fresh] = [grouped(removed, marksOf), grouped(added, marksOf)];
-    for (const mark of new Set([...gone.keys(), ...fresh.keys()])) {
-      const leaving = new Set(gone.get(mark));
-      const kept = (answer.groups.get(mark) ?? NONE).filter((item) => !leaving.has(item));
-      const group = this.sorted(kept.concat(fresh.get(mark) ?? NONE), (item) => item);
-      if (group.length === 0) answer.groups.delete(mark);
-      else answer.groups.set(mark, group);
+    const [gone, fresh] = [groupByKey(removed, keysOf), groupByKey(added, keysOf)];
+    for (const key of new Set([...gone.keys(), ...fresh.keys()])) {
+      const leaving = new Set(gone.get(key));
+      const kept = (answer.groups.get(key) ?? NONE).filter((item) => !leaving.has(item));
+      const group = this.sorted(kept.concat(fresh.get(key) ?? NONE), (item) => item);
+      if (group.length === 0) answer.groups.delete(key);
+      else answer.groups.set(key, group);
     }
     answer.items = this.items;
   }
 }
 
-function grouped<T>(items: readonly T[], marksOf: MarksOf<T>): Map<string, T[]> {
+function groupByKey<T>(items: readonly T[], keysOf: KeysOf<T>): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items)
-    for (const mark of marksOf(item)) if (groups.get(mark)?.at(-1) !== item) addTo(groups, mark, item);
+    for (const key of keysOf(item)) if (groups.get(key)?.at(-1) !== item) addTo(groups, key, item);
   return groups;
 }

@@ -8,7 +8,7 @@ import { known, type Known } from "./source.ts";
 
 /** Agents with a `memberlist` block, in path order. */
 export function memberlistAgents({ index }: Fleet): readonly Agent[] {
-  return index.those(isOfMemberlist);
+  return index.filter(isOfMemberlist);
 }
 
 function isOfMemberlist({ product, isDev }: Agent): boolean {
@@ -42,13 +42,13 @@ const UNKNOWN = "memberlist";
 
 /** `Tempo`, with its environment where it has one. */
 export function systemName({ system, site }: Agent): string {
-  const name = system === UNKNOWN ? t`This pool` : capitalised(system);
+  const name = system === UNKNOWN ? t`This pool` : capitalize(system);
   const environment = site.slice(exampleOfSite(site).length);
   return environment === "" ? name : t`${name} of ${environment}`;
 }
 
 /** `Tempo` of `tempo`. */
-export function capitalised(system: string): string {
+export function capitalize(system: string): string {
   return system.charAt(0).toUpperCase() + system.slice(1);
 }
 
@@ -98,7 +98,7 @@ function teamsOf({ addresses, home }: Agent): readonly string[] {
 /**
  * The agent of another team that the host name points to, if it runs the same program and doesn't join back.
  */
-export function strangerAt(host: string, agent: Agent, agents: readonly Agent[]): Agent | undefined {
+export function otherTeamAt(host: string, agent: Agent, agents: readonly Agent[]): Agent | undefined {
   const [own, wanted] = [teamsOf(agent), teamsIn(host)];
   if (!gossipsApart(agent) || own.length === 0 || wanted.some((team) => own.includes(team))) return undefined;
   return agents.find(

@@ -25,7 +25,7 @@ export interface Registration {
 }
 
 export function registrationsOf(fleet: Fleet): Registration[] {
-  return fleet.index.those(isNomad).flatMap((agent) => {
+  return fleet.index.filter(isNomad).flatMap((agent) => {
     const { isServer, isDev, cluster, settings } = agent;
     if (isServer !== true || isDev || cluster.kind === "unknown") return [];
     const block = settings.history("consul").at(-1);
@@ -34,9 +34,9 @@ export function registrationsOf(fleet: Fleet): Registration[] {
     const service = settings.scalar("consul.server_service_name");
     const isUnknown = [address, autoJoin, service].some((setting) => setting?.known === false);
     if (block === undefined || isUnknown || String(known(autoJoin)) === "false") return [];
-    const place = String(known(address) ?? DEFAULT_ADDRESS);
-    const local = localConsul(agent, place, fleet);
-    const consul = consulOf(place, local);
+    const consulAddress = String(known(address) ?? DEFAULT_ADDRESS);
+    const local = localConsul(agent, consulAddress, fleet);
+    const consul = consulOf(consulAddress, local);
     if (consul === undefined) return [];
     const name = String(known(service) ?? DEFAULT_SERVICE);
     return [{ agent, consul, local, service: name, at: address?.at ?? block.entry }];
@@ -53,12 +53,12 @@ function hostIn(address: string): string {
 /** The Consul agent on the same machine. If the machine is unknown, the only one in the server's folder. */
 function localConsul(agent: Agent, address: string, { index }: Fleet): Agent | undefined {
   if (!isLoopbackHost(hostIn(address))) return undefined;
-  if (agent.host !== undefined) return index.marked(placesOfConsul, `host ${agent.host}`)[0];
-  const beside = index.marked(placesOfConsul, `folder ${folderOf(agent.home.path)}`);
+  if (agent.host !== undefined) return index.withKey(consulKeys, `host ${agent.host}`)[0];
+  const beside = index.withKey(consulKeys, `folder ${folderOf(agent.home.path)}`);
   return beside.length === 1 ? beside[0] : undefined;
 }
 
-function placesOfConsul({ product, isDev, host, home }: Agent): string[] {
+function consulKeys({ product, isDev, host, home }: Agent): string[] {
   if (product !== "consul" || isDev) return [];
   return [`folder ${folderOf(home.path)}`, ...(host === undefined ? [] : [`host ${host}`])];
 }
@@ -75,7 +75,7 @@ function consulOf(address: string, local: Agent | undefined): string | undefined
 }
 
 /** Whether the two servers discover each other although they belong to different clusters. */
-export function meets(one: Registration, other: Registration, fleet: Fleet): boolean {
+export function discoverEachOther(one: Registration, other: Registration, fleet: Fleet): boolean {
   if (one.service !== other.service) return false;
   if (one.consul === other.consul) return areApart(one.agent, other.agent, fleet);
   return (
@@ -112,7 +112,7 @@ function areJoined(one: Agent, other: Agent, fleet: Fleet): boolean {
     [one, other].map(({ cluster }) => (cluster.kind === "unknown" ? "" : cluster.name)),
   );
   return fleet.index
-    .those(isNomad)
+    .filter(isNomad)
     .some(
       (agent) =>
         isServerOf(agent, regions) &&

@@ -30,7 +30,7 @@ export function hostFolderOf(path: string): string | undefined {
 /**
  * The folder, Compose project or Helm release that holds the files of all machines in the agent's cluster.
  */
-export function placeOf({ nameScope, home }: Agent): string {
+export function configFolderOf({ nameScope, home }: Agent): string {
   if (nameScope !== "") return nameScope;
   const folders = home.path.split("/").slice(0, -1);
   const parent = parentOfHosts(folders);
@@ -65,13 +65,13 @@ export function machineRelation(one: Agent, other: Agent): Relation {
 export function mayBeOneAgent(one: Agent, other: Agent): boolean {
   const name = known(one.nodeName);
   if (name === undefined || name !== known(other.nodeName) || one.home.path === other.home.path) return false;
-  const places = ({ addresses }: Agent): string => addresses.map(({ host }) => host).join();
+  const hosts = ({ addresses }: Agent): string => addresses.map(({ host }) => host).join();
   const stem = ({ home }: Agent): string => home.path.replace(/\d+|(?<=[-_])[a-z](?![a-z])/gi, "");
-  return places(one) === places(other) && stem(one) !== stem(other) && one.isServer === other.isServer;
+  return hosts(one) === hosts(other) && stem(one) !== stem(other) && one.isServer === other.isServer;
 }
 
 /** Agents on one machine have a key in common, so only agents with equal keys need to be compared. */
-export const machineMarks = memoize((agent: Agent): readonly string[] => {
+export const machineKeys = memoize((agent: Agent): readonly string[] => {
   const ip = ipOfSetting(boundAddress(agent));
   const name = agent.host === undefined ? [] : [`${agent.site}|name ${agent.host}`];
   if (ip === undefined || isUnspecified(ip)) return name;

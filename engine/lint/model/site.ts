@@ -10,7 +10,7 @@ const PARENTS = new Set(["environments", "envs", "env", "inventories", "overlays
 const ROLE = /^(?:(?:consul|nomad)[-_]?)?(?:servers?|clients?|agents?|workers?)?$/i;
 
 /** Synonyms for environments. */
-const WORDS: ReadonlyMap<string, string> = new Map([
+const ENVIRONMENT_NAMES: ReadonlyMap<string, string> = new Map([
   ["prod", "prod"],
   ["production", "prod"],
   ["prd", "prod"],
@@ -45,16 +45,16 @@ export function siteOf(path: string, examples: ReadonlySet<string>): string {
 }
 
 /** The site of each agent's path, given the paths of all files in the workspace. */
-export function sitesOf(places: readonly string[], paths: readonly string[]): readonly string[] {
+export function sitesOf(agentPaths: readonly string[], paths: readonly string[]): readonly string[] {
   const examples = exampleFolders(paths);
-  const byName = environmentsByName(places);
+  const byName = environmentsByName(agentPaths);
   const folders = new Map<string, string>();
-  const siteAt = (place: string): string => {
-    const site = folders.get(folderOf(place)) ?? siteOf(place, examples);
-    folders.set(folderOf(place), site);
-    return site === exampleOfSite(site) ? site + (byName.get(place) ?? "") : site;
+  const siteAt = (agentPath: string): string => {
+    const site = folders.get(folderOf(agentPath)) ?? siteOf(agentPath, examples);
+    folders.set(folderOf(agentPath), site);
+    return site === exampleOfSite(site) ? site + (byName.get(agentPath) ?? "") : site;
   };
-  return places.map(siteAt);
+  return agentPaths.map(siteAt);
 }
 
 /** Whether the sites are two environments of one fleet, which must stay separate. */
@@ -80,8 +80,9 @@ function environmentOf(folders: readonly string[]): string {
     if (PARENTS.has(folder.toLowerCase()) && below !== undefined && !ROLE.test(below)) {
       const name = below.toLowerCase();
       // `clusters/eu/prod` and `clusters/eu/dev` are two environments.
-      const inner = environmentWord(name) === undefined ? WORDS.get(folders[index + 2] ?? "") : undefined;
-      return WORDS.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
+      const inner =
+        environmentWord(name) === undefined ? ENVIRONMENT_NAMES.get(folders[index + 2] ?? "") : undefined;
+      return ENVIRONMENT_NAMES.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
     }
     const word = environmentWord(folder);
     // `demo` and `lab` may name a whole project, as in `consul-demo/prod`.
@@ -98,7 +99,7 @@ export function environmentWord(name: string): string | undefined {
     .toLowerCase()
     .replace(/\b(pre|non)[-_]prod/, "$1prod")
     .split(/[-_.]/)) {
-    const word = WORDS.get(part);
+    const word = ENVIRONMENT_NAMES.get(part);
     if (word !== undefined) return word;
   }
   return undefined;

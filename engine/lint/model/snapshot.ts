@@ -21,9 +21,9 @@ export function readSnapshotFile(source: Source): readonly Rejoin[] {
     if (change === "leave") alive.clear();
     else if (change === "not-alive: ") alive.delete(rest);
     else {
-      const blank = rest.lastIndexOf(" ");
-      const name = rest.slice(0, blank);
-      const address = parseHostPort(rest.slice(blank + 1), 1);
+      const space = rest.lastIndexOf(" ");
+      const name = rest.slice(0, space);
+      const address = parseHostPort(rest.slice(space + 1), 1);
       const at = source.where(index, index + line.length);
       if (address.ok) alive.set(name, { name, ...address.value, at });
     }
@@ -36,7 +36,7 @@ export interface Snapshot {
   readonly agent: Agent | undefined;
   readonly rejoins: readonly Rejoin[];
   /** The members that belong to another cluster, according to the files. */
-  readonly strangers: readonly { readonly rejoin: Rejoin; readonly agent: Agent }[];
+  readonly foreignMembers: readonly { readonly rejoin: Rejoin; readonly agent: Agent }[];
 }
 
 /**
@@ -54,9 +54,11 @@ export function snapshotsOf(fleet: Fleet): Snapshot[] {
       return agent === undefined ? [] : [{ rejoin, agent }];
     });
     const most = majorityOf(members.map(({ agent }) => fleet.clusters.of(agent)));
-    const agent = keeperOf(path, fleet) ?? most?.agents[0] ?? members[0]?.agent;
-    const strangers = members.filter((other) => agent !== undefined && areApart(agent, other.agent, fleet));
-    return { agent, rejoins, strangers };
+    const agent = ownerOf(path, fleet) ?? most?.agents[0] ?? members[0]?.agent;
+    const foreignMembers = members.filter(
+      (other) => agent !== undefined && areApart(agent, other.agent, fleet),
+    );
+    return { agent, rejoins, foreignMembers };
   });
 }
 
@@ -81,11 +83,11 @@ function agentAt({ host, port }: Rejoin, { agents }: Fleet): Agent | undefined {
  * The only agent whose data folder holds the file. Otherwise an agent from the nearest parent folder with
  * configs, if those are all of one cluster.
  */
-function keeperOf(path: string, { agents, clusters }: Fleet): Agent | undefined {
+function ownerOf(path: string, { agents, clusters }: Fleet): Agent | undefined {
   const data = `/${folderOf(folderOf(path))}`;
   const local = agents.filter(({ settings }) => {
-    const place = String(known(settings.scalar("data_dir")) ?? "").replace(/\/+$/, "");
-    return place !== "" && data.endsWith(place);
+    const dataDir = String(known(settings.scalar("data_dir")) ?? "").replace(/\/+$/, "");
+    return dataDir !== "" && data.endsWith(dataDir);
   });
   if (local.length === 1) return local[0];
   for (let folder = folderOf(path); folder !== ""; folder = folderOf(folder)) {
@@ -102,7 +104,7 @@ interface SnapshotPath {
 
 /** The `snapshot_path` of each Serf agent, with the agents of other clusters that use the same path. */
 export function snapshotPaths({ index }: Fleet): (SnapshotPath & { readonly twins: SnapshotPath[] })[] {
-  const all = index.those(isSerf).flatMap((agent) => {
+  const all = index.filter(isSerf).flatMap((agent) => {
     const setting = agent.settings.scalar("snapshot_path");
     return setting?.known === true && setting.value !== "" ? [{ agent, setting }] : [];
   });

@@ -2,7 +2,7 @@
  * The text of a file, and values that carry their location in it. Readers and rules see only line feeds,
  * whatever line endings the file has. Findings and edits are mapped back to the file as it was saved.
  */
-import type { FindingPlace, PlacedEdit, TextEdit } from "../finding.ts";
+import type { FindingLocation, ResolvedEdit, TextEdit } from "../finding.ts";
 import type { Span } from "../parse/tree.ts";
 
 /** `$NAME`, `${NAME}` and `${NAME:-fallback}`; `$$` is a dollar. */
@@ -111,7 +111,7 @@ export class Source {
     return Math.min((starts[line - 1] ?? this.text.length) + column - 1, this.text.length);
   }
 
-  place(span: Span): FindingPlace {
+  locate(span: Span): FindingLocation {
     const start = this.position(span.start);
     const end = this.position(span.end);
     return {
@@ -125,12 +125,12 @@ export class Source {
   }
 
   /** The edit for the file as it was saved, with its line ends. */
-  edit({ span, text, changes = [] }: TextEdit): PlacedEdit {
-    return { ...this.place(span), text: text.replaceAll("\n", this.lineEnd), changes };
+  edit({ span, text, changes = [] }: TextEdit): ResolvedEdit {
+    return { ...this.locate(span), text: text.replaceAll("\n", this.lineEnd), changes };
   }
 
   /** The reverse of `edit`: converts an edit of the saved file into an edit of `text`. */
-  unplaced(edit: PlacedEdit): TextEdit {
+  toTextEdit(edit: ResolvedEdit): TextEdit {
     const span = {
       start: this.offset(edit.line, edit.column),
       end: this.offset(edit.endLine, edit.endColumn),
@@ -167,7 +167,7 @@ export interface Location {
 }
 
 /** The location of a setting's value, and of its whole entry, which a fix may remove. */
-export interface SettingPlace {
+export interface SettingLocation {
   /** The value itself, without quotes where there are some. */
   readonly at: Location;
   /** From the first letter of the key or flag to the end of the value. */
@@ -176,13 +176,13 @@ export interface SettingPlace {
   readonly written: string;
 }
 
-export interface Known<T> extends SettingPlace {
+export interface Known<T> extends SettingLocation {
   readonly known: true;
   readonly value: T;
 }
 
 /** The setting is there, but only a template engine, a shell or an operator knows its value. */
-export interface UnknownValue extends SettingPlace {
+export interface UnknownValue extends SettingLocation {
   readonly known: false;
   /** The text as written, such as `${datacenter}`. */
   readonly text: string;
@@ -196,11 +196,11 @@ export function known<T>(located: Located<T> | undefined): T | undefined {
 }
 
 /** Another value at the same location. */
-export function located<T>(value: T, { at, entry, written }: SettingPlace): Known<T> {
+export function located<T>(value: T, { at, entry, written }: SettingLocation): Known<T> {
   return { known: true, value, at, entry, written };
 }
 
 /** Whether both start at the same offset of one file. Several agents may read the same file. */
-export function isSamePlace(one: Location, other: Location): boolean {
+export function isSameLocation(one: Location, other: Location): boolean {
   return one.path === other.path && one.span.start === other.span.start;
 }

@@ -10,7 +10,7 @@ import { heredocValue, numberValue, unquote } from "./hcl1Literals.ts";
 import { parseJsonConfig } from "./json.ts";
 import {
   Problems,
-  shortened,
+  shorten,
   type ConfigEntry,
   type ConfigNode,
   type Key,
@@ -81,7 +81,7 @@ class Hcl1Parser {
   }
 
   private noKey(): void {
-    const word = this.lexer.kind === "heredoc" ? "a heredoc" : `\`${shortened(this.lexer.text())}\``;
+    const word = this.lexer.kind === "heredoc" ? "a heredoc" : `\`${shorten(this.lexer.text())}\``;
     this.problem(t`Here the name of a setting is expected, not ${word}.`);
     this.skipToEntry();
   }
@@ -177,7 +177,7 @@ class Hcl1Parser {
       case "number":
         return this.number(span);
       default:
-        this.problem(t`\`${shortened(lexer.text())}\` isn't a valid value. Put text in quotes.`);
+        this.problem(t`\`${shorten(lexer.text())}\` isn't a valid value. Put text in quotes.`);
         return { kind: "unknown", span, text: lexer.text() };
     }
   }
@@ -185,7 +185,7 @@ class Hcl1Parser {
   private number(span: Span): ConfigNode {
     const value = numberValue(this.lexer.text());
     if (value !== undefined) return { kind: "number", span, value };
-    this.problem(t`\`${shortened(this.lexer.text())}\` isn't a number that HCL can read.`);
+    this.problem(t`\`${shorten(this.lexer.text())}\` isn't a number that HCL can read.`);
     return { kind: "unknown", span, text: this.lexer.text() };
   }
 
@@ -246,14 +246,14 @@ class Hcl1Parser {
   }
 
   /** Consumes the closing bracket, or reports that it is missing. Returns where the node ends. */
-  private close(mark: "}" | "]", start: number, end: number): number {
+  private close(bracket: "}" | "]", start: number, end: number): number {
     const { lexer } = this;
     const at = lexer.end;
-    if (lexer.kind === mark) {
+    if (lexer.kind === bracket) {
       lexer.advance();
       return at;
     }
-    this.problems.add(t`This ${mark === "}" ? "{" : "["} has no ${mark}.`, start, end);
+    this.problems.add(t`This ${bracket === "}" ? "{" : "["} has no ${bracket}.`, start, end);
     return Math.max(end, lexer.start);
   }
 
@@ -284,8 +284,8 @@ class Hcl1Parser {
     } while (depth > 0 && lexer.kind !== "end");
   }
 
-  private startsWith(mark: string): boolean {
-    return this.lexer.kind === "bare" && this.text.startsWith(mark, this.lexer.start);
+  private startsWith(bracket: string): boolean {
+    return this.lexer.kind === "bare" && this.text.startsWith(bracket, this.lexer.start);
   }
 
   private span(): Span {

@@ -58,7 +58,7 @@ export class Hcl1Lexer {
     // Stop early, because each unclosed delimiter costs a search through the rest of the text.
     if (this.problems.isFull) return this.take("end", this.input.length);
     this.startsLine = this.end <= 1;
-    this.skipBlanksAndComments();
+    this.skipWhitespaceAndComments();
     const code = this.input.charCodeAt(this.start);
     if (this.start >= this.input.length) this.take("end", this.start);
     else if (code === 0x22) this.string();
@@ -84,7 +84,7 @@ export class Hcl1Lexer {
     this.end = end;
   }
 
-  private skipBlanksAndComments(): void {
+  private skipWhitespaceAndComments(): void {
     const text = this.input;
     let at = this.end;
     for (;;) {
@@ -100,10 +100,10 @@ export class Hcl1Lexer {
     this.start = at;
   }
 
-  private lineComment(start: number, marks: number): number {
+  private lineComment(start: number, delimiters: number): number {
     const newline = this.input.indexOf("\n", start);
     const end = newline === -1 ? this.input.length : newline;
-    this.comments.push({ text: this.input.slice(start + marks, end).trim(), span: { start, end } });
+    this.comments.push({ text: this.input.slice(start + delimiters, end).trim(), span: { start, end } });
     return end;
   }
 

@@ -6,7 +6,7 @@ import { createScanner, type JSONScanner } from "jsonc-parser";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import {
   Problems,
-  shortened,
+  shorten,
   type Comment,
   type ConfigEntry,
   type ConfigNode,
@@ -36,7 +36,7 @@ const STRING = 10;
 const NUMBER = 11;
 const LINE_COMMENT = 12;
 const BLOCK_COMMENT = 13;
-const BLANK = 15;
+const WHITESPACE = 15;
 const END = 17;
 
 const DEPTH_MAX = 200;
@@ -114,7 +114,7 @@ class JsonParser {
       case NULL:
         return this.taken({ kind: "null", span });
       default:
-        this.problem(t`\`${shortened(this.slice())}\` isn't a valid value. Put text in quotes.`);
+        this.problem(t`\`${shorten(this.slice())}\` isn't a valid value. Put text in quotes.`);
         return this.taken({ kind: "unknown", span, text: this.slice() });
     }
   }
@@ -122,7 +122,7 @@ class JsonParser {
   private number(span: Span): ConfigNode {
     const value = Number(this.slice());
     if (Number.isFinite(value)) return { kind: "number", span, value };
-    this.problem(t`\`${shortened(this.slice())}\` is too large a number.`);
+    this.problem(t`\`${shorten(this.slice())}\` is too large a number.`);
     return { kind: "unknown", span, text: this.slice() };
   }
 
@@ -174,7 +174,7 @@ class JsonParser {
 
   private entry(): ConfigEntry | undefined {
     if (this.token !== STRING) {
-      this.problem(t`Here a name in quotes is expected, not \`${shortened(this.slice())}\`.`);
+      this.problem(t`Here a name in quotes is expected, not \`${shorten(this.slice())}\`.`);
       return this.skipElement();
     }
     const key: Key = { text: this.scanner.getTokenValue(), span: this.span() };
@@ -215,8 +215,12 @@ class JsonParser {
   }
 
   private unclosed(opening: Span): number {
-    const mark = this.text[opening.start] === "{" ? "}" : "]";
-    this.problems.add(t`This ${this.text[opening.start] ?? ""} has no ${mark}.`, opening.start, opening.end);
+    const bracket = this.text[opening.start] === "{" ? "}" : "]";
+    this.problems.add(
+      t`This ${this.text[opening.start] ?? ""} has no ${bracket}.`,
+      opening.start,
+      opening.end,
+    );
     return Math.max(opening.end, this.lastEnd);
   }
 
@@ -229,7 +233,7 @@ class JsonParser {
       // The scanner reports an unclosed comment as one character longer than the text.
       this.end = Math.min(this.text.length, this.start + this.scanner.getTokenLength());
       if (token === LINE_COMMENT || token === BLOCK_COMMENT) this.comment(token);
-    } while (token >= LINE_COMMENT && token <= BLANK);
+    } while (token >= LINE_COMMENT && token <= WHITESPACE);
     this.token = token;
     const error: number = this.scanner.getTokenError();
     if (error !== 0) this.problem(SCAN_ERRORS[error] ?? t`This isn't valid JSON.`);

@@ -66,7 +66,7 @@ function parseReplaced(
   reader: JsonReader,
   words: readonly string[],
 ): Parsed {
-  const tags = placesOf(text, words);
+  const tags = findOccurrences(text, words);
   const masked = tags.reduceRight(
     (rest, { start, end }) => rest.slice(0, start) + FILLERS[language].repeat(end - start) + rest.slice(end),
     text,
@@ -82,12 +82,12 @@ function parseReplaced(
 }
 
 /** The spans of all occurrences of the words, in order. Of two that overlap, the first wins. */
-function placesOf(text: string, words: readonly string[]): Span[] {
+function findOccurrences(text: string, words: readonly string[]): Span[] {
   const found = words.flatMap((word) => {
-    const places: Span[] = [];
+    const spans: Span[] = [];
     for (let at = text.indexOf(word); at !== -1; at = text.indexOf(word, at + word.length))
-      places.push({ start: at, end: at + word.length });
-    return places;
+      spans.push({ start: at, end: at + word.length });
+    return spans;
   });
   const sorted = found.sort((one, other) => one.start - other.start);
   return sorted.filter(({ start }, index) => start >= (sorted[index - 1]?.end ?? 0));

@@ -117,15 +117,15 @@ const DEPTH_MAX = 12;
  * Collects what `read` finds in a node and the objects below it. Descends only into objects in which `read`
  * finds nothing.
  */
-export function foundBelow<T>(
+export function findBelow<T>(
   node: ConfigNode,
   read: (node: ObjectNode) => readonly T[] | undefined,
   depth = 0,
 ): readonly T[] {
   if (depth > DEPTH_MAX) return [];
-  if (node.kind === "list") return node.items.flatMap((item) => foundBelow(item, read, depth + 1));
+  if (node.kind === "list") return node.items.flatMap((item) => findBelow(item, read, depth + 1));
   if (node.kind !== "object") return [];
-  return read(node) ?? node.entries.flatMap(({ value }) => foundBelow(value, read, depth + 1));
+  return read(node) ?? node.entries.flatMap(({ value }) => findBelow(value, read, depth + 1));
 }
 
 export function objectOf(node: ConfigNode | undefined): ObjectNode | undefined {
@@ -162,7 +162,7 @@ export class Problems {
 }
 
 /** A piece of the text as a message shows it: one line, not long. */
-export function shortened(text: string): string {
+export function shorten(text: string): string {
   const line = text.split("\n", 1)[0] ?? "";
   return line.length > 40 ? `${line.slice(0, 40)}…` : line;
 }

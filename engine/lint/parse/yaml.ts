@@ -90,11 +90,11 @@ function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
   let previous = "";
   for (const lexeme of new Lexer().lex(text)) {
     // These control tokens aren't part of the text. \x1f precedes the lines of a block scalar.
-    const isMark = lexeme === "\x02" || lexeme === "\x18" || lexeme === "\x1f";
+    const isControl = lexeme === "\x02" || lexeme === "\x18" || lexeme === "\x1f";
     if (lexeme.startsWith("#") && previous !== "\x1f") {
       comments.push({ text: lexeme.slice(1).trim(), span: { start: offset, end: offset + lexeme.length } });
     }
-    if (!isMark) offset += lexeme.length;
+    if (!isControl) offset += lexeme.length;
     previous = lexeme;
     for (const token of parser.next(lexeme)) documents.push(...composer.next(token));
   }

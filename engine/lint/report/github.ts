@@ -26,8 +26,8 @@ function annotation(finding: LintFinding): string {
     title: `${rule} (${code})`,
   };
   const words = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
-  const places = related.map((place) => `${place.path}:${place.line} ${place.message}`);
-  return `::${COMMAND[severity]} ${words.join(",")}::${escapeData([message, ...places].join("\n"))}`;
+  const locations = related.map((location) => `${location.path}:${location.line} ${location.message}`);
+  return `::${COMMAND[severity]} ${words.join(",")}::${escapeData([message, ...locations].join("\n"))}`;
 }
 
 function escapeData(text: string): string {

@@ -21,6 +21,10 @@ function plain(finding: LintFinding): object {
     endLine,
     endColumn,
     message,
-    related: related.map((place) => ({ path: place.path, line: place.line, message: place.message })),
+    related: related.map((location) => ({
+      path: location.path,
+      line: location.line,
+      message: location.message,
+    })),
   };
 }

@@ -33,8 +33,8 @@ function suite(path: string, findings: readonly LintFinding[]): string {
 function testCase(finding: LintFinding): string {
   const { path, line, column, rule, code, severity, message, related } = finding;
   const opening = `    <testcase classname="${escapeXml(path)}" name="${escapeXml(`${rule} ${line}:${column}`)}"`;
-  const place = `${path}:${line}:${column}`;
-  const details = [place, ...related.map((other) => `${other.path}:${other.line} ${other.message}`)].join(
+  const location = `${path}:${line}:${column}`;
+  const details = [location, ...related.map((other) => `${other.path}:${other.line} ${other.message}`)].join(
     "\n",
   );
   if (!isErrorOrWarning(finding)) {

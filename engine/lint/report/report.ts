@@ -31,7 +31,7 @@ export interface LintReport {
   /** How many findings are below the severity that is shown. */
   readonly minor?: number;
   /** How many findings comments and `lanekeeper.yaml` suppress. */
-  readonly excused?: number;
+  readonly suppressed?: number;
   /** Locations that may configure an agent but could not be read, such as `agents.rb:3`. */
   readonly unread?: readonly string[];
   /** Locations of join addresses that a template or script computes. */

@@ -12,7 +12,7 @@ import type {
   Result as SarifResult,
 } from "sarif";
 import { t, textOf } from "../../base/message.ts";
-import type { LintFinding, FindingPlace, Fix, Severity } from "../finding.ts";
+import type { LintFinding, FindingLocation, Fix, Severity } from "../finding.ts";
 import type { LintReport, ReportedRule } from "./report.ts";
 
 const SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json";
@@ -75,14 +75,14 @@ function result(
     ...(ruleIndex === undefined ? {} : { ruleIndex }),
     level: LEVEL[finding.severity],
     message: { text: finding.message },
-    locations: [location(finding)],
+    locations: [toLocation(finding)],
     ...(finding.related.length === 0
       ? {}
       : {
-          relatedLocations: finding.related.map((place, id) => ({
+          relatedLocations: finding.related.map((location, id) => ({
             id,
-            ...location(place),
-            message: { text: place.message },
+            ...toLocation(location),
+            message: { text: location.message },
           })),
         }),
     ...(fingerprint === undefined ? {} : { partialFingerprints: { [FINGERPRINT]: fingerprint } }),
@@ -90,16 +90,16 @@ function result(
   };
 }
 
-function location(place: FindingPlace): Location {
+function toLocation(location: FindingLocation): Location {
   return {
     physicalLocation: {
-      artifactLocation: { uri: uriOf(place.path), uriBaseId: ROOT },
-      region: region(place),
+      artifactLocation: { uri: uriOf(location.path), uriBaseId: ROOT },
+      region: region(location),
     },
   };
 }
 
-function region({ line, column, endLine, endColumn }: FindingPlace): Region {
+function region({ line, column, endLine, endColumn }: FindingLocation): Region {
   return { startLine: line, startColumn: column, endLine, endColumn };
 }
 

@@ -25,15 +25,15 @@ type Paint = (text: string, code: number) => string;
 const SEVERITIES: readonly Severity[] = ["error", "warning", "information", "hint"];
 
 function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint, terminal: Terminal): string {
-  const placeWidth = Math.max(...findings.map(({ line, column }) => `${line}:${column}`.length));
+  const positionWidth = Math.max(...findings.map(({ line, column }) => `${line}:${column}`.length));
   const wordWidth = Math.max(...findings.map(({ severity }) => severity.length));
-  const indent = " ".repeat(placeWidth + wordWidth + 6);
+  const indent = " ".repeat(positionWidth + wordWidth + 6);
   const lines = findings.flatMap(({ line, column, severity, message, rule, related }) => {
-    const place = `${line}:${column}`.padStart(placeWidth);
+    const location = `${line}:${column}`.padStart(positionWidth);
     const word = paint(severity.padEnd(wordWidth), COLOUR[severity]);
     const text = wrapped(indent, `${message}  ${rule}`, terminal).slice(indent.length, -rule.length);
     return [
-      `  ${place}  ${word}  ${text}${paint(rule, DIM)}`,
+      `  ${location}  ${word}  ${text}${paint(rule, DIM)}`,
       ...related
         .map((other) => ({ ...other, place: `${other.path}:${other.line}` }))
         .filter((other) => !message.includes(other.place))
@@ -45,17 +45,28 @@ function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint,
 
 /** Says that nothing was found only where nothing is hidden, left out or not understood. */
 function summary(report: LintReport): string {
-  const { findings, files, agents, known = 0, minor = 0, excused = 0, unread = [], computed = [] } = report;
+  const {
+    findings,
+    files,
+    agents,
+    known = 0,
+    minor = 0,
+    suppressed = 0,
+    unread = [],
+    computed = [],
+  } = report;
   if (files === 0)
-    return unread.length === 0 ? "No agent config was found there." : `Not read: ${placesText(unread)}.`;
+    return unread.length === 0 ? "No agent config was found there." : `Not read: ${locationsText(unread)}.`;
   const read = `${files} ${files === 1 ? "file" : "files"}`;
   const rest = [
     // The baseline only hides findings; they can still merge pools.
     known === 0 ? "" : ` ${known} known ${known === 1 ? "finding" : "findings"} in the baseline.`,
-    excused === 0 ? "" : ` ${countOrNothing(excused, "finding")} excused by comments or lanekeeper.yaml.`,
+    suppressed === 0
+      ? ""
+      : ` ${countOrNothing(suppressed, "finding")} excused by comments or lanekeeper.yaml.`,
     minor === 0 ? "" : ` ${countOrNothing(minor, "finding")} less severe; --show information lists all.`,
-    unread.length === 0 ? "" : ` Not read: ${placesText(unread)}.`,
-    computed.length === 0 ? "" : ` Computed join addresses weren't checked: ${placesText(computed)}.`,
+    unread.length === 0 ? "" : ` Not read: ${locationsText(unread)}.`,
+    computed.length === 0 ? "" : ` Computed join addresses weren't checked: ${locationsText(computed)}.`,
   ].join("");
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   if (worst !== undefined)
@@ -64,15 +75,15 @@ function summary(report: LintReport): string {
   if (agents === 0) return `${read} read: no agent config among them.${rest}`;
   if (rest === "") return `${read}: nothing found that could merge gossip pools.`;
   const verdict =
-    known + excused > 0 ? "nothing new" : minor > 0 ? "no errors" : "nothing found in what was read";
+    known + suppressed > 0 ? "nothing new" : minor > 0 ? "no errors" : "nothing found in what was read";
   return `${read}: ${verdict}.${rest}`;
 }
 
-const PLACES_MAX = 5;
+const LOCATIONS_MAX = 5;
 
-function placesText(places: readonly string[]): string {
-  const more = places.length - PLACES_MAX;
-  return `${places.slice(0, PLACES_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+function locationsText(locations: readonly string[]): string {
+  const more = locations.length - LOCATIONS_MAX;
+  return `${locations.slice(0, LOCATIONS_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
 /** The hint about `--fix`. Fixes that need a choice are offered only in the editor. */

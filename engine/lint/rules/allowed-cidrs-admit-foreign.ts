@@ -23,7 +23,7 @@ export const allowedCidrsAdmitForeign: Rule = {
   severity: "warning",
   scope: "fleet",
   *check(fleet) {
-    const agents = fleet.index.those(hasAllowList);
+    const agents = fleet.index.filter(hasAllowList);
     const admitted = new Admissions(fleet);
     for (const agent of agents) {
       const list = allowListOf(agent, KEY);

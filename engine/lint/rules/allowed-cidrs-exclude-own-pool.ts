@@ -22,10 +22,10 @@ export const allowedCidrsExcludeOwnPool: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const strangers = new Map<string, readonly Agent[]>();
-    for (const agent of fleet.index.those(hasAllowList)) {
+    const excludedByList = new Map<string, readonly Agent[]>();
+    for (const agent of fleet.index.filter(hasAllowList)) {
       yield* reportsOf(agent, "serf_lan_allowed_cidrs", fleet, (list) => [
-        ...shutOutMates(agent, list, fleet, strangers),
+        ...excludedMembers(agent, list, fleet, excludedByList),
         ...shutOutSeeds(agent, "lan", list),
       ]);
       yield* reportsOf(agent, "serf_wan_allowed_cidrs", fleet, (list) => shutOutSeeds(agent, "wan", list));
@@ -92,7 +92,7 @@ function isInFile(written: string): boolean {
 }
 
 /** Agents of the datacenter that the list excludes. Computed once for all agents with the same list. */
-function shutOutMates(
+function excludedMembers(
   agent: Agent,
   list: AllowList,
   fleet: Fleet,

@@ -1,7 +1,7 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
 import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin, clusterNoun, type Agent } from "../model/agent.ts";
-import { dependsOnPlace, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
+import { dependsOnHost, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import type { Join } from "../model/join.ts";
@@ -27,7 +27,7 @@ export const autoJoinSelectorShared: Rule = {
       const noun = clusterNoun(use.agent.product);
       yield {
         at: use.join.at,
-        severity: dependsOnPlace(use.autoJoin) ? "warning" : "error",
+        severity: dependsOnHost(use.autoJoin) ? "warning" : "error",
         message: t`Auto-join selector \`${use.autoJoin.selector}\` is also used by ${noun} "${other.cluster}" (${fleet.describe(other.join.at)}), so agents of both can join each other. Give each ${noun} its own selector.`,
         related: [{ at: other.join.at, message: t`the same selector in ${noun} "${other.cluster}"` }],
       };
@@ -43,7 +43,7 @@ interface Use {
 }
 
 function usesOf({ index }: Fleet): Use[] {
-  return index.those(hasAutoJoin).flatMap((agent) => {
+  return index.filter(hasAutoJoin).flatMap((agent) => {
     const { product, cluster, isDev, joins } = agent;
     if ((product !== "consul" && product !== "nomad") || isDev || cluster.kind === "unknown") return [];
     return joins.flatMap((join) => {

@@ -1,6 +1,6 @@
 /** GM501: a provider string that finds more machines than those of one pool. */
 import { listed, msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { isKnownProvider, missingSelectors, type AutoJoin } from "../model/autoJoin.ts";
 import type { Join } from "../model/join.ts";

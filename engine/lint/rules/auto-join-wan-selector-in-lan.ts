@@ -16,7 +16,7 @@ export const autoJoinWanSelectorInLan: Rule = {
   *check(fleet) {
     const federationWide = wanSelectors(fleet);
     if (federationWide.size === 0) return;
-    for (const { product, isDev, joins } of fleet.index.those(hasAutoJoin)) {
+    for (const { product, isDev, joins } of fleet.index.filter(hasAutoJoin)) {
       if (product !== "consul" || isDev) continue;
       for (const join of joins) {
         if (join.list !== "lan" || join.target.kind !== "autoJoin") continue;
@@ -37,7 +37,7 @@ export const autoJoinWanSelectorInLan: Rule = {
 export const wanSelectors = memoize(({ index, lanes }: Fleet): ReadonlyMap<string, Location> => {
   const found = new Map<string, Location>();
   const datacenters = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
-  for (const { product, isDev, joins } of index.those(hasAutoJoin)) {
+  for (const { product, isDev, joins } of index.filter(hasAutoJoin)) {
     if (product !== "consul" || isDev) continue;
     for (const { list, target, at } of joins) {
       if (list !== "wan" || target.kind !== "autoJoin" || isIncomparable(target.autoJoin)) continue;

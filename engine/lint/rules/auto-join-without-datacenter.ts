@@ -21,7 +21,7 @@ export const autoJoinWithoutDatacenter: Rule = {
   severity: "information",
   scope: "fleet",
   *check(fleet) {
-    const agents = fleet.index.those(hasAutoJoin);
+    const agents = fleet.index.filter(hasAutoJoin);
     const datacenters = datacentersBy(({ provider }) => provider, agents);
     const federationWide = wanSelectors(fleet);
     const sharedSelectors = lanSelectorsOfSeveral(agents);

@@ -1,6 +1,6 @@
 /** GM305: servers with different values of `bootstrap_expect`. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { clusterNoun } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
 import type { ConfigLane } from "../model/lane.ts";

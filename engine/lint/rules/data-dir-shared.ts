@@ -2,7 +2,7 @@
 import { msg, t } from "../../base/message.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { addTo, memoize } from "../../base/collections.ts";
-import { machineMarks, machineRelation } from "../model/relation.ts";
+import { machineKeys, machineRelation } from "../model/relation.ts";
 import { known, type Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
@@ -13,35 +13,35 @@ export const dataDirShared: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const earlier = new Map<string, StatePlace[]>();
-    for (const place of fleet.index.sharing(machineMarks).flatMap(statePlaces)) {
-      let first: StatePlace | undefined;
-      for (const mark of machineMarks(place.agent)) {
-        first ??= earlier.get(mark)?.find((other) => isShared(other, place));
-        addTo(earlier, mark, place);
+    const earlier = new Map<string, DirectoryUse[]>();
+    for (const directoryUse of fleet.index.sharing(machineKeys).flatMap(directoryUses)) {
+      let first: DirectoryUse | undefined;
+      for (const key of machineKeys(directoryUse.agent)) {
+        first ??= earlier.get(key)?.find((other) => isShared(other, directoryUse));
+        addTo(earlier, key, directoryUse);
       }
       if (first === undefined) continue;
       yield {
-        at: place.at,
-        message: t`State directory ${place.directory} is also used by ${nameOf(first.agent)} (${fleet.describe(first.at)}). After a restart, the agent rejoins that cluster from the Serf snapshot in it. Give each agent its own directory.`,
+        at: directoryUse.at,
+        message: t`State directory ${directoryUse.directory} is also used by ${nameOf(first.agent)} (${fleet.describe(first.at)}). After a restart, the agent rejoins that cluster from the Serf snapshot in it. Give each agent its own directory.`,
         related: [{ at: first.at, message: t`the same directory` }],
       };
     }
   },
 };
 
-interface StatePlace {
+interface DirectoryUse {
   readonly agent: Agent;
   readonly directory: string;
   readonly at: Location;
 }
 
-const statePlaces = memoize((agent: Agent): StatePlace[] => {
+const directoryUses = memoize((agent: Agent): DirectoryUse[] => {
   const setting = agent.settings.scalar(agent.product === "serf" ? "snapshot_path" : "data_dir");
   const directory = known(setting) ?? (setting === undefined ? DEFAULT_IN_IMAGE[agent.product] : undefined);
   if (agent.isDev || directory === undefined || directory === "") return [];
   const path = String(directory).replace(/(.)\/+$/, "$1");
-  if (isContained(agent)) return mountedPlace(agent, path);
+  if (isContained(agent)) return mountedUse(agent, path);
   return setting === undefined ? [] : [{ agent, directory: path, at: setting.at }];
 });
 
@@ -58,14 +58,14 @@ function isContained({ nameScope, mounts }: Agent): boolean {
 }
 
 /** A container's own directory is private, whatever its path; only a mounted one can be shared. */
-function mountedPlace(agent: Agent, directory: string): StatePlace[] {
+function mountedUse(agent: Agent, directory: string): DirectoryUse[] {
   const mount = agent.mounts.find(({ to }) => directory === to || directory.startsWith(`${to}/`));
   return mount === undefined
     ? []
     : [{ agent, directory: mount.from + directory.slice(mount.to.length), at: mount.at }];
 }
 
-function isShared(one: StatePlace, other: StatePlace): boolean {
+function isShared(one: DirectoryUse, other: DirectoryUse): boolean {
   if (one.agent.product !== other.agent.product || one.directory !== other.directory) return false;
   if (one.agent.nameScope !== other.agent.nameScope) return false;
   return (

@@ -1,6 +1,6 @@
 /** GM301: datacenter names that Consul rejects or rewrites. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
 import type { Known } from "../model/source.ts";
 import type { Report, Rule, Texts } from "../rule.ts";

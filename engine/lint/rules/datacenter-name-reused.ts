@@ -1,6 +1,6 @@
 /** GM104: two unconnected clusters with the same name. */
 import { msg, t } from "../../base/message.ts";
-import { clusterNoun, clusterPlace, PRODUCT_NAME, type Agent } from "../model/agent.ts";
+import { clusterNoun, clusterLocation, PRODUCT_NAME, type Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
@@ -22,14 +22,14 @@ export const datacenterNameReused: Rule = {
       const [first] = others;
       if (first === undefined) continue;
       const { product, name, server } = cluster;
-      const at = clusterPlace(server);
+      const at = clusterLocation(server);
       const isLocked = others.every((other) => haveDifferentKeys(server, other.server));
       yield {
         at,
         severity: isLocked ? "information" : "warning",
-        message: t`The ${clusterNoun(product)} name "${name}" is used by two separate clusters (${fleet.describe(at)}, ${fleet.describe(clusterPlace(first.server))}). ${PRODUCT_NAME[product]} merges them if one ever joins the other. Give each its own name.`,
+        message: t`The ${clusterNoun(product)} name "${name}" is used by two separate clusters (${fleet.describe(at)}, ${fleet.describe(clusterLocation(first.server))}). ${PRODUCT_NAME[product]} merges them if one ever joins the other. Give each its own name.`,
         related: others.map((other) => ({
-          at: clusterPlace(other.server),
+          at: clusterLocation(other.server),
           message: t`also called "${name}"`,
         })),
       };

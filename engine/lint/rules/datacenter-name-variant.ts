@@ -1,6 +1,6 @@
 /** GM302: two spellings of one datacenter name. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
 import { seedOf } from "../model/contacts.ts";
@@ -24,10 +24,10 @@ export const datacenterNameVariant: Rule = {
       const noun = clusterNoun(spelling.product);
       const isSame =
         spelling.product === "consul" && spelling.name.toLowerCase() === other.name.toLowerCase();
-      const place = fleet.describe(other.first.at);
+      const location = fleet.describe(other.first.at);
       const message = isSame
-        ? t`"${spelling.name}" and "${other.name}" (${place}) are the same datacenter, because Consul ignores case. Write "${other.name}".`
-        : t`"${spelling.name}" and "${other.name}" (${place}) are two different ${noun}s, but one joins the other. Write "${other.name}".`;
+        ? t`"${spelling.name}" and "${other.name}" (${location}) are the same datacenter, because Consul ignores case. Write "${other.name}".`
+        : t`"${spelling.name}" and "${other.name}" (${location}) are two different ${noun}s, but one joins the other. Write "${other.name}".`;
       for (const setting of spelling.uses) {
         yield {
           at: setting.at,
@@ -55,10 +55,10 @@ interface Spelling {
 
 /** Literal names as written, in path order. */
 function namesOf({ index }: Fleet): Spelling[] {
-  return index.groups(spellingMarks).flatMap(spellingOf);
+  return index.groups(spellingKeys).flatMap(spellingOf);
 }
 
-function spellingMarks({ product, site, cluster, isDev }: Agent): string[] {
+function spellingKeys({ product, site, cluster, isDev }: Agent): string[] {
   if (isDev || cluster.kind !== "named" || (product !== "consul" && product !== "nomad")) return [];
   return [`${product}|${site}|${cluster.setting.value}`];
 }

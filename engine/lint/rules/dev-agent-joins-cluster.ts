@@ -1,8 +1,8 @@
 /** GM107: a `-dev` agent that joins a real cluster. */
 import { msg, t } from "../../base/message.ts";
-import { removeJoin } from "../edits.ts";
+import { removeJoin } from "../fixes/edits.ts";
 import { agentName, clusterNoun, clusterOf } from "../model/agent.ts";
-import { letsIn } from "../model/gossip.ts";
+import { acceptsJoin } from "../model/gossip.ts";
 import type { Rule } from "../rule.ts";
 
 export const devAgentJoinsCluster: Rule = {
@@ -14,7 +14,7 @@ export const devAgentJoinsCluster: Rule = {
   *check(fleet) {
     for (const { agent, join, other, isDescribed } of fleet.clusters.crossings) {
       const isOneName = agent.product === "nomad" || clusterOf(agent) === clusterOf(other);
-      if (!agent.isDev || other.isDev || !isDescribed || !isOneName || !letsIn(other, agent)) continue;
+      if (!agent.isDev || other.isDev || !isDescribed || !isOneName || !acceptsJoin(other, agent)) continue;
       yield {
         at: join.at,
         restsOn: [fleet.reaches(join, [other])],

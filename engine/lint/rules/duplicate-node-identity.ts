@@ -4,7 +4,7 @@ import { clusterNoun, type Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
-import { isSamePlace, type Known, type Located } from "../model/source.ts";
+import { isSameLocation, type Known, type Located } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const duplicateNodeIdentity: Rule = {
@@ -15,13 +15,13 @@ export const duplicateNodeIdentity: Rule = {
   scope: "fleet",
   *check(fleet) {
     const seen = new Map<string, { readonly agent: Agent; readonly setting: Known<string> }[]>();
-    for (const agent of fleet.index.sharing(identityMarks)) {
+    for (const agent of fleet.index.sharing(identityKeys)) {
       for (const [what, setting] of identitiesOf(agent)) {
-        const key = markOf(agent, what, setting);
+        const key = identityKey(agent, what, setting);
         const first = (seen.get(key) ?? []).find((one) => areMates(one.agent, agent, fleet));
         // Several agents may read one file; a setting isn't a duplicate of itself.
         if (first === undefined) addTo(seen, key, { agent, setting });
-        if (first === undefined || isSamePlace(first.setting.at, setting.at)) continue;
+        if (first === undefined || isSameLocation(first.setting.at, setting.at)) continue;
         yield {
           at: setting.at,
           ...(mayBeOneAgent(first.agent, agent) ? { severity: "information" as const } : {}),
@@ -55,10 +55,10 @@ function identitiesOf({
   return [...known("name", nodeName), ...known("id", nodeId)];
 }
 
-function markOf({ product, site, nameScope }: Agent, what: string, { value }: Known<string>): string {
+function identityKey({ product, site, nameScope }: Agent, what: string, { value }: Known<string>): string {
   return `${product}|${site}|${nameScope}|${what}|${value.toLowerCase()}`;
 }
 
-function identityMarks(agent: Agent): string[] {
-  return agent.isDev ? [] : identitiesOf(agent).map(([what, setting]) => markOf(agent, what, setting));
+function identityKeys(agent: Agent): string[] {
+  return agent.isDev ? [] : identitiesOf(agent).map(([what, setting]) => identityKey(agent, what, setting));
 }

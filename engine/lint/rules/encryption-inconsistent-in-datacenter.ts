@@ -1,10 +1,10 @@
 /** GM402: agents of one pool with different gossip keys. */
 import { msg, t } from "../../base/message.ts";
-import { copyKey } from "../edits.ts";
-import { clusterNoun, clusterPlace, type Agent } from "../model/agent.ts";
+import { copyKey } from "../fixes/edits.ts";
+import { clusterNoun, clusterLocation, type Agent } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import type { SettingPlace, Location } from "../model/source.ts";
+import type { SettingLocation, Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionInconsistentInDatacenter: Rule = {
@@ -22,13 +22,13 @@ export const encryptionInconsistentInDatacenter: Rule = {
         ({ identity }) => identity !== use.identity && identity === (majority ?? identity),
       );
       if (other === undefined) continue;
-      const [place, noun] = [fleet.describe(other.at), clusterNoun(lane.product)];
+      const [location, noun] = [fleet.describe(other.at), clusterNoun(lane.product)];
       const differs =
         use.setting === undefined
-          ? t`Gossip key is missing here, but ${place} has one in the same ${noun}.`
+          ? t`Gossip key is missing here, but ${location} has one in the same ${noun}.`
           : other.setting === undefined
-            ? t`Gossip key is set here, but ${place} has none in the same ${noun}.`
-            : t`Gossip key differs from ${place} in the same ${noun}.`;
+            ? t`Gossip key is set here, but ${location} has none in the same ${noun}.`
+            : t`Gossip key differs from ${location} in the same ${noun}.`;
       yield {
         at: use.at,
         message: t`${differs} Agents with different keys can't gossip. Use one key.`,
@@ -56,7 +56,7 @@ interface KeyUse {
   /** `""`: no key. */
   readonly identity: string;
   readonly fingerprint: string;
-  readonly setting: SettingPlace | undefined;
+  readonly setting: SettingLocation | undefined;
   readonly at: Location;
 }
 
@@ -77,7 +77,7 @@ function usesOf({ agents, product }: ConfigLane): KeyUse[] {
       identity: "",
       fingerprint: "",
       setting: undefined,
-      at: clusterPlace(agent),
+      at: clusterLocation(agent),
     })),
   ];
 }

@@ -1,7 +1,7 @@
 /** GM404: a federation whose datacenters cannot decrypt each other's gossip. */
 import { msg, t } from "../../base/message.ts";
-import { copyKey } from "../edits.ts";
-import { clusterOf, clusterPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
+import { copyKey } from "../fixes/edits.ts";
+import { clusterOf, clusterLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
@@ -13,12 +13,12 @@ export const encryptionKeyDiffersInFederation: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const servers = fleet.index.those(joinsWan);
+    const servers = fleet.index.filter(joinsWan);
     for (const server of servers) {
       const other = wanPeers(server, servers, fleet).find((peer) => keysDiffer(server, peer));
       if (other === undefined) continue;
-      const at = server.key?.setting.at ?? clusterPlace(server);
-      const there = other.key?.setting.at ?? clusterPlace(other);
+      const at = server.key?.setting.at ?? clusterLocation(server);
+      const there = other.key?.setting.at ?? clusterLocation(other);
       yield {
         at,
         severity: fleet.settings.separateWanKeyring ? "information" : "error",

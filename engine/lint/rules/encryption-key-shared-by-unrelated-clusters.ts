@@ -20,7 +20,7 @@ export const encryptionKeySharedByUnrelatedClusters: Rule = {
     for (const use of uses) {
       const { key } = use;
       const other = uses.find(
-        (candidate) => candidate.key.identity === key.identity && areStrangers(use, candidate, fleet),
+        (candidate) => candidate.key.identity === key.identity && areUnrelated(use, candidate, fleet),
       );
       if (other === undefined) continue;
       yield {
@@ -55,7 +55,7 @@ function usesOf(fleet: Fleet): KeyUse[] {
     const name = `${product} ${clusterNoun(product)} "${lane.name}"`;
     return key === undefined ? [] : [{ product, name, lane, site: lane.site, key }];
   });
-  const nameless = fleet.index.those(isSerf).flatMap((agent): KeyUse[] => {
+  const nameless = fleet.index.filter(isSerf).flatMap((agent): KeyUse[] => {
     const key = fleet.laneOf(agent) === undefined ? usableKey(agent) : undefined;
     return key === undefined
       ? []
@@ -64,7 +64,7 @@ function usesOf(fleet: Fleet): KeyUse[] {
   return [...named, ...nameless];
 }
 
-function areStrangers(one: KeyUse, other: KeyUse, fleet: Fleet): boolean {
+function areUnrelated(one: KeyUse, other: KeyUse, fleet: Fleet): boolean {
   if (one.product !== other.product) return true;
   const [a, b] = [one.lane, other.lane];
   if (a === undefined || b === undefined) return false;

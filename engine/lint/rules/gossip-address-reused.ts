@@ -17,11 +17,11 @@ export const gossipAddressReused: Rule = {
   *check(fleet) {
     yield* addressesOfOthers(fleet);
     const earlier = new Map<string, Claim[]>();
-    for (const claim of fleet.index.sharing(placesOf).flatMap(claimsOf)) {
-      const place = placeOf(claim);
-      const others = earlier.get(place) ?? [];
-      const first = others.find((other) => isSamePlace(other, claim) && areApart(other, claim, fleet));
-      addTo(earlier, place, claim);
+    for (const claim of fleet.index.sharing(endpointsOf).flatMap(claimsOf)) {
+      const endpoint = endpointOf(claim);
+      const others = earlier.get(endpoint) ?? [];
+      const first = others.find((other) => isSameEndpoint(other, claim) && areApart(other, claim, fleet));
+      addTo(earlier, endpoint, claim);
       if (first === undefined) continue;
       yield {
         at: claim.ip.at,
@@ -34,7 +34,7 @@ export const gossipAddressReused: Rule = {
 
 /** Compares the addresses that agents in containers advertise with those that their platform assigns. */
 function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
-  const agents = fleet.index.those(hasContainerAddress);
+  const agents = fleet.index.filter(hasContainerAddress);
   const given = new Map<string, Agent>();
   for (const agent of agents)
     for (const { host, isName, scope } of agent.addresses)
@@ -44,12 +44,12 @@ function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
     if (own === undefined || agent.isDev) continue;
     for (const { host, isName, scope, at } of agent.addresses) {
       const other = isName || scope !== "" ? undefined : given.get(`${own.scope}|${host}`);
-      const place = other?.addresses.find((address) => address.host === host && address.scope !== "")?.at;
-      if (other === undefined || other === agent || place === undefined) continue;
+      const endpoint = other?.addresses.find((address) => address.host === host && address.scope !== "")?.at;
+      if (other === undefined || other === agent || endpoint === undefined) continue;
       yield {
         at,
-        message: t`${host} is the address of another agent's container (${fleet.describe(place)}); this one has ${own.host}, so other members contact the wrong agent.`,
-        related: [{ at: place, message: t`the container with ${host}` }],
+        message: t`${host} is the address of another agent's container (${fleet.describe(endpoint)}); this one has ${own.host}, so other members contact the wrong agent.`,
+        related: [{ at: endpoint, message: t`the container with ${host}` }],
       };
     }
   }
@@ -74,16 +74,16 @@ function claimsOf(agent: Agent): Claim[] {
   return [{ agent, cluster: cluster.name, ip, port: ports.lan }];
 }
 
-function placeOf({ ip, port }: Claim): string {
+function endpointOf({ ip, port }: Claim): string {
   return `${ip.value} ${port}`;
 }
 
-function placesOf(agent: Agent): string[] {
-  return claimsOf(agent).map(placeOf);
+function endpointsOf(agent: Agent): string[] {
+  return claimsOf(agent).map(endpointOf);
 }
 
 /** Two Compose projects or namespaces have separate networks, so their addresses may be equal. */
-function isSamePlace(one: Claim, other: Claim): boolean {
+function isSameEndpoint(one: Claim, other: Claim): boolean {
   return (
     one.ip.value === other.ip.value &&
     one.port === other.port &&

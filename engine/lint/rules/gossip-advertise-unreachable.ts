@@ -1,7 +1,7 @@
 /** GM605: an advertised gossip address at which peers can't reach the agent. */
 import { msg, t } from "../../base/message.ts";
 import { BRIDGED } from "../sources/containers.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
 import type { Agent } from "../model/agent.ts";
 import { advertisedAddress, boundAddress, ipOfSetting } from "../model/gossip.ts";

@@ -1,10 +1,10 @@
 /** GM401: a cluster without gossip encryption, which any agent can join. */
 import { msg, t } from "../../base/message.ts";
 import { MISPLACED_KEY } from "../sources/helm.ts";
-import { addBefore } from "../edits.ts";
+import { addBefore } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
-import { clusterNoun, clusterOf, clusterPlace, keyPlace, type Agent } from "../model/agent.ts";
+import { clusterNoun, clusterOf, clusterLocation, keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
 
@@ -16,7 +16,7 @@ export const gossipEncryptionMissing: Rule = {
   scope: "fleet",
   *check(fleet) {
     const seen = new Set<string>();
-    for (const agent of fleet.index.those(lacksKey)) {
+    for (const agent of fleet.index.filter(lacksKey)) {
       // If another agent of the cluster has a key, `encryption-inconsistent-in-datacenter` reports this one.
       if (seen.has(clusterKey(agent)) || fleet.laneOf(agent)?.agents.some(hasKey) === true) continue;
       seen.add(clusterKey(agent));
@@ -26,14 +26,14 @@ export const gossipEncryptionMissing: Rule = {
       const [misplaced] = agent.settings.history(MISPLACED_KEY);
       if (misplaced !== undefined) {
         yield {
-          at: keyPlace(misplaced),
+          at: keyLocation(misplaced),
           severity: isExposed ? "warning" : "information",
           message: t`\`${misplaced.written}\` has no effect here, so ${cluster} has no gossip key. Move it under \`global\`.`,
         };
         continue;
       }
       yield {
-        at: clusterPlace(agent),
+        at: clusterLocation(agent),
         severity: isExposed ? "warning" : "information",
         message: t`No gossip key is set for ${cluster}, so any agent that reaches the gossip port can join it. Set a key.`,
         ...fixOf(agent, fleet),

@@ -1,8 +1,8 @@
 /** GM406: a key that no agent can use. */
 import { msg, t } from "../../base/message.ts";
-import { rename } from "../edits.ts";
+import { rename } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { keyPlace, type Agent, type GossipProduct } from "../model/agent.ts";
+import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Rule, Texts } from "../rule.ts";
 
@@ -26,7 +26,7 @@ export const gossipKeyInvalid: Rule = {
     const { wrong, right } = NAMES[agent.product];
     for (const assignment of wrong === undefined ? [] : agent.settings.history(wrong)) {
       yield {
-        at: keyPlace(assignment),
+        at: keyLocation(assignment),
         message: t`The gossip key is in \`${assignment.written}\`, which ${agent.product} doesn't read. Put it in \`${right}\`.`,
         ...fixOf(assignment, agent, texts),
       };

@@ -1,9 +1,9 @@
 /** GM405: gossip without encryption is accepted or sent. */
 import { msg, t } from "../../base/message.ts";
-import { removeEntry } from "../edits.ts";
+import { removeEntry } from "../fixes/edits.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { letsIn } from "../model/gossip.ts";
+import { acceptsJoin } from "../model/gossip.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
 
@@ -49,7 +49,8 @@ function refuserOf(agent: Agent, { contacts }: Fleet): Agent | undefined {
   const owners = joined.flatMap(({ owners }) => owners.filter((owner) => owner !== agent));
   const areAllKnown = joined.every((contact) => contact.owners.length > 0);
   const isRefused =
-    areAllKnown && owners.every((owner) => clusterOf(owner) === clusterOf(agent) && !letsIn(owner, agent));
+    areAllKnown &&
+    owners.every((owner) => clusterOf(owner) === clusterOf(agent) && !acceptsJoin(owner, agent));
   return isRefused ? owners[0] : undefined;
 }
 

@@ -1,12 +1,12 @@
 /** GM103: an agent that joins others with the default datacenter or region name. */
 import { msg, t } from "../../base/message.ts";
-import { addBefore } from "../edits.ts";
+import { addBefore } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { keyPlace, type Agent } from "../model/agent.ts";
+import { keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
-import type { SettingPlace } from "../model/source.ts";
+import type { SettingLocation } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const implicitDatacenterJoin: Rule = {
@@ -16,13 +16,13 @@ export const implicitDatacenterJoin: Rule = {
   severity: "warning",
   scope: "joins",
   *check(agent, fleet) {
-    if (!agent.isClosed || agent.cluster.kind !== "implicit" || !mayMix(agent)) return;
+    if (!agent.isClosed || agent.cluster.kind !== "implicit" || !mayMerge(agent)) return;
     const joins = agent.joins.filter(({ list }) => list === "lan").filter(reachesOthers);
     const [first] = joins;
     if (first === undefined) return;
     const key = agent.product === "nomad" ? "region" : "datacenter";
     yield {
-      at: keyPlace(first),
+      at: keyLocation(first),
       severity: fleet.clusterCount(agent) > 1 && !staysInside(joins, agent) ? "warning" : "information",
       message: t`No \`${key}\` is set, so this agent is in "${agent.cluster.name}", the default. ${agent.product === "nomad" ? t`If it reaches servers of another cluster that also uses the default, both become one cluster within seconds.` : t`If it reaches another cluster that also uses the default, the two merge.`}`,
       fix: fixOf(first, key, agent, fleet),
@@ -30,7 +30,7 @@ export const implicitDatacenterJoin: Rule = {
   },
 };
 
-function mayMix({ product, isServer }: Agent): boolean {
+function mayMerge({ product, isServer }: Agent): boolean {
   return product === "consul" || (product === "nomad" && isServer === true);
 }
 
@@ -49,15 +49,15 @@ function staysInside(joins: readonly Join[], { nameScope }: Agent): boolean {
 }
 
 function fixOf(join: Join, key: string, agent: Agent, fleet: Fleet): Fix {
-  const place = join.source === "setting" ? firstBeside(join, agent) : join;
+  const location = join.source === "setting" ? firstBeside(join, agent) : join;
   // A placeholder that the agent rejects until it is filled in. A shell would treat `<` as a redirection.
-  const name = place.written.startsWith("-") ? "@name@" : "<name>";
-  const edit = addBefore(place, key, name, fleet);
+  const name = location.written.startsWith("-") ? "@name@" : "<name>";
+  const edit = addBefore(location, key, name, fleet);
   return { title: t`Name the ${key}`, edits: [edit], isSafe: false };
 }
 
 /** The first top-level setting of the same config, next to which the name is inserted. */
-function firstBeside(join: Join, { settings }: Agent): SettingPlace {
+function firstBeside(join: Join, { settings }: Agent): SettingLocation {
   const beside = [...settings.keys()]
     .filter((key) => !key.includes("."))
     .flatMap((key) => settings.history(key))

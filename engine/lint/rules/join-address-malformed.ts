@@ -1,6 +1,6 @@
 /** GM212: a malformed join address. */
 import { msg, series, t } from "../../base/message.ts";
-import { replaceJoin } from "../edits.ts";
+import { replaceJoin } from "../fixes/edits.ts";
 import { ipOfHost } from "../model/host.ts";
 import type { Fix } from "../finding.ts";
 import type { Join } from "../model/join.ts";

@@ -1,6 +1,6 @@
 /** GM211: a join to a port that serves no gossip. */
 import { msg, t } from "../../base/message.ts";
-import { setPort } from "../edits.ts";
+import { setPort } from "../fixes/edits.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { portOf, type Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";

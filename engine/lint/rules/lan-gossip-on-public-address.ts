@@ -1,6 +1,6 @@
 /** GM606: LAN gossip on a public IP address. */
 import { msg, t } from "../../base/message.ts";
-import { rename } from "../edits.ts";
+import { rename } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import {

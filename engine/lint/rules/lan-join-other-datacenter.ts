@@ -1,11 +1,11 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../edits.ts";
+import { moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { clusterNoun, clusterOf, clusterPlace, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { clusterNoun, clusterOf, clusterLocation, isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { type Join } from "../model/join.ts";
-import { isSamePlace } from "../model/source.ts";
+import { isSameLocation } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinOtherDatacenter: Rule = {
@@ -23,7 +23,7 @@ export const lanJoinOtherDatacenter: Rule = {
       if (other === undefined) continue;
       const fix = fixOf(join, agent, target, fleet);
       const noun = clusterNoun(agent.product);
-      const where = target === undefined ? t`by its name` : fleet.describe(clusterPlace(target));
+      const where = target === undefined ? t`by its name` : fleet.describe(clusterLocation(target));
       yield {
         at: join.at,
         restsOn: target === undefined ? [] : [fleet.reaches(join, [target])],
@@ -31,7 +31,7 @@ export const lanJoinOtherDatacenter: Rule = {
         related:
           target === undefined
             ? []
-            : [{ at: clusterPlace(target), message: t`an agent of ${noun} "${other}"` }],
+            : [{ at: clusterLocation(target), message: t`an agent of ${noun} "${other}"` }],
         ...(fix === undefined ? {} : { fix }),
       };
     }
@@ -60,7 +60,7 @@ function isRightForAnother(join: Join, target: Agent | undefined, fleet: Fleet):
       target !== undefined &&
       other.files.includes(join.at.path) &&
       clusterOf(other) === clusterOf(target) &&
-      other.joins.some((each) => isSamePlace(each.at, join.at)),
+      other.joins.some((each) => isSameLocation(each.at, join.at)),
   );
 }
 

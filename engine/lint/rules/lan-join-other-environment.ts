@@ -3,7 +3,7 @@ import { joinMessages, msg, t, textOf } from "../../base/message.ts";
 import { clusterNoun, clusterOf } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { letsIn } from "../model/gossip.ts";
+import { acceptsJoin } from "../model/gossip.ts";
 import { areTwoEnvironments } from "../model/site.ts";
 import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -21,7 +21,7 @@ export const lanJoinOtherEnvironment: Rule = {
       const pair = `${agent.product}|${clusterOf(agent) ?? ""}|${agent.site}|${other.site}`;
       if (reported.has(pair) || !areTwoEnvironments(agent.site, other.site) || !mayMerge(crossing)) continue;
       reported.add(pair);
-      const { what, at } = placeBehind(crossing, fleet);
+      const { what, at } = locationBehind(crossing, fleet);
       yield {
         at: join.at,
         message: textOf(
@@ -42,7 +42,7 @@ export const lanJoinOtherEnvironment: Rule = {
 /** Consul compares names; `nomad-region-name-collision` reports servers of one region. */
 function mayMerge({ agent, other }: Crossing): boolean {
   const isOneName = clusterOf(agent) === clusterOf(other);
-  if (agent.isDev || other.isDev || !letsIn(other, agent)) return false;
+  if (agent.isDev || other.isDev || !acceptsJoin(other, agent)) return false;
   return agent.product === "nomad" ? agent.isServer === true && !isOneName : isOneName;
 }
 
@@ -52,7 +52,10 @@ function whyOne({ agent, other }: Crossing): string {
   return name === undefined ? "" : t`The ${clusterNoun(agent.product)} there is called "${name}" too.`;
 }
 
-function placeBehind({ join, other, isDescribed }: Crossing, fleet: Fleet): { what: string; at: Location } {
+function locationBehind(
+  { join, other, isDescribed }: Crossing,
+  fleet: Fleet,
+): { what: string; at: Location } {
   const { target } = join;
   const host = target.kind === "host" ? target.host : undefined;
   const address = other.addresses.find((one) => one.host === host);

@@ -1,12 +1,12 @@
 /** GM105: a LAN join that links two clusters with no other barrier between them. */
 import { listed, msg, t, type Message } from "../../base/message.ts";
-import { removeJoin } from "../edits.ts";
+import { removeJoin } from "../fixes/edits.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import { expectedServers, type Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { letsIn } from "../model/gossip.ts";
+import { acceptsJoin } from "../model/gossip.ts";
 import { areTwoEnvironments } from "../model/site.ts";
-import { isSamePlace } from "../model/source.ts";
+import { isSameLocation } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinSecondCluster: Rule = {
@@ -18,7 +18,7 @@ export const lanJoinSecondCluster: Rule = {
   *check(fleet) {
     for (const crossing of fleet.clusters.crossings) {
       const { agent, join, other } = crossing;
-      if (!isMeant(crossing)) continue;
+      if (!isInScope(crossing)) continue;
       const [own, theirs] = [agent, other].map((one) => coreOf(one, fleet));
       const isSure = isCertain(crossing);
       const name = clusterOf(other);
@@ -36,7 +36,7 @@ export const lanJoinSecondCluster: Rule = {
             agent.product === "serf" ? t`an agent of the other pool` : t`a server of the other cluster`,
         })),
         // The other cluster's agents may read the same list.
-        ...(theirs?.some(({ joins }) => joins.some((each) => isSamePlace(each.at, join.at))) === true
+        ...(theirs?.some(({ joins }) => joins.some((each) => isSameLocation(each.at, join.at))) === true
           ? {}
           : {
               fix: {
@@ -51,8 +51,9 @@ export const lanJoinSecondCluster: Rule = {
 };
 
 /** Other rules report joins between two environments or two names, and those of `-dev` agents. */
-function isMeant({ agent, other }: Crossing): boolean {
-  if (agent.isDev || other.isDev || agent.product === "memberlist" || !letsIn(other, agent)) return false;
+function isInScope({ agent, other }: Crossing): boolean {
+  if (agent.isDev || other.isDev || agent.product === "memberlist" || !acceptsJoin(other, agent))
+    return false;
   return clusterOf(agent) === clusterOf(other) && !areTwoEnvironments(agent.site, other.site);
 }
 

@@ -92,12 +92,13 @@ interface SeedUse {
 /** The uses of each seed, for seeds at which no file describes an agent. */
 function seedUses(fleet: Fleet): Map<string, SeedUse[]> {
   const uses = new Map<string, SeedUse[]>();
-  for (const agent of fleet.index.sharing(seedMarks, areOfSeveralClusters))
-    for (const [mark, use] of usesOf(agent)) if (isComparable(use.join, agent, fleet)) addTo(uses, mark, use);
+  for (const agent of fleet.index.sharing(seedKeys, areOfSeveralClusters))
+    for (const [seedKey, use] of usesOf(agent))
+      if (isComparable(use.join, agent, fleet)) addTo(uses, seedKey, use);
   return uses;
 }
 
-function usesOf(agent: Agent): (readonly [mark: string, SeedUse])[] {
+function usesOf(agent: Agent): (readonly [seedKey: string, SeedUse])[] {
   const cluster = clusterOf(agent);
   if (agent.isDev || cluster === undefined || agent.product === "memberlist") return [];
   return agent.joins.flatMap((join) => {
@@ -106,8 +107,8 @@ function usesOf(agent: Agent): (readonly [mark: string, SeedUse])[] {
   });
 }
 
-function seedMarks(agent: Agent): string[] {
-  return usesOf(agent).map(([mark]) => mark);
+function seedKeys(agent: Agent): string[] {
+  return usesOf(agent).map(([seedKey]) => seedKey);
 }
 
 const areOfSeveralClusters = memoize((agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1);

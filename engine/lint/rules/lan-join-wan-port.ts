@@ -1,6 +1,6 @@
 /** GM201: a LAN join to the WAN port. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../edits.ts";
+import { moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";

@@ -7,10 +7,10 @@ import { isLoopbackHost, isShortName } from "../model/host.ts";
 import { portOf, type Join } from "../model/join.ts";
 import {
   areTwoSystems,
-  capitalised,
+  capitalize,
   joinMemberHost,
   memberlistAgents,
-  strangerAt,
+  otherTeamAt,
   systemInName,
   systemName,
 } from "../model/memberlistSystem.ts";
@@ -46,16 +46,16 @@ function* reportsOf(
   if (named !== undefined && RING_SYSTEMS.includes(agent.system)) {
     yield {
       at: join.at,
-      message: t`\`${join.text}\` seems to belong to ${capitalised(named)}, but this is the join list of ${systemName(agent)}. Use an address of ${systemName(agent)}.`,
+      message: t`\`${join.text}\` seems to belong to ${capitalize(named)}, but this is the join list of ${systemName(agent)}. Use an address of ${systemName(agent)}.`,
     };
     return;
   }
-  const stranger = strangerAt(host, agent, agents);
-  if (stranger !== undefined) {
+  const otherTeam = otherTeamAt(host, agent, agents);
+  if (otherTeam !== undefined) {
     yield {
       at: join.at,
-      message: t`\`${join.text}\` seems to belong to another ${capitalised(agent.system)} cluster (${fleet.describe(stranger.home)}). This join merges the two. Use an address of this cluster.`,
-      related: [{ at: stranger.home, message: t`the other cluster` }],
+      message: t`\`${join.text}\` seems to belong to another ${capitalize(agent.system)} cluster (${fleet.describe(otherTeam.home)}). This join merges the two. Use an address of this cluster.`,
+      related: [{ at: otherTeam.home, message: t`the other cluster` }],
     };
     return;
   }

@@ -1,6 +1,6 @@
 /** GM1001: a memberlist config without a cluster label. */
 import { msg, t } from "../../base/message.ts";
-import { addYamlSettings, setValue } from "../edits.ts";
+import { addYamlSettings, setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import {

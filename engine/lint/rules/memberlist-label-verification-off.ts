@@ -1,6 +1,6 @@
 /** GM1003: a label that is sent and never checked. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { clusterLabel } from "../model/memberlistSystem.ts";
 import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

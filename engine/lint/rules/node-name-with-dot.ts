@@ -1,6 +1,6 @@
 /** GM304: node names that look like members of the WAN pool. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
@@ -14,7 +14,7 @@ export const nodeNameWithDot: Rule = {
     const datacenters = new Set(
       fleet.lanes.filter(({ product }) => product === "consul").map(({ name }) => name),
     );
-    for (const { nodeName } of fleet.index.those(hasDot)) {
+    for (const { nodeName } of fleet.index.filter(hasDot)) {
       if (nodeName?.known !== true) continue;
       const name = nodeName.value;
       const last = name.slice(name.lastIndexOf(".") + 1).toLowerCase();

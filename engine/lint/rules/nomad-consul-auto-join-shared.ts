@@ -2,7 +2,7 @@
 import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
-import { meets, registrationsOf } from "../model/nomadDiscovery.ts";
+import { discoverEachOther, registrationsOf } from "../model/nomadDiscovery.ts";
 import type { Rule } from "../rule.ts";
 
 export const nomadConsulAutoJoinShared: Rule = {
@@ -15,7 +15,7 @@ export const nomadConsulAutoJoinShared: Rule = {
     const registrations = registrationsOf(fleet);
     const reported = new Set<string>();
     for (const [index, one] of registrations.entries()) {
-      const first = registrations.slice(0, index).find((earlier) => meets(earlier, one, fleet));
+      const first = registrations.slice(0, index).find((earlier) => discoverEachOther(earlier, one, fleet));
       const group = groupOf(one.agent);
       if (first === undefined || reported.has(group)) continue;
       reported.add(group);

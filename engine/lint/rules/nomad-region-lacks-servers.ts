@@ -1,6 +1,6 @@
 /** GM905: Nomad servers that wait for each other, but are in different regions. */
 import { msg, t } from "../../base/message.ts";
-import { isNomad, clusterOf, clusterPlace, type Agent } from "../model/agent.ts";
+import { isNomad, clusterOf, clusterLocation, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
@@ -12,22 +12,22 @@ export const nomadRegionLacksServers: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const agents = fleet.index.those(isNomad);
+    const agents = fleet.index.filter(isNomad);
     for (const agent of agents) {
       const expected = expectedServers(agent);
       const region = clusterOf(agent);
       if (agent.isDev || expected < 2 || region === undefined) continue;
       const joined = joinedServers(agent, fleet);
-      const strangers = joined.filter((other) => clusterOf(other) !== region);
+      const elsewhere = joined.filter((other) => clusterOf(other) !== region);
       const own = agents.filter((one) => isServerOf(one, agent));
       // A server that no file describes may be in this region.
-      if (strangers.length === 0 || strangers.length < joined.length || own.length >= expected) continue;
-      const names = [...new Set(strangers.flatMap((other) => clusterOf(other) ?? []))];
+      if (elsewhere.length === 0 || elsewhere.length < joined.length || own.length >= expected) continue;
+      const names = [...new Set(elsewhere.flatMap((other) => clusterOf(other) ?? []))];
       yield {
-        at: clusterPlace(agent),
+        at: clusterLocation(agent),
         message: t`Region "${region}" has ${own.length} of the ${expected} servers that \`bootstrap_expect\` waits for, so it never elects a leader. The servers in this join list are in ${names.map((name) => `"${name}"`).join(", ")}. Give all servers of one cluster the same region.`,
-        related: strangers.map((other) => ({
-          at: clusterPlace(other),
+        related: elsewhere.map((other) => ({
+          at: clusterLocation(other),
           message: t`region "${clusterOf(other) ?? ""}"`,
         })),
       };

@@ -17,11 +17,11 @@ export const nomadRegionNameCollision: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const servers = fleet.index.those(isServer);
+    const servers = fleet.index.filter(isServer);
     if (servers.length < 2) return;
     for (const agent of servers) {
       for (const join of agent.joins) {
-        const other = strangerBehind(agent, join, servers, fleet);
+        const other = foreignServerBehind(agent, join, servers, fleet);
         if (other === undefined) continue;
         const at = other.cluster.kind === "named" ? other.cluster.setting.at : other.home;
         yield {
@@ -39,7 +39,7 @@ function isServer({ product, isServer, isDev }: Agent): boolean {
 }
 
 /** A server of another cluster with the same name, reached by its address or by a seed that both name. */
-function strangerBehind(
+function foreignServerBehind(
   agent: Agent,
   { list, target }: Join,
   servers: readonly Agent[],

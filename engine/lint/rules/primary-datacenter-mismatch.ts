@@ -1,7 +1,7 @@
 /** GM307: a federation that disagrees about its primary. */
 import { msg, t, type Message } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
-import { clusterPlace, type Agent } from "../model/agent.ts";
+import { setValue } from "../fixes/edits.ts";
+import { clusterLocation, type Agent } from "../model/agent.ts";
 import { memoize, majorityOf } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
@@ -17,15 +17,15 @@ export const primaryDatacenterMismatch: Rule = {
   *check(fleet) {
     for (const federation of federationsOf(fleet)) {
       if (!federation.some(namesPrimary)) continue;
-      const heard = federation.flatMap(opinionsOf);
-      const explicit = heard.filter(({ isExplicit }) => isExplicit);
-      if (new Set(heard.map(({ primary }) => primary)).size < 2) continue;
+      const opinions = federation.flatMap(opinionsOf);
+      const explicit = opinions.filter(({ isExplicit }) => isExplicit);
+      if (new Set(opinions.map(({ primary }) => primary)).size < 2) continue;
       const majority = majorityOf(explicit.map(({ primary }) => primary));
-      for (const opinion of heard) {
-        const other = heard.find(
+      for (const opinion of opinions) {
+        const other = opinions.find(
           ({ primary }) => primary !== opinion.primary && primary === (majority ?? primary),
         );
-        if (other === undefined || (majority === undefined && !joinsDissenter(opinion, heard, fleet)))
+        if (other === undefined || (majority === undefined && !joinsDissenter(opinion, opinions, fleet)))
           continue;
         yield {
           at: opinion.at,
@@ -68,7 +68,7 @@ function opinionOf(server: Agent, { product, name }: ConfigLane): Opinion | unde
   if (primary?.known === true)
     return { server, primary: primary.value.toLowerCase(), isExplicit: true, at: primary.at };
   if (primary !== undefined || product !== "consul" || !server.isClosed) return undefined;
-  return { server, primary: name, isExplicit: false, at: clusterPlace(server) };
+  return { server, primary: name, isExplicit: false, at: clusterLocation(server) };
 }
 
 /** Groups of federated lanes, of those that have servers. */
@@ -85,12 +85,12 @@ function federationsOf(fleet: Fleet): ConfigLane[][] {
 }
 
 /** Without a majority, only servers that join a server with another primary are reported. */
-function joinsDissenter({ server, primary }: Opinion, heard: readonly Opinion[], fleet: Fleet): boolean {
+function joinsDissenter({ server, primary }: Opinion, opinions: readonly Opinion[], fleet: Fleet): boolean {
   const list = server.product === "nomad" ? "lan" : "wan";
   const targets = server.joins
     .filter((join) => join.list === list)
     .flatMap((join) => fleet.ownersOf(join, server));
-  return heard.some((other) => other.primary !== primary && targets.includes(other.server));
+  return opinions.some((other) => other.primary !== primary && targets.includes(other.server));
 }
 
 function* unknownPrimaries({
@@ -99,7 +99,7 @@ function* unknownPrimaries({
 }: Fleet): Generator<{ at: Location; message: string; severity: "information" }> {
   const names = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   if (names.size < 2) return;
-  for (const { primary } of index.those(hasPrimary)) {
+  for (const { primary } of index.filter(hasPrimary)) {
     if (primary?.known !== true || names.has(primary.value.toLowerCase())) continue;
     const message = t`No file has an agent of the primary datacenter "${primary.value}". Check the name.`;
     yield { at: primary.at, message, severity: "information" };

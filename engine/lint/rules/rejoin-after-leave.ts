@@ -1,6 +1,6 @@
 /** GM702: `rejoin_after_leave`, which makes an agent rejoin its previous cluster. */
 import { msg, t } from "../../base/message.ts";
-import { removeEntry } from "../edits.ts";
+import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

@@ -1,6 +1,6 @@
 /** GM607: a client of a network segment joins another segment's port. */
 import { either, msg, t } from "../../base/message.ts";
-import { setPort } from "../edits.ts";
+import { setPort } from "../fixes/edits.ts";
 import { segmentsOf, type Agent } from "../model/agent.ts";
 import { agentsOfDatacenter, type Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
@@ -16,7 +16,7 @@ export const segmentJoinMismatch: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    for (const agent of fleet.index.those(namesSegment)) {
+    for (const agent of fleet.index.filter(namesSegment)) {
       const segment = known(agent.segment) ?? "";
       if (agent.isServer === true && agent.settings.has("segments")) yield* portReports(agent);
       else if (agent.isServer !== true && segment !== "") yield* joinReports(agent, segment, fleet);
@@ -72,15 +72,15 @@ function* portReports(agent: Agent): Iterable<Report> {
   if (agent.ports.wan !== undefined) taken.set(door(undefined, agent.ports.wan), "`ports.serf_wan`");
   const own = new Set(agent.addresses.map(({ host }) => host));
   for (const { name, bind, port } of segmentsOf(agent)) {
-    const place = door(bind === undefined || own.has(bind) ? undefined : bind, port.value);
-    const other = taken.get(place);
+    const location = door(bind === undefined || own.has(bind) ? undefined : bind, port.value);
+    const other = taken.get(location);
     if (other !== undefined) {
       yield {
         at: port.at,
         message: t`Segment "${name}" has port ${port.value}, which is also the port of ${other}. Use another port.`,
       };
     }
-    taken.set(place, t`segment "${name}"`);
+    taken.set(location, t`segment "${name}"`);
   }
 }
 

@@ -52,7 +52,7 @@ interface Other {
 }
 
 function usesOf({ index }: Fleet): (Use & Other)[] {
-  return index.those(isSerf).flatMap((agent) => {
+  return index.filter(isSerf).flatMap((agent) => {
     const discover = agent.settings.scalar("discover");
     if (discover?.known !== true || discover.value === "" || agent.isDev) return [];
     if (isPlaceholderName(String(discover.value))) return [];

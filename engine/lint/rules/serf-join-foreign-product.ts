@@ -21,8 +21,8 @@ export const serfJoinForeignProduct: Rule = {
   scope: "fleet",
   *check(fleet) {
     const { index } = fleet;
-    const isMixed = index.count(productsOf) > 1;
-    for (const agent of isMixed ? fleet.agents : index.those(namesForeignPort)) {
+    const hasSeveralProducts = index.count(productsOf) > 1;
+    for (const agent of hasSeveralProducts ? fleet.agents : index.filter(namesForeignPort)) {
       if (agent.isDev || agent.product === "memberlist") continue;
       for (const join of agent.joins) {
         if (join.list !== "rpc" && join.target.kind === "host") yield* reportsOf(agent, join, fleet);
@@ -55,7 +55,7 @@ function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
     owners.some(({ product, ports }) => product === agent.product && [ports.lan, ports.wan].includes(called))
   )
     return;
-  const foreign = ownerAt(fleet.index.marked(hostsOf, host), agent, host, called);
+  const foreign = ownerAt(fleet.index.withKey(hostsOf, host), agent, host, called);
   const product = foreign?.product ?? (port === undefined ? undefined : GOSSIP_PORTS.get(port));
   if (product === undefined || product === agent.product) return;
   yield {

@@ -1,6 +1,6 @@
 /** GM205: gossip ports that conflict with each other. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Known, Scalar } from "../model/source.ts";
 import type { Rule } from "../rule.ts";

@@ -1,9 +1,9 @@
 /** GM308: an unknown key that looks like a misspelled membership setting. */
 import { msg, t } from "../../base/message.ts";
 import { CONSUL, SERF } from "../sources/productKeys.ts";
-import { nearest } from "../config/ruleNames.ts";
-import { rename } from "../edits.ts";
-import { keyPlace, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
+import { closestName } from "../config/ruleNames.ts";
+import { rename } from "../fixes/edits.ts";
+import { keyLocation, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
 import { memoizeByText } from "../../base/collections.ts";
 import type { Rule } from "../rule.ts";
 
@@ -21,7 +21,7 @@ export const settingMisspelt: Rule = {
       for (const setting of settings.history(key)) {
         if (setting.from !== "file") continue;
         yield {
-          at: keyPlace(setting),
+          at: keyLocation(setting),
           message: t`\`${setting.written}\` isn't a ${PRODUCT_NAME[product]} setting, so it has no effect. Did you mean \`${meant}\`?`,
           fix: {
             title: t`Change it to ${meant}`,
@@ -47,7 +47,7 @@ function likest(key: string, product: GossipProduct): string | undefined {
   const names = GOSSIP[product]?.[key.slice(0, at)];
   if (names === undefined || names.includes(name) || isKnown(key)) return undefined;
   const long = names.filter(({ length }) => length > SHORT);
-  return nearest(name, long) ?? nearest(name, names, 2);
+  return closestName(name, long) ?? closestName(name, names, 2);
 }
 
 /** Many words resemble a name as short as this. */

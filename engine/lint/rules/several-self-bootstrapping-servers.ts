@@ -1,6 +1,6 @@
 /** GM306: several servers that elect themselves. */
 import { msg, t } from "../../base/message.ts";
-import { setValue } from "../edits.ts";
+import { setValue } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, type Agent } from "../model/agent.ts";
@@ -8,7 +8,7 @@ import { memoize } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
-import { isSamePlace, known, type Known, type Location } from "../model/source.ts";
+import { isSameLocation, known, type Known, type Location } from "../model/source.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 export const severalSelfBootstrappingServers: Rule = {
@@ -46,7 +46,7 @@ function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iter
       message: t`${alone.length} servers of ${clusterNoun(lane.product)} "${lane.name}" bootstrap themselves${areShared(alone) ? ` (${fleet.describe(setting.at)})` : ""}. Each starts a cluster of its own before they join. Set \`bootstrap_expect\` to the number of servers.`,
       related: servers
         .filter((server) => bootstrapsAlone(server) !== setting)
-        .map((server) => ({ at: placeOf(server, setting), message: t`bootstraps itself too` })),
+        .map((server) => ({ at: locationOf(server, setting), message: t`bootstraps itself too` })),
       ...fixOf(setting, serverCount(all, isSure), fleet),
     };
   }
@@ -61,9 +61,9 @@ function areShared(settings: readonly Known<unknown>[]): boolean {
  * Where to report: the setting, or for servers that share a file, such as containers, each server's own
  * location.
  */
-function placeOf(server: Agent, { at }: Known<boolean | number>): Location {
+function locationOf(server: Agent, { at }: Known<boolean | number>): Location {
   const own = bootstrapsAlone(server)?.at ?? server.home;
-  return isSamePlace(own, at) ? (server.addresses.find(({ isName }) => isName)?.at ?? server.home) : own;
+  return isSameLocation(own, at) ? (server.addresses.find(({ isName }) => isName)?.at ?? server.home) : own;
 }
 
 function bootstrapsAlone({ bootstrap, bootstrapExpect }: Agent): Known<boolean | number> | undefined {
@@ -73,12 +73,13 @@ function bootstrapsAlone({ bootstrap, bootstrapExpect }: Agent): Known<boolean |
 
 /** Whether they are certainly several machines. Two folders may also hold variants of one server's config. */
 function areApart(servers: readonly Agent[]): boolean {
-  const places = servers.map(
+  const locations = servers.map(
     ({ nodeName, addresses, host }) => known(nodeName) ?? addresses[0]?.host ?? host,
   );
   const folders = servers.map(({ home }) => folderOf(home.path));
   return (
-    new Set(places.filter((place) => place !== undefined)).size > 1 || new Set(folders).size < folders.length
+    new Set(locations.filter((location) => location !== undefined)).size > 1 ||
+    new Set(folders).size < folders.length
   );
 }
 

@@ -16,8 +16,8 @@ export const snapshotRejoinsOtherCluster: Rule = {
   },
 };
 
-function* reportsOf({ rejoins, strangers }: Snapshot, fleet: Fleet): Iterable<Report> {
-  for (const { rejoin, agent } of strangers) {
+function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterable<Report> {
+  for (const { rejoin, agent } of foreignMembers) {
     const cluster = agent.cluster.kind === "unknown" ? t`another cluster` : `"${agent.cluster.name}"`;
     yield {
       at: rejoin.at,
@@ -28,11 +28,11 @@ function* reportsOf({ rejoins, strangers }: Snapshot, fleet: Fleet): Iterable<Re
   const unnamed = rejoins.filter((rejoin) => !isNamed(rejoin.host, fleet));
   const networks = networksOf(fleet);
   const far = unnamed.filter(({ host }) => !networks.has(subnetOf(host)));
-  const [told, severity] = far.length > 0 ? [far, "warning" as const] : [unnamed, "information" as const];
-  const [first] = told;
+  const [reported, severity] = far.length > 0 ? [far, "warning" as const] : [unnamed, "information" as const];
+  const [first] = reported;
   if (first === undefined) return;
   const names = series(
-    told.map(({ name, host }) => `${name} (${host})`),
+    reported.map(({ name, host }) => `${name} (${host})`),
     5,
   );
 

@@ -1,6 +1,6 @@
 /** GM703: failed members and their addresses are kept for a long time. */
 import { msg, t } from "../../base/message.ts";
-import { removeEntry } from "../edits.ts";
+import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { parseGoDurationMs } from "../model/assignments.ts";
 import { gossipAddress } from "../model/gossip.ts";

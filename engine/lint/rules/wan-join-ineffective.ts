@@ -1,8 +1,8 @@
 /** GM203: WAN joins of an agent that has no WAN pool. */
 import { msg, t } from "../../base/message.ts";
-import { removeEntry, setValue } from "../edits.ts";
+import { removeEntry, setValue } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
+import { keyLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/source.ts";
 import type { Rule, Texts } from "../rule.ts";
@@ -26,7 +26,7 @@ export const wanJoinIneffective: Rule = {
       seen.add(key);
       const fix = fixOf(join, agent, texts);
       const message = t`\`${join.written}\` joins nothing: ${reason}. ${fix.title}.`;
-      yield { at: keyPlace(join), message, fix };
+      yield { at: keyLocation(join), message, fix };
     }
   },
 };

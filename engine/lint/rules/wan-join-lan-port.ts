@@ -1,6 +1,6 @@
 /** GM202: a WAN join to the LAN port. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, setPort } from "../edits.ts";
+import { moveJoin, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { whyNoWanPool, type Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";

@@ -18,13 +18,13 @@ export const wanJoinNonServer: Rule = {
       const [client] = owners;
       if (client === undefined || client === agent || owners.some(({ isServer }) => isServer !== false))
         continue;
-      const place = client.nodeName?.at ?? client.home;
+      const location = client.nodeName?.at ?? client.home;
       yield {
         at: join.at,
         restsOn: [fleet.reaches(join, owners)],
         message:
-          t`\`${join.text}\` is a client agent (${fleet.describe(place)}). Only servers can be in the WAN pool. ${serversText(client, fleet)}`.trim(),
-        related: [{ at: place, message: t`the client agent` }],
+          t`\`${join.text}\` is a client agent (${fleet.describe(location)}). Only servers can be in the WAN pool. ${serversText(client, fleet)}`.trim(),
+        related: [{ at: location, message: t`the client agent` }],
       };
     }
   },

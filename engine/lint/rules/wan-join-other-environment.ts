@@ -2,7 +2,7 @@
 import { msg, t } from "../../base/message.ts";
 import { clusterOf, whyNoWanPool } from "../model/agent.ts";
 import { isStrayWanJoin } from "../model/fleet.ts";
-import { letsIn } from "../model/gossip.ts";
+import { acceptsJoin } from "../model/gossip.ts";
 import type { Rule } from "../rule.ts";
 
 export const wanJoinOtherEnvironment: Rule = {
@@ -17,7 +17,7 @@ export const wanJoinOtherEnvironment: Rule = {
       const other = fleet.ownersOf(join, agent).find((owner) => whyNoWanPool(owner) === undefined);
       // `datacenter-name-reused` reports two environments with one name.
       if (other?.product !== "consul" || clusterOf(agent) === clusterOf(other)) continue;
-      if (!isStrayWanJoin(agent, other, fleet) || !letsIn(other, agent)) continue;
+      if (!isStrayWanJoin(agent, other, fleet) || !acceptsJoin(other, agent)) continue;
       yield {
         at: join.at,
         message: t`\`${join.text}\` is a server of ${other.site} (${fleet.describe(other.home)}), so ${agent.site} and ${other.site} share one WAN pool. Use an address of this environment, or list both datacenters under \`federations\` in lanekeeper.yaml.`,

@@ -1,6 +1,6 @@
 /** GM206: a WAN join list that names only the agent's own datacenter. */
 import { msg, t } from "../../base/message.ts";
-import { clusterOf, keyPlace, whyNoWanPool, type Agent } from "../model/agent.ts";
+import { clusterOf, keyLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
@@ -19,7 +19,7 @@ export const wanJoinOwnDatacenterOnly: Rule = {
     if (first === undefined || !wan.every((join) => isOwn(join, agent, own, fleet))) return;
     const datacenter = own === undefined ? t`this same datacenter` : t`this same datacenter "${own}"`;
     yield {
-      at: keyPlace(first),
+      at: keyLocation(first),
       message: t`${wan.length}{The only WAN join address is an agent|All # WAN join addresses are agents} of ${datacenter}, so no other datacenter is joined. Check if the lists were copied or swapped.`,
     };
   },

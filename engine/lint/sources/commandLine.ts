@@ -3,13 +3,13 @@
  * …`).
  */
 import type { GossipProduct } from "../model/agent.ts";
-import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, programOf, type Flag, type Program } from "./programs.ts";
-import type { Word } from "./words.ts";
+import type { Word } from "./shellWords.ts";
 
 /** The settings in a command line. */
 export interface CommandLine extends Program {
@@ -95,8 +95,8 @@ function readRing(words: readonly Word[], image: Program | undefined): CommandLi
   const named = [image, ...words.slice(0, first).map(({ text }) => programOf(text))].find(
     (program) => program?.product === "memberlist",
   );
-  const told = RING_FLAGS.find(([flag]) => words.some(({ text }) => flag.test(text)))?.[1];
-  const system = named?.system ?? told;
+  const systemByFlags = RING_FLAGS.find(([flag]) => words.some(({ text }) => flag.test(text)))?.[1];
+  const system = named?.system ?? systemByFlags;
   if (system === undefined || words.some(({ text }) => text === "--cluster.enabled=false")) return undefined;
   const line = readAgentFlags("memberlist", words, words);
   // The config files of these three have no gossip settings.
@@ -114,10 +114,10 @@ function readUnnamed(words: readonly Word[], whole: readonly Word[]): CommandLin
   return (named.length > 0 ? named : (["consul", "nomad"] as const))
     .filter((product) => isWholly(product, words.slice(1)))
     .map((product) => readAgentFlags(product, words.slice(1), whole))
-    .find((line) => [...line.lists, ...line.scalars].some(({ key }) => TELLING.test(key)));
+    .find((line) => [...line.lists, ...line.scalars].some(({ key }) => IDENTIFYING.test(key)));
 }
 
-const TELLING = /join|^(?:datacenter|region|bootstrap_expect|encrypt)$|\.(?:bootstrap_expect|encrypt)$/;
+const IDENTIFYING = /join|^(?:datacenter|region|bootstrap_expect|encrypt)$|\.(?:bootstrap_expect|encrypt)$/;
 
 /** Agent flags that no rule looks at. */
 const OTHER_FLAGS =
@@ -220,8 +220,8 @@ function take(
 }
 
 function inlineHcl({ value, at, entry, name }: GivenFlag): Assignment[] {
-  const document: Document = { text: value, root: parseHcl1(value).root, place: () => at };
-  return assignmentsOf(document).map((assignment) => ({
+  const document: Document = { text: value, root: parseHcl1(value).root, locate: () => at };
+  return readAssignments(document).map((assignment) => ({
     ...assignment,
     entry,
     from: "flag",
@@ -246,7 +246,7 @@ export function wordAssignment(
   const document: Document = {
     text: "",
     root: { kind: "object", span: at.span, entries: [] },
-    place: () => at,
+    locate: () => at,
   };
   return { key, node, document, at, entry, written, from };
 }

@@ -16,7 +16,7 @@ import {
 } from "../parse/tree.ts";
 import { bridgedPort, startedBy, variablesOf } from "./containers.ts";
 import { readExtraHosts } from "./hostNames.ts";
-import { containerCommands } from "./words.ts";
+import { containerCommands } from "./shellWords.ts";
 
 /** All services of a Compose file that run an agent. */
 export function readCompose(source: Source, document: Document): Launch[] {
@@ -28,7 +28,7 @@ export function readCompose(source: Source, document: Document): Launch[] {
     if (name === undefined || service === undefined) return [];
     return readService(source, document, service, project, {
       host: name.text,
-      at: document.place(name.span),
+      at: document.locate(name.span),
     });
   });
 }
@@ -69,7 +69,7 @@ function readService(
       ...launchOf(source.path, [line], line.at),
       embedded: [
         ...embedded,
-        ...ports.flatMap((port) => bridgedPort(stringOf(port), document.place(port.span))),
+        ...ports.flatMap((port) => bridgedPort(stringOf(port), document.locate(port.span))),
       ],
       configDirs: line.product === "consul" ? ["/consul/config"] : [],
       mounts,
@@ -89,7 +89,7 @@ function namesOf(
   const found: { text: string; at: Location }[] = [{ text: name.host, at: name.at }];
   const add = (node: ConfigNode | undefined): void => {
     const text = stringOf(node);
-    if (text !== undefined && node !== undefined) found.push({ text, at: document.place(node.span) });
+    if (text !== undefined && node !== undefined) found.push({ text, at: document.locate(node.span) });
   };
   add(entryOf(service, "hostname")?.value);
   add(entryOf(service, "container_name")?.value);
@@ -121,14 +121,14 @@ function networksOf({ root }: Document, service: ObjectNode): string[] {
 function mountsOf(source: Source, document: Document, service: ObjectNode): Mount[] {
   const folder = folderOf(source.path);
   const volumes = itemsOf(entryOf(service, "volumes")?.value).flatMap((node) =>
-    mountOf(folder, pathsOf(node), document.place(node.span)),
+    mountOf(folder, pathsOf(node), document.locate(node.span)),
   );
   const configs = itemsOf(entryOf(service, "configs")?.value).flatMap((node) => {
     const name = stringOf(node) ?? stringOf(entryOf(node, "source")?.value) ?? "";
     const file = stringOf(nodeAt(document.root, "configs", name, "file"));
     const to = stringOf(entryOf(node, "target")?.value) ?? `/${name}`;
     const from = file === undefined || /^[./~$]/.test(file) ? file : `./${file}`;
-    return mountOf(folder, [from, to], document.place(node.span));
+    return mountOf(folder, [from, to], document.locate(node.span));
   });
   return [...volumes, ...configs];
 }

@@ -5,7 +5,7 @@ import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "..
 import { readCommandLine, wordAssignment, type CommandLine } from "./commandLine.ts";
 import { embeddedAssignments, embeddedText, type EmbeddedText } from "./embedded.ts";
 import { programOf } from "./programs.ts";
-import type { Word } from "./words.ts";
+import type { Word } from "./shellWords.ts";
 
 export interface Variable {
   readonly name: string;
@@ -87,8 +87,8 @@ function settingsIn(source: Source, { name, value, at }: Variable): Assignment[]
   const key = SETTINGS.get(name);
   if (key === undefined) return [];
   return [...value.text.matchAll(/join/.test(key) ? /[^\s,;]+/g : /\S.*/g)].map(({ 0: text, index }) => {
-    const place = source.where(value.offsetOf(index), value.offsetOf(index + text.length));
-    return wordAssignment(key, text, place, at, name, "flag");
+    const location = source.where(value.offsetOf(index), value.offsetOf(index + text.length));
+    return wordAssignment(key, text, location, at, name, "flag");
   });
 }
 
@@ -96,11 +96,11 @@ function settingsIn(source: Source, { name, value, at }: Variable): Assignment[]
 export function variablesOf(source: Source, document: Document, node: ConfigNode | undefined): Variable[] {
   if (node?.kind === "object") {
     return node.entries.flatMap(({ keys, value, span }) =>
-      variable(source, keys[0]?.text ?? "", value, document.place(span)),
+      variable(source, keys[0]?.text ?? "", value, document.locate(span)),
     );
   }
   return itemsOf(node).flatMap((item) => {
-    const at = document.place(item.span);
+    const at = document.locate(item.span);
     if (item.kind === "object")
       return variable(
         source,

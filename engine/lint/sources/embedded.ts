@@ -2,7 +2,7 @@
  * Reads config that is embedded in a string of another file, such as `CONSUL_LOCAL_CONFIG`,
  * `server.extraConfig` or a ConfigMap entry.
  */
-import { assignmentsOf, innerSpan, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, innerSpan, type Assignment, type Document } from "../model/assignments.ts";
 import type { Source } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, Span, StringNode } from "../parse/tree.ts";
@@ -58,14 +58,14 @@ export function embeddedDocument(
 
 /** A tree of embedded text as a document of the file. */
 export function documentIn(source: Source, embedded: EmbeddedText, root: ObjectNode): Document {
-  const place: Document["place"] = ({ start, end }) =>
+  const locate: Document["locate"] = ({ start, end }) =>
     source.where(embedded.offsetOf(start), embedded.offsetOf(end));
-  return { text: embedded.text, root, place };
+  return { text: embedded.text, root, locate };
 }
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
 export function embeddedAssignments(source: Source, embedded: EmbeddedText, within: string): Assignment[] {
-  return assignmentsOf(embeddedDocument(source, embedded).document).map((assignment) => ({
+  return readAssignments(embeddedDocument(source, embedded).document).map((assignment) => ({
     ...assignment,
     written: `${within} › ${assignment.written}`,
   }));

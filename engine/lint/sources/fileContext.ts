@@ -37,7 +37,7 @@ export const ALONE: FileContext = {
   key: "",
 };
 
-export function influenceOf(source: Source): Influence {
+export function readInfluence(source: Source): Influence {
   if (isValues(source.path)) return { ...NOTHING, values: valuesOf(source.text) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
     return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };
@@ -94,7 +94,7 @@ const dottedWords = memoize(({ text }: Source): string =>
 );
 
 /** The influences of a workspace, by the folder of their files. */
-export class Neighbourhood {
+export class Neighborhood {
   private readonly values = new Map<string, ReadonlyMap<string, string>>();
   private readonly withoutRing: string[] = [];
   private readonly scripts: {

@@ -1,13 +1,13 @@
 /** Recognizes an agent's config, and its product, by its keys. Many other files look similar. */
 import type { GossipProduct } from "../model/agent.ts";
-import { assignmentsOf, type Document } from "../model/assignments.ts";
+import { readAssignments, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import type { ConfigEntry, ConfigNode, ObjectNode } from "../parse/tree.ts";
 import {
   CONSUL,
   CONSUL_ALONE,
-  CONSUL_TELLING,
+  CONSUL_IDENTIFYING,
   FOREIGN,
   NOMAD,
   NOMAD_BLOCK,
@@ -17,7 +17,7 @@ import {
 } from "./productKeys.ts";
 
 /** `undefined` if the tree isn't an agent's config. If it may be part of one, the files next to it decide. */
-export function fragmentOf(
+export function readFragment(
   source: Source,
   document: Document,
   isJson: boolean,
@@ -31,7 +31,7 @@ export function fragmentOf(
     id: source.path,
     products: isPart ? ["consul", "nomad", "serf"] : products,
     system: products[0] ?? "consul",
-    assignments: assignmentsOf(document),
+    assignments: readAssignments(document),
     home: source.firstLine(),
     alone: isPart ? "part" : "agent",
     nameScope: "",
@@ -49,7 +49,8 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly GossipPr
   const onlyConsul = count(keys, CONSUL, SERF) + isServer;
   const onlySerf = count(keys, SERF, CONSUL);
   const isConsul =
-    hasList(root, CONSUL_ALONE) || (count(keys, CONSUL) + isServer >= 2 && count(keys, CONSUL_TELLING) > 0);
+    hasList(root, CONSUL_ALONE) ||
+    (count(keys, CONSUL) + isServer >= 2 && count(keys, CONSUL_IDENTIFYING) > 0);
   // The first member of a pool joins no other, and may have little more than a name and an address.
   const isSeed = keys.has("node_name") && keys.has("bind") && count(keys, SERF) === keys.size;
   const isSerf = isJson && (isSeed || hasList(root, SERF_ALONE)) && onlyConsul <= onlySerf;

@@ -1,7 +1,7 @@
 /**
  * Reads the values of the Consul Helm chart. One release gives up to two agents: its servers and its clients.
  */
-import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import {
@@ -27,7 +27,8 @@ export function readHelmValues(source: Source, document: Document, within = sour
     const entry = entryOf(values, role);
     if (!runs(values, role) || (entry === undefined && role === "client")) return [];
     const assignments = [...shared, ...roleSettings(source, document, role, entry, values)];
-    const home = entry === undefined ? source.firstLine() : document.place(entry.keys[0]?.span ?? entry.span);
+    const home =
+      entry === undefined ? source.firstLine() : document.locate(entry.keys[0]?.span ?? entry.span);
     return [
       {
         path: source.path,
@@ -131,7 +132,7 @@ function roleSettings(
 function assign(document: Document, key: string, entry: ConfigEntry | undefined): Assignment[] {
   if (entry === undefined) return [];
   const root: ObjectNode = { kind: "object", span: entry.span, entries: [entry] };
-  return assignmentsOf({ ...document, root })
+  return readAssignments({ ...document, root })
     .slice(0, 1)
     .map((assignment) => ({ ...assignment, key }));
 }

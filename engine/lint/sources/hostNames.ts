@@ -39,7 +39,7 @@ export function readYamlInventory(
     const name = keys[0];
     const own = ip !== undefined && name !== undefined && ipOfHost(ip) !== undefined;
     const below = readYamlInventory(document, value, depth + 1);
-    return own ? [{ ...record(name.text, ip), at: document.place(name.span) }, ...below] : below;
+    return own ? [{ ...record(name.text, ip), at: document.locate(name.span) }, ...below] : below;
   });
 }
 
@@ -53,7 +53,7 @@ export function readExtraHosts(
   nameScope: string,
 ): NameRecord[] {
   return pairsOf(node).flatMap(({ name, ip, span }) =>
-    ipOfHost(ip) === undefined ? [] : [{ ...record(name, ip), nameScope, at: document.place(span) }],
+    ipOfHost(ip) === undefined ? [] : [{ ...record(name, ip), nameScope, at: document.locate(span) }],
   );
 }
 

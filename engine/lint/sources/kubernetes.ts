@@ -28,9 +28,9 @@ import {
 } from "../parse/tree.ts";
 import { startedBy, variablesOf } from "./containers.ts";
 import { documentIn, embeddedDocument, embeddedText } from "./embedded.ts";
-import { fragmentOf } from "./fragment.ts";
+import { readFragment } from "./fragment.ts";
 import { readMemberlist } from "./memberlist.ts";
-import { containerCommands } from "./words.ts";
+import { containerCommands } from "./shellWords.ts";
 
 /** Whether the document is an object of Kubernetes. */
 export function isManifest(root: ObjectNode): boolean {
@@ -45,7 +45,7 @@ export function readWorkload(source: Source, document: Document): Launch[] {
       image: stringOf(entryOf(container, "image")?.value) ?? "",
       commands: containerCommands(source, document, container, ["command", "args"]),
       variables: variablesOf(source, document, entryOf(container, "env")?.value),
-      home: document.place(container.span),
+      home: document.locate(container.span),
     });
     if (started === undefined) return [];
     const { line, embedded } = started;
@@ -89,7 +89,7 @@ function namesOf(document: Document, scope: string): AgentAddress[] {
   const namespace = stringOf(nodeAt(root, "metadata", "namespace")) ?? "default";
   const pods = Array.from({ length: count }, (_, index) => `${name}-${index}.${serviceName}`);
   const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
-  const at = document.place(service.span);
+  const at = document.locate(service.span);
   return [serviceName, ...pods].flatMap((host) =>
     suffixes.map((suffix) => ({ host: host + suffix, isName: true, poolType: "both" as const, scope, at })),
   );
@@ -104,7 +104,7 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
     const key = keys[0]?.text ?? "";
     if (value.kind !== "string" || !/\.(?:json|hcl|config)$/.test(key)) return [];
     const { document: inside, isJson, isTemplate } = embeddedDocument(source, embeddedText(source, value));
-    const fragment = fragmentOf(source, inside, isJson, isTemplate);
+    const fragment = readFragment(source, inside, isJson, isTemplate);
     if (fragment === undefined) return [];
     const isAgent = fragment.assignments.some(({ key: setting }) =>
       /^data_dir$|^(?:retry|start)_join/.test(setting),
@@ -115,7 +115,7 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
         id: `${source.path}#${name}/${key}`,
         configMap: name,
         alone: isAgent ? ("agent" as const) : ("part" as const),
-        home: document.place(keys[0]?.span ?? value.span),
+        home: document.locate(keys[0]?.span ?? value.span),
         nameScope: scopeOf(source),
       },
     ];
@@ -155,7 +155,7 @@ export function readHeadlessService(document: Document): HeadlessService[] {
       name,
       namespace: stringOf(nodeAt(root, "metadata", "namespace")),
       selector: labels,
-      at: document.place(selector.span),
+      at: document.locate(selector.span),
     },
   ];
 }
@@ -175,7 +175,7 @@ export function readLabelledPods(document: Document): LabelledPods[] {
       system,
       namespace: stringOf(nodeAt(root, "metadata", "namespace")),
       labels,
-      at: document.place(name.span),
+      at: document.locate(name.span),
     },
   ];
 }

@@ -2,7 +2,7 @@
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
 import { RING_SYSTEMS } from "../../view/ring.ts";
-import { assignmentsOf, type Document } from "../model/assignments.ts";
+import { readAssignments, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import { entryOf, type ConfigEntry, type ObjectNode } from "../parse/tree.ts";
@@ -50,8 +50,8 @@ export function readMemberlist(
       id: `${within}#${path.join(".")}`,
       products: ["memberlist"],
       system,
-      assignments: [...beside, own].flatMap((each) => assignmentsOf({ ...document, root: each.block })),
-      home: document.place(block.span),
+      assignments: [...beside, own].flatMap((each) => readAssignments({ ...document, root: each.block })),
+      home: document.locate(block.span),
       alone: isTemplate ? "agent" : "closedAgent",
       nameScope: "",
       isTemplate,

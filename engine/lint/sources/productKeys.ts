@@ -93,7 +93,7 @@ export const CONSUL: ReadonlySet<string> = new Set([
 ]);
 
 /** Without one of these or of `CONSUL_ALONE`, a file is at most a part of a Consul agent's config. */
-export const CONSUL_TELLING: ReadonlySet<string> = new Set([
+export const CONSUL_IDENTIFYING: ReadonlySet<string> = new Set([
   "datacenter",
   "data_dir",
   "client_addr",

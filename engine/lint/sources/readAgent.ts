@@ -56,7 +56,7 @@ const DEFAULT_DATACENTER = "dc1";
 /** Source: consul agent/config/default.go, builder.go. */
 function readConsul(draft: AgentDraft, site: string): Agent {
   const settings = new Assignments(draft.assignments);
-  const isClosed = draft.isClosed && !isToldByServers(settings);
+  const isClosed = draft.isClosed && !usesAutoConfig(settings);
   const isDev = known(switchSetting(settings, "dev")) === true;
   const serverSetting = switchSetting(settings, "server");
   const nodeName = textSetting(settings, "node_name");
@@ -96,7 +96,7 @@ function readConsul(draft: AgentDraft, site: string): Agent {
  * A client with `auto_config` gets datacenter, gossip key, join list and more from the servers that it asks
  * when it starts. Source: agent/auto-config/config_translate.go, translateConfig.
  */
-function isToldByServers(settings: Assignments): boolean {
+function usesAutoConfig(settings: Assignments): boolean {
   return effective(switchSetting(settings, "auto_config.enabled"), false) !== false;
 }
 

@@ -32,7 +32,7 @@ import {
 } from "../parse/tree.ts";
 import { ALONE, type FileContext } from "./fileContext.ts";
 import { readCompose, readComposeHosts } from "./compose.ts";
-import { fragmentOf, productsOf } from "./fragment.ts";
+import { readFragment, productsOf } from "./fragment.ts";
 import { readHelmValues } from "./helm.ts";
 import { readNames, readYamlInventory } from "./hostNames.ts";
 import {
@@ -44,7 +44,7 @@ import {
   readWorkload,
 } from "./kubernetes.ts";
 import { readMemberlist } from "./memberlist.ts";
-import { readPieces } from "./pieces.ts";
+import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
 import {
   readCarriedScripts,
@@ -54,7 +54,7 @@ import {
   readScript,
   withOwnVariables,
 } from "./scripts.ts";
-import { withoutCommentLines } from "./words.ts";
+import { withoutCommentLines } from "./shellWords.ts";
 import { readEchoes, readFileContents, readHeredocs } from "./writtenFiles.ts";
 
 /** A config language, or another kind of file that starts an agent, sets up its machine, or names it. */
@@ -112,7 +112,7 @@ function kindIn(text: string): Language | "script" {
 }
 
 /** Whether a file without an extension is a script, a unit or cloud-init data, by its content. */
-export function isToldByText(path: string, text: string): boolean {
+export function isRecognizedByContent(path: string, text: string): boolean {
   return fileKind(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text) || UNIT.test(text);
 }
 
@@ -130,8 +130,8 @@ export interface ReadFile {
  * Reads a file, as far as possible if it is broken. `isAgents`: the user named the file, so its syntax
  * problems are reported even if nothing else shows that it is an agent's.
  */
-export function readFacts(source: Source, isAgents = false, around: FileContext = ALONE): ReadFile {
-  const read = readKind(source, isAgents, around);
+export function readFacts(source: Source, isAgents = false, context: FileContext = ALONE): ReadFile {
+  const read = readKind(source, isAgents, context);
   const { facts } = read;
   const kind = fileKind(source.path);
   if (kind === "readme" || kind === undefined || !/[-_/]join|join_members/.test(source.text)) return read;
@@ -153,33 +153,34 @@ const JOIN_LIST =
 
 /** Reports a join list as unread if the readers found none in a file that has one. */
 function unreadJoin(source: Source): Unread[] {
-  const place = JOIN_LIST.exec(withoutCommentLines(source.text));
-  if (place === null) return [];
-  const at = source.where(place.index, place.index + place[0].length);
+  const location = JOIN_LIST.exec(withoutCommentLines(source.text));
+  if (location === null) return [];
+  const at = source.where(location.index, location.index + location[0].length);
   return [{ at, what: t`this join list has a form that Lanekeeper can't read` }];
 }
 
-function readKind(source: Source, isAgents: boolean, around: FileContext): ReadFile {
+function readKind(source: Source, isAgents: boolean, context: FileContext): ReadFile {
   const named = fileKind(source.path);
-  const isTold = named === "template" || (named === "unnamed" && isToldByText(source.path, source.text));
-  const kind = isTold ? kindIn(source.text) : named;
+  const isByContent =
+    named === "template" || (named === "unnamed" && isRecognizedByContent(source.path, source.text));
+  const kind = isByContent ? kindIn(source.text) : named;
   switch (kind) {
     case "hcl":
     case "json":
-      if (kind === "hcl" && isForeignHcl(source.text)) return readForeign(source, around);
+      if (kind === "hcl" && isForeignHcl(source.text)) return readForeign(source, context);
       return withGiven(
-        readConfig(source, parse(source, kind, around), { isJson: kind === "json", isAgents }),
-        around.settings,
+        readConfig(source, parse(source, kind, context), { isJson: kind === "json", isAgents }),
+        context.settings,
       );
     case "yaml":
-      return readYaml(source, around);
+      return readYaml(source, context);
     case "script":
       // With `-config-format`, Consul reads files of any ending.
       return isSettings(source)
-        ? readConfig(source, parse(source, "hcl", around), { isJson: false, isAgents })
+        ? readConfig(source, parse(source, "hcl", context), { isJson: false, isAgents })
         : readScriptFile(source);
     case "foreign":
-      return readForeign(source, around);
+      return readForeign(source, context);
     case "names":
       return readAs(source, { records: readNames(source) });
     case "snapshot":
@@ -253,10 +254,10 @@ function readScriptFile(source: Source): ReadFile {
 }
 
 /** Another tool's language, which may hold a script that sets up a machine. */
-function readForeign(source: Source, around: FileContext): ReadFile {
+function readForeign(source: Source, context: FileContext): ReadFile {
   const document = fileDocument(source, parseLiterals(source.text).root);
   const pieces = readPieces(source, document);
-  const releases = readReleases(source, document, around.withoutRing);
+  const releases = readReleases(source, document, context.withoutRing);
   const fragments = [
     ...readHeredocs(source),
     ...readEchoes(source),
@@ -277,11 +278,11 @@ const SETS_UP =
 
 /** The first match of `SETS_UP`, if nothing in the file could be read. */
 function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Unread[] {
-  const place = SETS_UP.exec(withoutCommentLines(source.text));
+  const location = SETS_UP.exec(withoutCommentLines(source.text));
   // Terraform's modules have many variables of such names.
-  if (source.path.endsWith(".tf") && !/^(?:jsonencode|format)/.test(place?.[0] ?? "")) return [];
-  if (place === null || found.some((each) => each.length > 0)) return [];
-  const at = source.where(place.index, place.index + place[0].length);
+  if (source.path.endsWith(".tf") && !/^(?:jsonencode|format)/.test(location?.[0] ?? "")) return [];
+  if (location === null || found.some((each) => each.length > 0)) return [];
+  const at = source.where(location.index, location.index + location[0].length);
   return [{ at, what: t`the settings of an agent are computed here` }];
 }
 
@@ -289,7 +290,7 @@ function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Un
  * Files and folders that hold agent configs, if any setting of an agent is in them: `consul.d/join.hcl`,
  * `nomad.json`.
  */
-const AGENT_PLACE = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
+const AGENT_PATH = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
 
 /** Further syntax errors in one file usually follow from the first ones. */
 const PROBLEMS_MAX = 3;
@@ -306,11 +307,11 @@ function readConfig(
     return !isPlaceholderAddress(word) && !(isFilledIn && /^[A-Za-z_]\w*$/.test(word));
   });
   const isTemplate = parsed.isTemplate || filled.length < parsed.problems.length;
-  const fragment = fragmentOf(source, document, isJson, isTemplate);
+  const fragment = readFragment(source, document, isJson, isTemplate);
   const problems = isJson ? refusedBy(fragment?.products[0], filled, source, parsed.root) : filled;
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =
-    isAgents || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PLACE.test(source.path)));
+    isAgents || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PATH.test(source.path)));
   // If few settings could be read, all further problems follow from the first one.
   const shown = isKnown
     ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)
@@ -383,14 +384,14 @@ const YAML_HINT =
 const YAML_AGENT =
   /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bagent -[^\n]{0,400}-join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
 
-function readYaml(written: Source, around: FileContext): ReadFile {
+function readYaml(written: Source, context: FileContext): ReadFile {
   const isCompose = /^services:/m.test(written.text);
   // Compose fills in its variables before it reads the file.
   const source = isCompose
-    ? written.filledIn((name, fallback) => around.values.get(name) ?? fallback)
+    ? written.filledIn((name, fallback) => context.values.get(name) ?? fallback)
     : written;
   if (!YAML_HINT.test(source.text)) return readAs(source, {});
-  const parsed = parse(source, "yaml", around);
+  const parsed = parse(source, "yaml", context);
   const fragments = readHeredocs(source);
   const launches: Launch[] = [];
   const headlessServices = [];
@@ -401,14 +402,14 @@ function readYaml(written: Source, around: FileContext): ReadFile {
     if (isManifest(root)) {
       launches.push(...readWorkload(source, document));
       fragments.push(...readConfigMap(source, document), ...readMemberlistMap(source, document));
-      fragments.push(...readReleases(source, document, around.withoutRing));
+      fragments.push(...readReleases(source, document, context.withoutRing));
       headlessServices.push(...readHeadlessService(document));
       labelledPods.push(...readLabelledPods(document));
     } else if (entryOf(root, "services") !== undefined) {
       launches.push(...readCompose(source, document));
       records.push(...readComposeHosts(source, document));
     } else {
-      const releases = readReleases(source, document, around.withoutRing);
+      const releases = readReleases(source, document, context.withoutRing);
       const pieces = readPieces(source, document);
       launches.push(...pieces.launches);
       fragments.push(...releases, ...pieces.fragments);

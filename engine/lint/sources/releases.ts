@@ -5,7 +5,7 @@ import type { Source, Location } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";
 import {
   entryOf,
-  foundBelow,
+  findBelow,
   itemsOf,
   nodeAt,
   objectOf,
@@ -20,7 +20,7 @@ import { wordAssignment } from "./commandLine.ts";
 import { valuesIn } from "./embedded.ts";
 import { readHelmValues } from "./helm.ts";
 import { readMemberlist } from "./memberlist.ts";
-import { withoutCommentLines } from "./words.ts";
+import { withoutCommentLines } from "./shellWords.ts";
 
 /** Charts that create a ring without a label, unless their values set one. */
 const RING_CHARTS: ReadonlyMap<string, string> = new Map([
@@ -40,7 +40,7 @@ export function readReleases(
   document: Document,
   withoutRing: ReadonlySet<string> = new Set(),
 ): readonly Fragment[] {
-  return foundBelow(document.root, (node) => {
+  return findBelow(document.root, (node) => {
     const chart = chartOf(node);
     return chart === undefined ? undefined : readRelease(source, document, node, chart, withoutRing);
   });
@@ -75,7 +75,7 @@ function readRelease(
   const found = [...readHelmValues(source, inside, within), ...rings];
   if (ring === undefined) return found;
   // Without its own join list, the ring uses the chart's.
-  const at = document.place(chart.span);
+  const at = document.locate(chart.span);
   const join = ofChart("join_members", `${name}'s own members`, at);
   const version = stringOf(
     nodeAt(release, "chart", "spec", "version") ??
@@ -169,12 +169,12 @@ export function readChartValues(source: Source, document: Document): Fragment[] 
     const isChart = isRootOfChart || hasComponents(value);
     return key === undefined || system === undefined || isOff || !isChart
       ? []
-      : [chartDefault(source, system, document.place(key.span))];
+      : [chartDefault(source, system, document.locate(key.span))];
   });
   const byName = itemsOf(nodeAt(root, "dependencies")).flatMap((dependency) => {
     const name = nodeAt(dependency, "name");
     if (name?.kind !== "string" || entryOf(dependency, "repository") === undefined) return [];
-    return ringsOf(name.value).map((system) => chartDefault(source, system, document.place(name.span)));
+    return ringsOf(name.value).map((system) => chartDefault(source, system, document.locate(name.span)));
   });
   // A comment above the values often shows the install command.
   const noted = /^#.{0,200}\bhelm (?:install|upgrade)\b.{0,200}\bgrafana[\w-]*\/([a-z-]+)/m.exec(source.text);

@@ -4,7 +4,7 @@
  */
 import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
-import { assignmentsOf, type Assignment } from "../model/assignments.ts";
+import { readAssignments, type Assignment } from "../model/assignments.ts";
 import { launchOf, type Launch } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import { hostFolderOf } from "../model/relation.ts";
@@ -16,7 +16,7 @@ import { bridgedPort, settingsOf, startedBy, type Variable } from "./containers.
 import { documentIn } from "./embedded.ts";
 import { mayBePart } from "./fragment.ts";
 import { programOf } from "./programs.ts";
-import { allCommandsOf, quotedWords, withoutCommentLines, type Script, type Word } from "./words.ts";
+import { splitAllCommands, quotedWords, withoutCommentLines, type Script, type Word } from "./shellWords.ts";
 
 /** One launch for each agent that a script or unit starts. A `consul join` belongs to the agent before it. */
 export function readScript(source: Source): Launch[] {
@@ -27,7 +27,7 @@ export function readScript(source: Source): Launch[] {
 function commandsOf(source: Source): Word[][] {
   if (/^[ \t]*\[(?:Service|Unit)\]/m.test(source.text)) return unitCommands(source);
   if (/^\[program:/m.test(source.text)) return supervisorCommands(source);
-  return allCommandsOf(scriptIn(source, 0, source.text.length));
+  return splitAllCommands(scriptIn(source, 0, source.text.length));
 }
 
 /** A line that starts an agent, with the following lines that continue its flags. */
@@ -43,7 +43,7 @@ const LINE_CHARS_MAX = 4_000;
 export function readCarriedScripts(source: Source): Launch[] {
   if (!/ (?:agent|join)\b|\t(?:agent|join)\b|\.join|\.peer/.test(source.text)) return [];
   const commands = [...source.text.matchAll(STARTS)].flatMap(({ 0: text, index }) =>
-    text.length > LINE_CHARS_MAX ? [] : allCommandsOf(scriptIn(source, index, index + text.length, false)),
+    text.length > LINE_CHARS_MAX ? [] : splitAllCommands(scriptIn(source, index, index + text.length, false)),
   );
   // A command without any setting is prose.
   return launchesOf(source, commands).filter(({ lines }) =>
@@ -71,7 +71,7 @@ export function readLooseFlags(source: Source, launches: readonly Launch[]): Lau
   return [...text.matchAll(FLAGS)].flatMap(({ 0: flags, index }) => {
     // Skip prose, which names the flag without an address, and unquoted selectors, which would be truncated.
     if (!/-retry-join(?:-wan)?(?:=| \S*[\d$={])/.test(flags) || /[= ]provider=/.test(flags)) return [];
-    const [words = []] = allCommandsOf(scriptIn(source, index, index + flags.length));
+    const [words = []] = splitAllCommands(scriptIn(source, index, index + flags.length));
     return [
       launch(source, [{ ...readAgentFlags(product, words, words), configPaths: [], hidesFlags: true }]),
     ];
@@ -80,7 +80,7 @@ export function readLooseFlags(source: Source, launches: readonly Launch[]): Lau
 
 function scriptIn(source: Source, start: number, end: number, newlineEnds = true): Script {
   const text = source.text.slice(start, end);
-  return { text, newlineEnds, place: (span) => source.where(start + span.start, start + span.end) };
+  return { text, newlineEnds, locate: (span) => source.where(start + span.start, start + span.end) };
 }
 
 /**
@@ -91,7 +91,9 @@ function unitCommands(source: Source): Word[][] {
   const lines = source.text.matchAll(/^[ \t]*(Exec\w+[ \t]*=[ \t]*[-@:+!]*)([^\n\\]*(?:\\[^][^\n\\]*)*)/gm);
   return [...lines].flatMap(({ 0: whole, 2: value = "", index }) => {
     const end = index + whole.length;
-    return allCommandsOf(scriptIn(source, end - value.length, end)).map((words) => words.map(withSpecifiers));
+    return splitAllCommands(scriptIn(source, end - value.length, end)).map((words) =>
+      words.map(withSpecifiers),
+    );
   });
 }
 
@@ -99,7 +101,7 @@ function unitCommands(source: Source): Word[][] {
 function supervisorCommands(source: Source): Word[][] {
   const lines = source.text.matchAll(/^command[ \t]*=[^\n]*(?:\n[ \t]+\S[^\n]*)*/gm);
   return [...lines].flatMap(({ 0: whole, index }) =>
-    allCommandsOf(scriptIn(source, index + whole.indexOf("=") + 1, index + whole.length, false)),
+    splitAllCommands(scriptIn(source, index + whole.indexOf("=") + 1, index + whole.length, false)),
   );
 }
 
@@ -179,7 +181,7 @@ function readEdit(source: Source, words: readonly Word[]): Launch[] {
     hidesFlags: false,
     at: filter.at,
   };
-  return [{ ...launch(source, [line]), embedded: assignmentsOf(documentIn(source, text, root)) }];
+  return [{ ...launch(source, [line]), embedded: readAssignments(documentIn(source, text, root)) }];
 }
 
 /**
@@ -243,7 +245,7 @@ export function readDockerfile(source: Source): Launch[] {
     if (name.toUpperCase() === "FROM") return [];
     const end = offset + index + whole.length;
     const script = scriptIn(source, end - rest.length, end);
-    return rest.trimStart().startsWith("[") ? [quotedWords(script)] : allCommandsOf(script);
+    return rest.trimStart().startsWith("[") ? [quotedWords(script)] : splitAllCommands(script);
   });
   const image = /^\s*(?:--\S+\s+)*(\S+)/.exec(lines[0]?.[2] ?? "")?.[1] ?? "";
   const home = source.where(offset, offset + stage.indexOf("\n"));

@@ -5,9 +5,9 @@
 import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source, Location } from "../model/source.ts";
-import { entryOf, foundBelow, nodeAt, stringOf } from "../parse/tree.ts";
+import { entryOf, findBelow, nodeAt, stringOf } from "../parse/tree.ts";
 import { embeddedDocument, embeddedText, unescaped, type EmbeddedText } from "./embedded.ts";
-import { fragmentOf } from "./fragment.ts";
+import { readFragment } from "./fragment.ts";
 
 const OPENING = /<<[-~]?[ \t]*(["']?)([A-Za-z_]\w*)\1/g;
 /** `> /etc/consul.d/consul.hcl`, `| sudo tee -a "$DIR/server.json"`. */
@@ -98,18 +98,18 @@ function echoed(word: string, start: number): EmbeddedText | undefined {
  * Ansible's copy, `contents.inline` of Butane.
  */
 export function readFileContents(source: Source, document: Document): readonly Fragment[] {
-  return foundBelow(document.root, (node) => {
+  return findBelow(document.root, (node) => {
     const target = stringOf(entryOf(node, "path")?.value ?? entryOf(node, "dest")?.value) ?? "";
     const content = entryOf(node, "content")?.value ?? nodeAt(node, "contents", "inline");
     return content?.kind === "string" && /\.(?:hcl|json)$/.test(target)
-      ? written(source, target, embeddedText(source, content), document.place(content.span))
+      ? written(source, target, embeddedText(source, content), document.locate(content.span))
       : undefined;
   });
 }
 
 function written(source: Source, target: string, body: EmbeddedText, home: Location): Fragment[] {
   const { document, isJson, isTemplate } = embeddedDocument(source, body);
-  const fragment = fragmentOf(source, document, isJson, isTemplate);
+  const fragment = readFragment(source, document, isJson, isTemplate);
   if (fragment === undefined) return [];
   const id = `${source.path}#${target}@${home.span.start}`;
   return [{ ...fragment, id, home, writtenTo: target }];

@@ -4,7 +4,7 @@ import { bytesFromText } from "../../base/bytes.ts";
 import { Secret } from "../../base/secret.ts";
 import type { Agent } from "../../lint/model/agent.ts";
 import { parseGoDurationMs } from "../../lint/model/assignments.ts";
-import type { GossipSeal } from "../../lint/model/gossip.ts";
+import type { GossipEncryption } from "../../lint/model/gossip.ts";
 import { known } from "../../lint/model/source.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";
 import { lan, local, wan, type SwimConfig } from "../../protocol/swim/config.ts";
@@ -104,7 +104,7 @@ const MARKS: Aead = {
 };
 
 /** The keyring of a member; undefined if it gossips unencrypted. */
-export function keyringOf(seal: GossipSeal): Keyring | undefined {
+export function keyringOf(seal: GossipEncryption): Keyring | undefined {
   return seal.kind === "key"
     ? new Keyring(MARKS, [new Secret(sha256(bytesFromText(seal.identity)))])
     : undefined;

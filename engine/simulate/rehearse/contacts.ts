@@ -2,17 +2,17 @@
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { clusterOf, LAN_PORT, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
-import { dependsOnPlace, isIncomparable } from "../../lint/model/autoJoin.ts";
+import { dependsOnHost, isIncomparable } from "../../lint/model/autoJoin.ts";
 import { expectedServers } from "../../lint/model/clusters.ts";
 import { addTo } from "../../base/collections.ts";
 import { seedOf } from "../../lint/model/contacts.ts";
 import { selects } from "../../lint/model/facts.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
-import { sealOf, understandEachOther } from "../../lint/model/gossip.ts";
+import { encryptionOf, canGossipTogether } from "../../lint/model/gossip.ts";
 import { isLoopbackHost, isShortName, isUnspecified } from "../../lint/model/host.ts";
 import type { Join } from "../../lint/model/join.ts";
-import { capitalised, joinMemberHost, systemInName } from "../../lint/model/memberlistSystem.ts";
-import { meets, registrationsOf } from "../../lint/model/nomadDiscovery.ts";
+import { capitalize, joinMemberHost, systemInName } from "../../lint/model/memberlistSystem.ts";
+import { discoverEachOther, registrationsOf } from "../../lint/model/nomadDiscovery.ts";
 import { isPlaceholderName } from "../../lint/model/placeholder.ts";
 import { snapshotPaths, snapshotsOf } from "../../lint/model/snapshot.ts";
 import { known } from "../../lint/model/source.ts";
@@ -155,7 +155,7 @@ class Planner {
       lanPort: isRemote || port === WAN_PORT ? LAN_PORT[pool.product] : port,
       seal:
         foreign === undefined || from.seal.kind === "none"
-          ? sealOf(agent, this.fleet.clusters.of(agent).agents)
+          ? encryptionOf(agent, this.fleet.clusters.of(agent).agents)
           : { kind: "any" },
       label: foreign === undefined ? from.label : "",
     });
@@ -206,8 +206,7 @@ class Planner {
     if (join.target.kind !== "autoJoin") return;
     const { autoJoin } = join.target;
     if (isIncomparable(autoJoin)) return this.leaveOut(join, t`only the running agent knows what it finds`);
-    if (dependsOnPlace(autoJoin))
-      return this.leaveOut(join, t`what it finds depends on where the agent runs`);
+    if (dependsOnHost(autoJoin)) return this.leaveOut(join, t`what it finds depends on where the agent runs`);
     const found = this.fleet.agents.filter(
       (other) =>
         other !== agent &&
@@ -246,14 +245,14 @@ class Planner {
    * A starting agent joins the members in its snapshot. One that no file describes may be in another pool.
    */
   private snapshots(): void {
-    for (const { agent, strangers } of snapshotsOf(this.fleet))
-      for (const { rejoin, agent: other } of strangers) {
+    for (const { agent, foreignMembers } of snapshotsOf(this.fleet))
+      for (const { rejoin, agent: other } of foreignMembers) {
         const [from, to] = [agent, other].map((each) => each && this.members.side(each, "lan"));
         if (from !== undefined && to !== undefined)
           this.contacts.push({ from, to, at: rejoin.at, text: rejoin.name });
       }
     for (const { agent, setting, twins } of snapshotPaths(this.fleet)) {
-      const twin = twins.find((other) => understandEachOther(agent, other.agent));
+      const twin = twins.find((other) => canGossipTogether(agent, other.agent));
       if (twin === undefined) continue;
       const why = t`the ${this.pools.of(twin.agent).title} has its snapshot there too, and on a copied disk the agent rejoins that pool`;
       this.skipped.push({ at: setting.at, text: String(setting.value), why });
@@ -264,7 +263,7 @@ class Planner {
   private registrations(): void {
     const all = registrationsOf(this.fleet);
     for (const one of all.filter(({ agent }) => expectedServers(agent) !== 1)) {
-      const other = all.find((each) => each !== one && meets(each, one, this.fleet));
+      const other = all.find((each) => each !== one && discoverEachOther(each, one, this.fleet));
       const [from, to] = [one, other].map((each) => each && this.members.side(each.agent, "lan"));
       if (from !== undefined && to !== undefined)
         this.contacts.push({ from, to, at: one.at, text: t`Consul service ${one.service}` });
@@ -305,7 +304,7 @@ class Planner {
     const [only, ...others] = new Set(own.filter(({ isDev }) => !isDev).map((agent) => this.pools.of(agent)));
     return only !== undefined && others.length === 0
       ? only
-      : this.pools.foreign(`system|${system}`, "memberlist", t`pool of ${capitalised(system)}`);
+      : this.pools.foreign(`system|${system}`, "memberlist", t`pool of ${capitalize(system)}`);
   }
 
   private add(from: SimulatedMember, to: SimulatedMember, join: Join): void {

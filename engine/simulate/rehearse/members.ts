@@ -5,7 +5,7 @@ import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../
 import { agentName, lanPortOf, segmentsOf, whyNoWanPool, type Agent } from "../../lint/model/agent.ts";
 import { allowListOf, allows } from "../../lint/model/allowList.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
-import { reachableIp, sealOf, type GossipSeal } from "../../lint/model/gossip.ts";
+import { reachableIp, encryptionOf, type GossipEncryption } from "../../lint/model/gossip.ts";
 import { isUnspecified } from "../../lint/model/host.ts";
 import { clusterLabel } from "../../lint/model/memberlistSystem.ts";
 import { known } from "../../lint/model/source.ts";
@@ -23,7 +23,7 @@ export interface UnknownSeed {
   readonly pool: PlannedPool;
   readonly datacenter: string;
   readonly lanPort: number;
-  readonly seal: GossipSeal;
+  readonly seal: GossipEncryption;
   readonly label: string;
 }
 
@@ -81,7 +81,7 @@ export class SimulatedMembers {
     const ip = this.nextIp();
     const lanPort = lanPortOf(agent);
     const name = agentName(agent);
-    const seal = sealOf(agent, this.fleet.clusters.of(agent).agents);
+    const seal = encryptionOf(agent, this.fleet.clusters.of(agent).agents);
     const shared = { agent, seal, label: clusterLabel(agent)?.value ?? "", bind: undefined };
     const address = { ip, port: lanPort };
     if (agent.product !== "consul") {

@@ -1,7 +1,7 @@
 /** The input of a rehearsal: pools, their members, and who would contact whom. */
 import type { Address } from "../../base/address.ts";
 import type { Agent, GossipProduct } from "../../lint/model/agent.ts";
-import type { GossipSeal } from "../../lint/model/gossip.ts";
+import type { GossipEncryption } from "../../lint/model/gossip.ts";
 import type { Location } from "../../lint/model/source.ts";
 import type { MergeGuard } from "../../protocol/serf/mergeGuard.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
@@ -27,7 +27,7 @@ export interface SimulatedMember {
   readonly bind: string | undefined;
   readonly tags: Tags;
   readonly guard: MergeGuard | undefined;
-  readonly seal: GossipSeal;
+  readonly seal: GossipEncryption;
   readonly label: string;
   /** Whether its allow list admits an address, by the files' own addresses; undefined without a list. */
   readonly admits: ((other: SimulatedMember) => boolean) | undefined;

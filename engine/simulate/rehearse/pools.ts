@@ -6,7 +6,7 @@ import { agentName, clusterOf, type Agent, type GossipProduct } from "../../lint
 import type { AgentCluster } from "../../lint/model/clusters.ts";
 import { addTo, UnionFind } from "../../base/collections.ts";
 import { isStrayWanJoin, type Fleet } from "../../lint/model/fleet.ts";
-import { understandEachOther } from "../../lint/model/gossip.ts";
+import { canGossipTogether } from "../../lint/model/gossip.ts";
 import { areTwoSystems, systemName } from "../../lint/model/memberlistSystem.ts";
 import { tagValue } from "../../protocol/serf/tags.ts";
 import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
@@ -159,7 +159,7 @@ export class PlannedPools {
 
 function areFederated(one: Agent, other: Agent): boolean {
   const isOnPurpose = one.site === other.site && clusterOf(one) !== clusterOf(other);
-  return isOnPurpose && !one.isDev && !other.isDev && understandEachOther(one, other);
+  return isOnPurpose && !one.isDev && !other.isDev && canGossipTogether(one, other);
 }
 
 export function inSite(site: string): string {

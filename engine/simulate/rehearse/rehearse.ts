@@ -1,12 +1,12 @@
 /** Simulates what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
 import { t } from "../../base/message.ts";
-import { applyFixes } from "../../lint/edits.ts";
-import { judge, type Refine } from "../../lint/config/judge.ts";
+import { applyFixes } from "../../lint/fixes/edits.ts";
+import { filterFindings, type Refine } from "../../lint/config/filterFindings.ts";
 import type { LintFinding } from "../../lint/finding.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import type { Location } from "../../lint/model/source.ts";
-import { FixProof } from "../../lint/proof.ts";
-import { sessionOf, type SessionOptions } from "../../lint/session.ts";
+import { FixVerifier } from "../../lint/fixes/verifyFixes.ts";
+import { createSession, type SessionOptions } from "../../lint/session.ts";
 import { planRehearsal } from "./contacts.ts";
 import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 import { medianRun, simulate, type JoinResult } from "./simulate.ts";
@@ -253,10 +253,10 @@ function rehearsed(
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
   refine: Refine,
-): { readonly rehearsal: Rehearsal; readonly findings: readonly LintFinding[]; readonly proof: FixProof } {
-  const session = sessionOf(texts, options);
-  const { all } = judge(session, [], { refine, baseline: [] });
-  return { rehearsal: rehearse(session.fleet), findings: all, proof: new FixProof(session, refine) };
+): { readonly rehearsal: Rehearsal; readonly findings: readonly LintFinding[]; readonly proof: FixVerifier } {
+  const session = createSession(texts, options);
+  const { all } = filterFindings(session, [], { refine, baseline: [] });
+  return { rehearsal: rehearse(session.fleet), findings: all, proof: new FixVerifier(session, refine) };
 }
 
 function placeOf({ path, line }: LintFinding): string {

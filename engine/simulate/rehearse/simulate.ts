@@ -194,7 +194,7 @@ function configOf(
     swim: {
       ...config.swim,
       gossipVerifyIncoming: seal.kind === "key" && seal.verifiesIncoming,
-      gossipVerifyOutgoing: seal.kind === "key" && seal.sealsOutgoing,
+      gossipVerifyOutgoing: seal.kind === "key" && seal.encryptsOutgoing,
       cidrsAllowed: admitted?.map(({ address: { ip } }) => ({ base: ip, prefixBits: 32 })),
     },
   };

@@ -5,11 +5,11 @@
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../engine/base/random.ts";
 import { DEFAULT_CONFIG } from "../../../engine/lint/config/config.ts";
-import { judge, refiner } from "../../../engine/lint/config/judge.ts";
+import { filterFindings, createRefiner } from "../../../engine/lint/config/filterFindings.ts";
 import { HOUSEKEEPING, RuleNames } from "../../../engine/lint/config/ruleNames.ts";
 import type { LintFinding } from "../../../engine/lint/finding.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
-import { sessionOf, type FleetSession } from "../../../engine/lint/session.ts";
+import { createSession, type FleetSession } from "../../../engine/lint/session.ts";
 import { mutated, SEED_FILES } from "./parse/mutations.ts";
 import { examplesOf } from "./ruleExamples.ts";
 
@@ -17,10 +17,10 @@ const FILES = Number(process.env["LINT_FUZZ_FILES"] ?? 2_000);
 /** A whole new session for each edit would cost more than all edits together. */
 const COMPARED_EVERY = 20;
 
-const refine = refiner(DEFAULT_CONFIG, new RuleNames([...RULES, ...HOUSEKEEPING]));
+const refine = createRefiner(DEFAULT_CONFIG, new RuleNames([...RULES, ...HOUSEKEEPING]));
 const options = { rules: RULES };
 const findingsOf = (session: FleetSession): readonly LintFinding[] =>
-  judge(session, [], { refine, baseline: [] }).all;
+  filterFindings(session, [], { refine, baseline: [] }).all;
 
 const EXCUSED = `# lanekeeper-disable GM702, rejoin-after-leave -- power cuts
 datacenter = "dc1"
@@ -40,7 +40,7 @@ const WORKSPACES: readonly (readonly (readonly [path: string, text: string])[])[
 it(`${FILES} mutated files are linted`, () => {
   const random = new SeededRandom(20_261_126);
   const sessions = WORKSPACES.map((files) => ({
-    session: sessionOf(files, options),
+    session: createSession(files, options),
     texts: new Map(files),
     files,
   }));
@@ -56,7 +56,7 @@ it(`${FILES} mutated files are linted`, () => {
     for (const finding of findings) {
       if (!isInside(finding, one.texts)) expect.fail(`${finding.code} ${JSON.stringify([...one.texts])}`);
     }
-    if (i % COMPARED_EVERY === 0) expect(findings).toEqual(findingsOf(sessionOf(one.texts, options)));
+    if (i % COMPARED_EVERY === 0) expect(findings).toEqual(findingsOf(createSession(one.texts, options)));
   }
 }, 1_200_000);
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { applyFixes } from "../../../engine/lint/edits.ts";
+import { applyFixes } from "../../../engine/lint/fixes/edits.ts";
 import { isErrorOrWarning } from "../../../engine/lint/finding.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../../engine/lint/session.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { fleetSummary } from "../../../engine/lint/editor/fleetSummary.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
-import { FleetSession, lintFleet, sessionOf } from "../../../engine/lint/session.ts";
+import { FleetSession, lintFleet, createSession } from "../../../engine/lint/session.ts";
 import { marks, readWorkspace } from "./workspaces.ts";
 
 const dc1 = 'datacenter = "dc1"\nserver = true\nbind_addr = "10.1.0.10"\n';
@@ -141,7 +141,7 @@ describe("after any sequence of edits", () => {
           const files = workspaces[which] ?? [];
           const values = files.flatMap(([, text]) => text.match(VALUE) ?? []);
           const texts = new Map(files);
-          const open = sessionOf(files, { rules: RULES });
+          const open = createSession(files, { rules: RULES });
           for (const { file, at, other, kind } of edits) {
             const [name, original] = files[file % files.length] ?? ["", ""];
             const text =
@@ -156,7 +156,7 @@ describe("after any sequence of edits", () => {
               open.open(target, text);
             }
             open.update();
-            expect(seen(open)).toEqual(seen(sessionOf(texts, { rules: RULES })));
+            expect(seen(open)).toEqual(seen(createSession(texts, { rules: RULES })));
           }
         },
       ),
@@ -166,7 +166,7 @@ describe("after any sequence of edits", () => {
 });
 
 it("keeps the lanes that an edit doesn't touch", () => {
-  const open = sessionOf(Object.entries({ "a.hcl": dc1, "b.hcl": dc2 }), { rules: RULES });
+  const open = createSession(Object.entries({ "a.hcl": dc1, "b.hcl": dc2 }), { rules: RULES });
   const [one, other] = open.fleet.lanes;
   open.open("b.hcl", `${dc2}node_name = "b"\n`);
   open.update();
@@ -180,7 +180,7 @@ it("checks a join again when the agent behind its name moves", () => {
     "a.hcl": dc1.replace("0.10", "0.11"),
     "b.hcl": dc2.replace("10.1.0.10", "seed.example.net"),
   };
-  const open = sessionOf(Object.entries(files), { rules: RULES });
+  const open = createSession(Object.entries(files), { rules: RULES });
   const codes = (): string[] => open.findings().map(({ code }) => code);
   expect(codes()).not.toContain("GM101");
   open.open("a.hcl", dc1);
@@ -202,7 +202,7 @@ it("checks each machine whose file stands behind a shared one", () => {
 });
 
 it("reads a file again when a script starts or stops to replace its words", () => {
-  const open = sessionOf([["conf/agent.hcl", `${dc1}retry_join = ["SEED:8302x"]\n`]], { rules: RULES });
+  const open = createSession([["conf/agent.hcl", `${dc1}retry_join = ["SEED:8302x"]\n`]], { rules: RULES });
   const alone = updated(open);
   open.open("bin/fill.sh", "sed -i s/SEED:8302x/$1/ /etc/agent.hcl\n");
   expect(updated(open)).toEqual([]);
@@ -217,7 +217,7 @@ it("fills a role's template again when an inventory changes", () => {
     "inventories/east/group_vars/all.yml": "dc: east\n",
     "inventories/west/group_vars/all.yml": "dc: west\n",
   };
-  const open = sessionOf(Object.entries(files), { rules: RULES });
+  const open = createSession(Object.entries(files), { rules: RULES });
   open.open("inventories/west/group_vars/all.yml", "dc: north\n");
   open.update();
   expect(open.fleet.lanes.map(({ name }) => name)).toEqual(["east", "north"]);

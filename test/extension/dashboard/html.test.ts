@@ -33,7 +33,7 @@ it("names its pool even before there is a view", () => {
 
 it("brings the page its translation, as data and not as a script", () => {
   const bundle = { Keys: '<b>"Tasten"' };
-  const translated = pageHtml({ ...assets, words: { language: "de", bundle } });
+  const translated = pageHtml({ ...assets, translation: { language: "de", bundle } });
   expect(translated).toContain('<html lang="de">');
   expect(translated).toContain('data-words="{&quot;Keys&quot;:&quot;&lt;b>\\&quot;Tasten\\&quot;&quot;}"');
 });

@@ -36,7 +36,7 @@ it("offers three kinds of source if nothing was typed, and none for an invalid a
 });
 
 it("shows an IPv6 address as it can be typed", () => {
-  expect(sourceChoices("[fd00::1]:8301")[0]?.place).toBe("[fd00::1]:8301");
+  expect(sourceChoices("[fd00::1]:8301")[0]?.location).toBe("[fd00::1]:8301");
 });
 
 it("completes ports, and takes plain http unless https is said", () => {

@@ -4,25 +4,25 @@ import type { ViewDelta } from "../../../engine/view/delta.ts";
 import type { PoolEvent } from "../../../engine/view/event.ts";
 import type { WorkerCommand } from "../../../engine/view/poolProtocol.ts";
 import { stateCode, stateOf, type PoolView } from "../../../engine/view/view.ts";
-import { poolId, requestOfPool, type KnownPool } from "../../../extension/pools/pool.ts";
-import { PoolSession, type SessionNews } from "../../../extension/pools/poolSession.ts";
+import { poolId, createAttachRequest, type KnownPool } from "../../../extension/pools/pool.ts";
+import { PoolSession, type SessionUpdate } from "../../../extension/pools/poolSession.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { worded } from "../../support/worded.ts";
 import { KNOWN_POOL } from "../samplePool.ts";
 
 const pool: KnownPool = { ...KNOWN_POOL, confirmedCidrs: ["10.1.0.0/16"] };
 
-function attached(): { session: PoolSession; sent: WorkerCommand[]; news: SessionNews[] } {
+function attached(): { session: PoolSession; sent: WorkerCommand[]; update: SessionUpdate[] } {
   const sent: WorkerCommand[] = [];
-  const news: SessionNews[] = [];
+  const update: SessionUpdate[] = [];
   const worker = {
     send: (command: WorkerCommand) => void sent.push(command),
     end: () => Promise.resolve(),
     kill: () => Promise.resolve(),
   };
   const session = new PoolSession(pool, "guest", worker);
-  session.onNews((each) => news.push(each));
-  return { session, sent, news };
+  session.onUpdate((each) => update.push(each));
+  return { session, sent, update };
 }
 
 /** Member 0 becomes suspect. */
@@ -46,10 +46,10 @@ it("knows by how much the pool's clock is ahead after the system's was set back"
   const view = samplePool(5);
   vi.useFakeTimers({ toFake: ["Date"], now: view.atMs });
   try {
-    session.hear({ kind: "snapshot", view });
+    session.handle({ kind: "snapshot", view });
     expect(session.aheadMs).toBe(0);
     vi.setSystemTime(view.atMs - 3_600_000);
-    session.hear({ kind: "delta", delta: suspectDelta(view, 2) });
+    session.handle({ kind: "delta", delta: suspectDelta(view, 2) });
     expect(session.aheadMs).toBe(3_600_250);
   } finally {
     vi.useRealTimers();
@@ -57,43 +57,43 @@ it("knows by how much the pool's clock is ahead after the system's was set back"
 });
 
 it("leaves out a doubtful merge that the user said is meant, but no certain one and no other", () => {
-  const { session, news } = attached();
+  const { session, update } = attached();
   const sample = samplePool(50);
   const findings = sample.findings.map((finding) => ({ ...finding, needsLanes: true as const }));
   const view = { ...sample, findings };
   session.meant = findings.map(({ id }) => ({ finding: id, sides: ["dc1", "dc2"] }));
-  session.hear({ kind: "snapshot", view });
-  expect(news.at(-1)).toMatchObject({ view: { findings: [], edges: [] } });
+  session.handle({ kind: "snapshot", view });
+  expect(update.at(-1)).toMatchObject({ view: { findings: [], edges: [] } });
 
   const changes = [{ certainty: "certain" }, { id: "mix/P/dc1/dc3" }, { kind: "raft" }] as const;
   changes.forEach((change, index) => {
     const lists = { findings: findings.map((finding) => ({ ...finding, ...change })), edges: view.edges };
-    session.hear({ kind: "delta", delta: { ...suspectDelta(view, 2 + index), findings: lists.findings } });
+    session.handle({ kind: "delta", delta: { ...suspectDelta(view, 2 + index), findings: lists.findings } });
     expect(session.view).toMatchObject(lists);
-    expect(news.at(-1)).toMatchObject({ delta: lists });
+    expect(update.at(-1)).toMatchObject({ delta: lists });
   });
 });
 
 it("folds deltas into the snapshot", () => {
-  const { session, sent, news } = attached();
+  const { session, sent, update } = attached();
   const view = samplePool(5);
-  session.hear({ kind: "snapshot", view });
-  session.hear({ kind: "delta", delta: suspectDelta(view, 2) });
+  session.handle({ kind: "snapshot", view });
+  session.handle({ kind: "delta", delta: suspectDelta(view, 2) });
   expect(sent).toEqual([]);
   expect(stateOf(session.view?.columns.state[0])).toBe("suspect");
-  expect(news.map(({ kind }) => kind)).toEqual(["view", "delta"]);
+  expect(update.map(({ kind }) => kind)).toEqual(["view", "delta"]);
 });
 
 it("keeps the events after the first view, for a page that opens later", () => {
-  const { session, news } = attached();
+  const { session, update } = attached();
   const view = samplePool(5);
   const event = (atMs: number, kind: PoolEvent["kind"]): PoolEvent => {
     return { atMs, kind, member: "web-1", by: "srv-1", incarnation: 1, detail: "" };
   };
-  session.hear({ kind: "snapshot", view });
-  session.hear({ kind: "events", events: [event(view.atMs - 5, "memberJoined")] });
-  session.hear({ kind: "events", events: [event(view.atMs + 5, "memberSuspected")] });
-  expect(news.map(({ kind }) => kind)).toEqual(["view", "events"]);
+  session.handle({ kind: "snapshot", view });
+  session.handle({ kind: "events", events: [event(view.atMs - 5, "memberJoined")] });
+  session.handle({ kind: "events", events: [event(view.atMs + 5, "memberSuspected")] });
+  expect(update.map(({ kind }) => kind)).toEqual(["view", "events"]);
   expect(session.mirror.events.log()).toMatchObject({
     fromMs: view.atMs,
     events: [{ kind: "memberSuspected" }],
@@ -104,13 +104,13 @@ it("keeps the events after the first view, for a page that opens later", () => {
 it("asks for one snapshot after a gap and drops deltas until it comes", () => {
   const { session, sent } = attached();
   const view = samplePool(5);
-  session.hear({ kind: "snapshot", view });
-  session.hear({ kind: "delta", delta: suspectDelta(view, 3) });
-  session.hear({ kind: "delta", delta: suspectDelta(view, 4) });
+  session.handle({ kind: "snapshot", view });
+  session.handle({ kind: "delta", delta: suspectDelta(view, 3) });
+  session.handle({ kind: "delta", delta: suspectDelta(view, 4) });
   expect(sent.filter(({ kind }) => kind === "snapshot")).toHaveLength(1);
   expect(session.view?.revision).toBe(1);
-  session.hear({ kind: "snapshot", view: { ...view, revision: 9 } });
-  session.hear({ kind: "delta", delta: suspectDelta(view, 12) });
+  session.handle({ kind: "snapshot", view: { ...view, revision: 9 } });
+  session.handle({ kind: "delta", delta: suspectDelta(view, 12) });
   expect(sent.filter(({ kind }) => kind === "snapshot")).toHaveLength(2);
 });
 
@@ -123,7 +123,7 @@ it("passes on requests for messages, and answers the open ones when it ends", as
     { kind: "wireMessages", id: 2, request: { after: 7 } },
   ]);
   const answer = { kind: "known", latest: 7, leftOut: 0, messages: [] } as const;
-  session.hear({ kind: "wireMessages", id: 1, answer });
+  session.handle({ kind: "wireMessages", id: 1, answer });
   session.ended(undefined);
   expect(await first).toBe(answer);
   expect(await second).toEqual({ kind: "unknown", reason: "This pool isn't being observed." });
@@ -131,7 +131,7 @@ it("passes on requests for messages, and answers the open ones when it ends", as
 
 it("keeps the last view and says what happened when its thread dies", () => {
   const { session } = attached();
-  session.hear({ kind: "snapshot", view: samplePool(5) });
+  session.handle({ kind: "snapshot", view: samplePool(5) });
   session.ended("out of memory");
   expect(session.view?.count).toBe(5);
   expect(worded(session.problem?.message)).toContain("out of memory");
@@ -149,13 +149,13 @@ it("sends a token to the API it belongs to, and gossip keys nowhere near it", ()
   const api = { kind: "consulHttp", url: "http://10.1.0.1:8500" } as const;
   const pace = { updatesPerSecondMax: 4, intervalMs: 5_000 };
   const secrets = { keys: [Uint8Array.of(1)], token: Uint8Array.of(2), tls: {} };
-  expect(requestOfPool({ ...pool, api }, secrets, pace)).toMatchObject({
+  expect(createAttachRequest({ ...pool, api }, secrets, pace)).toMatchObject({
     keys: [],
     api: { kind: "consulHttp", token: Uint8Array.of(2) },
   });
-  expect(requestOfPool(pool, secrets, pace)).toMatchObject({
+  expect(createAttachRequest(pool, secrets, pace)).toMatchObject({
     keys: [Uint8Array.of(1)],
     confirmedCidrs: ["10.1.0.0/16"],
   });
-  expect(requestOfPool(pool, secrets, pace).api).toBeUndefined();
+  expect(createAttachRequest(pool, secrets, pace).api).toBeUndefined();
 });

@@ -8,7 +8,7 @@ import type { PoolSession } from "../../../extension/pools/poolSession.ts";
 import {
   RecordingInEditor,
   SessionRecording,
-  type RecordingNews,
+  type RecordingUpdate,
 } from "../../../extension/recording/recording.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 import { worded } from "../../support/worded.ts";
@@ -26,7 +26,7 @@ const EVENT = {
 
 function watched(): PoolSession {
   const session = idleSession({ ...KNOWN_POOL, id: "lan/a" });
-  session.hear({ kind: "snapshot", view: samplePool(5) });
+  session.handle({ kind: "snapshot", view: samplePool(5) });
   return session;
 }
 
@@ -52,11 +52,11 @@ function thread(): {
 }
 
 describe("a recording that runs", () => {
-  it("begins with the view, and then writes the pool's news", () => {
+  it("begins with the view, and then writes the pool's update", () => {
     const session = watched();
     const { sent, start, reply } = thread();
     const recording = new SessionRecording(session, WISH, start, () => undefined);
-    session.hear({ kind: "events", events: [EVENT] });
+    session.handle({ kind: "events", events: [EVENT] });
     reply({ kind: "recording", length: 77 });
     expect(sent.map((each) => (each.kind === "update" ? each.entry.kind : each.kind))).toEqual([
       "record",
@@ -83,7 +83,7 @@ describe("a recording that runs", () => {
     const recording = new SessionRecording(session, WISH, start, () => undefined);
     reply({ kind: "ended", length: 5, problem: "the disk is full" });
     reply({ kind: "failed", message: "again" });
-    session.hear({ kind: "events", events: [EVENT] });
+    session.handle({ kind: "events", events: [EVENT] });
     expect(await recording.ended).toEqual({ length: 5, problem: "the disk is full" });
     expect(sent.filter(({ kind }) => kind === "update")).toHaveLength(1);
   });
@@ -106,18 +106,23 @@ const PLAYBACK: Playback = {
 describe("a recording that is looked at", () => {
   function opened(): {
     recording: RecordingInEditor;
-    news: RecordingNews[];
+    update: RecordingUpdate[];
     reply: (reply: RecordingReply) => void;
     sent: RecordingCommand[];
   } {
-    const news: RecordingNews[] = [];
+    const update: RecordingUpdate[] = [];
     const { sent, start, reply } = thread();
-    const recording = new RecordingInEditor("recording/a", "/tmp/a.lkrec", (each) => news.push(each), start);
-    return { recording, news, reply, sent };
+    const recording = new RecordingInEditor(
+      "recording/a",
+      "/tmp/a.lkrec",
+      (each) => update.push(each),
+      start,
+    );
+    return { recording, update, reply, sent };
   }
 
   it("shows another moment with what happened until then, and goes on from there", () => {
-    const { recording, news, reply } = opened();
+    const { recording, update, reply } = opened();
     const view = samplePool(5);
     reply({
       kind: "jump",
@@ -125,7 +130,7 @@ describe("a recording that is looked at", () => {
       past: { fromMs: SAMPLE_MS - 5_000, events: [{ ...EVENT, atMs: SAMPLE_MS - 1 }] },
     });
     reply({ kind: "playback", playback: PLAYBACK });
-    expect(news.map(({ kind }) => kind)).toEqual(["view", "playback"]);
+    expect(update.map(({ kind }) => kind)).toEqual(["view", "playback"]);
     expect(recording.session.mirror.events.log()).toMatchObject({
       fromMs: SAMPLE_MS - 5_000,
       events: [{ member: "web-1" }],
@@ -150,9 +155,9 @@ describe("a recording that is looked at", () => {
   });
 
   it("says what is wrong with its file", () => {
-    const { recording, reply, news } = opened();
+    const { recording, reply, update } = opened();
     reply({ kind: "failed", message: "a.lkrec: Line 1 cannot be read." });
     expect(worded(recording.session.problem?.message)).toBe("a.lkrec: Line 1 cannot be read.");
-    expect(news.map(({ kind }) => kind)).toEqual(["problem"]);
+    expect(update.map(({ kind }) => kind)).toEqual(["problem"]);
   });
 });

@@ -7,7 +7,7 @@ import {
   summaryText,
 } from "../../../extension/trees/agentConfigRows.ts";
 
-const place = { span: { start: 30, end: 39 }, line: 4, column: 1, endLine: 4, endColumn: 10 };
+const location = { span: { start: 30, end: 39 }, line: 4, column: 1, endLine: 4, endColumn: 10 };
 
 function lane(name: string, more: Partial<LaneSummary> = {}): LaneSummary {
   return {
@@ -19,7 +19,7 @@ function lane(name: string, more: Partial<LaneSummary> = {}): LaneSummary {
     serverCount: 1,
     agentCount: 2,
     files: [`${name}/a.hcl`, `${name}/b.hcl`],
-    seeds: [{ text: "10.1.0.1", path: `${name}/a.hcl`, ...place }],
+    seeds: [{ text: "10.1.0.1", path: `${name}/a.hcl`, ...location }],
     conflicts: [],
     ...more,
   };
@@ -31,8 +31,8 @@ const conflict = {
   rule: "lan-join-other-datacenter",
   message: "`10.1.0.1` is an agent of dc1",
   severity: "error",
-  here: { path: "dc2/a.hcl", ...place },
-  there: { path: "dc1/a.hcl", ...place },
+  here: { path: "dc2/a.hcl", ...location },
+  there: { path: "dc1/a.hcl", ...location },
 } as const;
 
 const fleet = (...lanes: LaneSummary[]): FleetSummary => ({
@@ -51,7 +51,7 @@ it("a lane that could merge comes first, expanded, and says how", () => {
     ["dc2", "error", "expanded"],
     ["dc1", "lane", "collapsed"],
   ]);
-  expect(rows[0]?.spoken).toBe("lane dc2, consul · 2 files · 1 join address, could merge with dc1");
+  expect(rows[0]?.ariaLabel).toBe("lane dc2, consul · 2 files · 1 join address, could merge with dc1");
   expect(rows[0]?.children?.[0]).toMatchObject({
     label: "could merge with lane dc1",
     icon: "error",

@@ -18,7 +18,7 @@ it("shows an unexpected edge with who crosses, on which plane and since when", (
   expect(edge).toMatchObject({ label: "dc1 ↔ dc2", contextValue: "edge", icon: "merge", page: "topology" });
   expect(edge?.description).toMatch(/^since before \d\d:\d\d:\d\d · 4 members · LAN$/);
   expect(edge?.tooltip).toContain("already there when observing began");
-  expect(edge?.spoken).toContain("unexpected");
+  expect(edge?.ariaLabel).toContain("unexpected");
 });
 
 it("lists the members that cross below the edge, marked as foreign", () => {
@@ -48,7 +48,7 @@ it("has a finding's evidence and first step in the tooltip, and the first step f
   const facts = factsOf(samplePool(500));
   const finding = childRows(facts, poolRow(facts)).find(({ contextValue }) => contextValue === "finding.P");
   expect(finding?.tooltip).toContain("First step: stop deployments");
-  expect(finding?.spoken).toContain("Finding, likely");
+  expect(finding?.ariaLabel).toContain("Finding, likely");
 });
 
 it("shows the commands in a finding without backticks, because a tree shows no Markdown", () => {
@@ -57,7 +57,7 @@ it("shows the commands in a finding without backticks, because a tree shows no M
   const facts = factsOf({ ...view, findings });
   const finding = childRows(facts, poolRow(facts)).find(({ contextValue }) => contextValue === "finding.P");
   expect(finding?.tooltip).toContain("First step: run consul members");
-  expect(finding?.spoken).toContain("First step: run consul members");
+  expect(finding?.ariaLabel).toContain("First step: run consul members");
 });
 
 it("counts members and findings that need a person, once each", () => {

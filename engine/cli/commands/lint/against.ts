@@ -3,7 +3,7 @@ import { keyFingerprint } from "../../../base/secret.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { LintFinding } from "../../../lint/finding.ts";
 import { liveFindings, livePool } from "../../../lint/live/comparison.ts";
-import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
+import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText } from "../../terminal.ts";
@@ -34,6 +34,6 @@ export async function findAgainst(
   const view = attached.value.snapshot();
   await attached.value.detach();
   const pool = livePool(view, request.value.keys.map(keyFingerprint));
-  const { fleet, sourceOf } = sessionOf(texts, { ...options, rules: [] });
+  const { fleet, sourceOf } = createSession(texts, { ...options, rules: [] });
   return ok(liveFindings(fleet, [pool], sourceOf, view.atMs));
 }

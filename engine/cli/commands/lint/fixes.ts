@@ -1,10 +1,10 @@
 /** Chooses the lint fixes that can be proven, and applies them in memory for `lint --fix`. */
 import path from "node:path";
-import { applyFixes } from "../../../lint/edits.ts";
-import { judge, refined } from "../../../lint/config/judge.ts";
-import type { LintFinding, PlacedFix } from "../../../lint/finding.ts";
-import { FixProof } from "../../../lint/proof.ts";
-import { sessionOf, type FleetSession } from "../../../lint/session.ts";
+import { applyFixes } from "../../../lint/fixes/edits.ts";
+import { filterFindings, refineAll } from "../../../lint/config/filterFindings.ts";
+import type { LintFinding, ResolvedFix } from "../../../lint/finding.ts";
+import { FixVerifier } from "../../../lint/fixes/verifyFixes.ts";
+import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { discover, repositoryOf } from "../../../io/files/workspaceFiles.ts";
 import type { LintRun } from "./prepareRun.ts";
 
@@ -30,11 +30,11 @@ export function provenFixes(
   run: LintRun,
   session: FleetSession,
   findings: readonly LintFinding[],
-): ReadonlySet<PlacedFix> {
+): ReadonlySet<ResolvedFix> {
   const whole = withSurroundingFiles(run);
-  const judging = whole === run ? session : sessionOf(whole.workspace.texts, whole.options);
-  const there = new Set(refined(judging, [], run.refine).map(findingKey));
-  const proven = new FixProof(judging, run.refine).each(
+  const judging = whole === run ? session : createSession(whole.workspace.texts, whole.options);
+  const there = new Set(refineAll(judging, [], run.refine).map(findingKey));
+  const proven = new FixVerifier(judging, run.refine).each(
     findings.filter((each) => there.has(findingKey(each))),
   );
   return new Set([...proven].map(({ fix }) => fix));
@@ -72,13 +72,13 @@ function fixInRounds(
   { workspace, options, refine, baseline }: LintRun,
   own: ReadonlyMap<string, string>,
 ): FixedWorkspace {
-  const session = sessionOf(workspace.texts, options);
+  const session = createSession(workspace.texts, options);
   const texts = new Map<string, string>();
   const applied: AppliedFix[] = [];
   let accepted: ReadonlySet<string> | undefined;
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     session.update();
-    const { all, fresh } = judge(session, [], { refine, baseline });
+    const { all, fresh } = filterFindings(session, [], { refine, baseline });
     // A fix changes its line's fingerprint, so later rounds match baseline findings by their message.
     accepted ??= new Set(all.filter((finding) => !fresh.includes(finding)).map(messageKey));
     const known = accepted;
@@ -88,7 +88,7 @@ function fixInRounds(
         finding.fix.edits.every((edit) => own.has(edit.path)) &&
         !known.has(messageKey(finding)),
     );
-    const proven = new FixProof(session, refine).together(safe);
+    const proven = new FixVerifier(session, refine).together(safe);
     if (proven.length === 0) break;
     for (const { path, line, fix } of proven) applied.push({ path, line, title: fix?.title ?? "" });
     const fixed = applyFixes(

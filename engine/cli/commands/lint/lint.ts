@@ -9,11 +9,15 @@ import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { whyKeepBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
-import { judge, oncePerCause, type Judgement } from "../../../lint/config/judge.ts";
+import {
+  filterFindings,
+  mergeDuplicates,
+  type FilteredFindings,
+} from "../../../lint/config/filterFindings.ts";
 import type { LintFinding, Severity } from "../../../lint/finding.ts";
 import { computedJoins } from "../../../lint/model/fleet.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
-import { sessionOf, type FleetSession } from "../../../lint/session.ts";
+import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
@@ -41,8 +45,8 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
       : { run: whole, hasFailed: false };
     const live = await compareWithLivePool(run, args);
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
-    const session = sessionOf(run.workspace.texts, run.options);
-    const judged = judge(session, live.value, run);
+    const session = createSession(run.workspace.texts, run.options);
+    const judged = filterFindings(session, live.value, run);
     const code = await report(judged, session, run, args, streams);
     return hasFailed ? 2 : code;
   } catch (cause) {
@@ -99,14 +103,14 @@ function fixDiff({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>)
 }
 
 async function report(
-  { all, fresh, stale, fingerprints: prints, excused }: Judgement,
+  { all, fresh, stale, fingerprints: prints, suppressed }: FilteredFindings,
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
   { stdout, stderr }: LintStreams,
 ): Promise<number> {
   const { workspace } = run;
-  const causes = oncePerCause(
+  const causes = mergeDuplicates(
     fresh.filter(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show]),
     session.fleet,
   );
@@ -139,7 +143,7 @@ async function report(
     minor: fresh.filter(
       ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
     ).length,
-    excused,
+    suppressed,
     unread: [
       ...workspace.unreadable.map(({ path }) => escapeControlChars(shownPath(path))),
       ...unread.map(({ place }) => place),

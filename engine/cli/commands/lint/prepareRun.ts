@@ -1,4 +1,4 @@
-/** What one run of `lanekeeper lint` works on: the files, how to judge them, and the baseline. */
+/** What one run of `lanekeeper lint` works on: the files, how to filter their findings, and the baseline. */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Readable } from "node:stream";
@@ -7,13 +7,13 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { readBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
 import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../../lint/config/config.ts";
-import { ignores, refiner, type Refine } from "../../../lint/config/judge.ts";
+import { compileIgnore, createRefiner, type Refine } from "../../../lint/config/filterFindings.ts";
 import type { Severity } from "../../../lint/finding.ts";
 import { resolvableNames } from "../../../lint/model/fleet.ts";
 import { Source } from "../../../lint/model/source.ts";
 import { parseYaml } from "../../../lint/parse/yaml.ts";
 import { RULES } from "../../../lint/rules/index.ts";
-import { sessionOf, type SessionOptions } from "../../../lint/session.ts";
+import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { readStream } from "../../../io/files/decodeText.ts";
 import {
   decodeConfig,
@@ -81,7 +81,7 @@ export async function prepareRun(
   const baseline = await loadBaseline(args.baseline);
   if (!baseline.ok) return baseline;
   const globPath = globPathOf(config.value, root);
-  const ignoresPath = ignores(config.value.config);
+  const ignoresPath = compileIgnore(config.value.config);
   const isIgnored = (name: string): boolean => ignoresPath(globPath(name));
   const found = discover(places, isIgnored);
   const workspace = readsStdin ? await withStdin(found, args.stdinFilename, streams.stdin) : found;
@@ -93,7 +93,7 @@ export async function prepareRun(
     options: args.resolve
       ? { ...options, settings: { ...options.settings, resolved: await resolveNames(texts, options) } }
       : options,
-    refine: refiner(config.value.config, RULE_NAMES, globPath),
+    refine: createRefiner(config.value.config, RULE_NAMES, globPath),
     baseline: baseline.value,
   });
 }
@@ -175,7 +175,7 @@ async function resolveNames(
   options: SessionOptions,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const { resolveHost } = await import("../../../io/network/addresses.ts");
-  const names = [...resolvableNames(sessionOf(texts, { ...options, rules: [] }).fleet)];
+  const names = [...resolvableNames(createSession(texts, { ...options, rules: [] }).fleet)];
   const answers = new Map<string, readonly string[]>();
   const ask = async (): Promise<void> => {
     for (let name = names.shift(); name !== undefined; name = names.shift()) {

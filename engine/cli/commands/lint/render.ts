@@ -4,7 +4,7 @@ import path from "node:path";
 import { unreachable } from "../../../base/assert.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import type { LintFinding, PlacedFix } from "../../../lint/finding.ts";
+import type { LintFinding, ResolvedFix } from "../../../lint/finding.ts";
 import { githubReport } from "../../../lint/report/github.ts";
 import { jsonReport } from "../../../lint/report/json.ts";
 import { junitReport } from "../../../lint/report/junit.ts";
@@ -20,7 +20,7 @@ import { withPage } from "../../../io/files/rulePages.ts";
 export type Format = (typeof LINT_FORMATS)[number];
 
 interface Found extends Omit<LintReport, "version"> {
-  readonly fixes: ReadonlySet<PlacedFix>;
+  readonly fixes: ReadonlySet<ResolvedFix>;
   readonly shownPath: (path: string) => string;
 }
 
@@ -53,7 +53,7 @@ function withShownPaths(finding: LintFinding, shownPath: (path: string) => strin
     ...each,
     path: shownPath(each.path),
   });
-  const inFix = (fix: PlacedFix): PlacedFix => ({ ...fix, edits: fix.edits.map(inside) });
+  const inFix = (fix: ResolvedFix): ResolvedFix => ({ ...fix, edits: fix.edits.map(inside) });
   const { fix, choices, related } = finding;
   return {
     ...inside(finding),
@@ -67,9 +67,9 @@ function withShownPaths(finding: LintFinding, shownPath: (path: string) => strin
  * Makes a finding safe for build logs: escapes control characters from the files, and drops fixes that are
  * unproven or would print a key.
  */
-function printable(finding: LintFinding, proven: ReadonlySet<PlacedFix>): LintFinding {
+function printable(finding: LintFinding, proven: ReadonlySet<ResolvedFix>): LintFinding {
   const { fix, choices, ...rest } = finding;
-  const isShown = (each: PlacedFix): boolean =>
+  const isShown = (each: ResolvedFix): boolean =>
     proven.has(each) && each.edits.every(({ text }) => hideSecrets(text) === text);
   const shown = choices?.filter(isShown) ?? [];
   return {

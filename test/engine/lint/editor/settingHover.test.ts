@@ -58,7 +58,7 @@ it("tells whose address a join list names", () => {
   const other = 'datacenter = "dc2"\nbind_addr = "10.1.0.3"\n';
   const hover = hoverOver("hosts/a/etc/consul.d/20-server.hcl", "10.1.0.3", { "hosts/c/consul.hcl": other });
   expect(hover?.lines[0]).toBe("10.1.0.3: an agent of lane dc2, in hosts/c/consul.hcl:1.");
-  expect(hover?.place).toMatchObject({ line: 3 });
+  expect(hover?.location).toMatchObject({ line: 3 });
   const unknown = hoverOver("hosts/a/etc/consul.d/20-server.hcl", "10.1.0.2");
   expect(unknown?.lines[0]).toBe("10.1.0.2: no file describes an agent at this address.");
 });

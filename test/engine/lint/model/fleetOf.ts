@@ -3,10 +3,10 @@ import type { Agent } from "../../../../engine/lint/model/agent.ts";
 import type { Fleet } from "../../../../engine/lint/model/fleet.ts";
 import { known } from "../../../../engine/lint/model/source.ts";
 import type { FleetSettings } from "../../../../engine/lint/model/facts.ts";
-import { sessionOf } from "../../../../engine/lint/session.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 
 export function fleetOf(files: Readonly<Record<string, string>>, settings?: FleetSettings): Fleet {
-  return sessionOf(Object.entries(files), { rules: [], ...(settings === undefined ? {} : { settings }) })
+  return createSession(Object.entries(files), { rules: [], ...(settings === undefined ? {} : { settings }) })
     .fleet;
 }
 

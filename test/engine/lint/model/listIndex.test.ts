@@ -15,8 +15,8 @@ it("answers as a search of the whole list would, whichever lists were asked befo
       for (const index of [...indexes, ...indexes.slice().reverse()]) {
         const { items } = index;
         const firsts = [...new Set(items.flatMap(firstLetter))];
-        expect(index.those(isLong)).toEqual(items.filter(isLong));
-        expect(index.marked(lettersOf, "a")).toEqual(items.filter((item) => item.includes("a")));
+        expect(index.filter(isLong)).toEqual(items.filter(isLong));
+        expect(index.withKey(lettersOf, "a")).toEqual(items.filter((item) => item.includes("a")));
         expect(index.count(firstLetter)).toBe(firsts.length);
         expect(index.groups(firstLetter)).toEqual(
           firsts.map((first) => items.filter((item) => item.startsWith(first))),
@@ -33,10 +33,10 @@ it("answers as a search of the whole list would, whichever lists were asked befo
 it("looks only at the item that changed, and keeps the other groups", () => {
   const marksOf = vi.fn(firstLetter);
   const before = new ListIndex(["ant", "bee", "bat", "cat"]);
-  const kept = before.marked(marksOf, "a");
+  const kept = before.withKey(marksOf, "a");
   marksOf.mockClear();
   const index = new ListIndex(["ant", "bee", "cow", "cat"], before);
-  expect(index.marked(marksOf, "c")).toEqual(["cow", "cat"]);
-  expect(index.marked(marksOf, "a")).toBe(kept);
+  expect(index.withKey(marksOf, "c")).toEqual(["cow", "cat"]);
+  expect(index.withKey(marksOf, "a")).toBe(kept);
   expect(marksOf.mock.calls.flat()).toEqual(["bat", "cow"]);
 });

@@ -1,17 +1,17 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readCommandLine, type CommandLine } from "../../../../engine/lint/sources/commandLine.ts";
-import { allCommandsOf, type Script } from "../../../../engine/lint/sources/words.ts";
+import { splitAllCommands, type Script } from "../../../../engine/lint/sources/shellWords.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";
 import { agentOf, joinsInWords, setting } from "../model/fleetOf.ts";
 
 const script = (saved: string): Script => ({
   text: new Source("a.sh", saved).text,
   newlineEnds: true,
-  place: (span) => ({ path: "a.sh", span }),
+  locate: (span) => ({ path: "a.sh", span }),
 });
 const lines = (text: string): CommandLine[] =>
-  allCommandsOf(script(text)).flatMap((words) => readCommandLine(words) ?? []);
+  splitAllCommands(script(text)).flatMap((words) => readCommandLine(words) ?? []);
 const flags = (text: string): string[] =>
   lines(text).flatMap(({ lists, scalars }) =>
     [...lists, ...scalars].map(({ key, node }) => `${key}=${node.kind === "string" ? node.value : "?"}`),

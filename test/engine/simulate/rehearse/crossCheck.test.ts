@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import type { LintFinding } from "../../../../engine/lint/finding.ts";
 import { isSpellingVariant } from "../../../../engine/lint/model/agent.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
-import { sessionOf } from "../../../../engine/lint/session.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 import { rehearse } from "../../../../engine/simulate/rehearse/rehearse.ts";
 import { readExpected, readWorkspace } from "../../lint/workspaces.ts";
 
@@ -60,7 +60,7 @@ function meets({ code, path: file, line, related }: LintFinding, lines: Readonly
 describe.each(FOLDERS)("%s", (folder) => {
   it.each(readdirSync(folder).sort())("%s: linter and rehearsal agree", (name) => {
     const scenario = path.join(folder, name);
-    const session = sessionOf(readWorkspace(path.join(scenario, "ws")), { rules: RULES });
+    const session = createSession(readWorkspace(path.join(scenario, "ws")), { rules: RULES });
     const found = session.findings().filter(isAboutMeeting);
     const { crossings } = rehearse(session.fleet);
     const lines = new Set(crossings.map(({ place }) => place));

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
-import { sessionOf } from "../../../../engine/lint/session.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 import { rehearse } from "../../../../engine/simulate/rehearse/rehearse.ts";
 import { readWorkspace } from "../../lint/workspaces.ts";
 
@@ -23,7 +23,7 @@ describe("as real agents did", () => {
   const names = readdirSync(FOLDER, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   it.each(names.map(({ name }) => name).sort())("%s", (name) => {
     const real = JSON.parse(readFileSync(path.join(FOLDER, name, "real.json"), "utf8")) as Real;
-    const session = sessionOf(readWorkspace(path.join(FOLDER, name, "ws")), { rules: RULES });
+    const session = createSession(readWorkspace(path.join(FOLDER, name, "ws")), { rules: RULES });
     const found = session
       .findings()
       .filter(({ code, severity }) => MEETING.test(code) && (severity === "error" || severity === "warning"));

@@ -2,18 +2,18 @@
  * Checks the edits of a fix against one file: the file must still parse, the agent's settings must change
  * exactly as declared, and the surrounding text must mean the same as before.
  */
-import { readFacts } from "./sources/readFacts.ts";
-import { scriptCommands } from "./sources/words.ts";
+import { readFacts } from "../sources/readFacts.ts";
+import { splitCommands } from "../sources/shellWords.ts";
 import { applyEdits } from "./edits.ts";
-import { folderOf } from "./fileNames.ts";
-import type { SettingChange, TextEdit } from "./finding.ts";
-import type { Agent } from "./model/agent.ts";
-import { Assignments, type Assignment } from "./model/assignments.ts";
-import type { FileFacts } from "./model/facts.ts";
-import type { Fleet } from "./model/fleet.ts";
-import { Source } from "./model/source.ts";
-import { languageOf, parseConfig } from "./parse/language.ts";
-import { overlaps, type ConfigNode, type Span } from "./parse/tree.ts";
+import { folderOf } from "../fileNames.ts";
+import type { SettingChange, TextEdit } from "../finding.ts";
+import type { Agent } from "../model/agent.ts";
+import { Assignments, type Assignment } from "../model/assignments.ts";
+import type { FileFacts } from "../model/facts.ts";
+import type { Fleet } from "../model/fleet.ts";
+import { Source } from "../model/source.ts";
+import { languageOf, parseConfig } from "../parse/language.ts";
+import { overlaps, type ConfigNode, type Span } from "../parse/tree.ts";
 
 /** A parsed file before any edit, reused for all fixes that are tried on it. */
 export interface FileReading {
@@ -39,30 +39,33 @@ interface Part {
   readonly command: number;
 }
 
-export function readingOf(source: Source): FileReading {
+export function readForEdits(source: Source): FileReading {
   const { facts, isBroken } = readFacts(source);
-  const assignments = assignmentsOf(facts);
+  const assignments = allAssignments(facts);
   return {
     source,
-    isWhole: !isBroken && insideOf(assignments, source).every(parses),
+    isWhole: !isBroken && embeddedTexts(assignments, source).every(parses),
     settings: settingsOf(assignments),
     parts: [scalarsOf(source), wordsOf(source)],
   };
 }
 
 /** Whether the edits, all in this file, make the declared changes and no others. */
-export function isAsAnnounced(before: FileReading, edits: readonly TextEdit[]): boolean {
+export function changesAsDeclared(before: FileReading, edits: readonly TextEdit[]): boolean {
   if (!before.isWhole) return false;
-  const after = readingOf(new Source(before.source.path, applyEdits(before.source.text, edits)));
+  const after = readForEdits(new Source(before.source.path, applyEdits(before.source.text, edits)));
   if (!after.isWhole) return false;
   const changes = edits.flatMap((edit) => edit.changes ?? []);
   return (
-    explain(changes, without(before.settings, after.settings), without(after.settings, before.settings)) &&
-    before.parts.every((parts, index) => staysBeside(edits, parts, after.parts[index] ?? []))
+    accountForChanges(
+      changes,
+      without(before.settings, after.settings),
+      without(after.settings, before.settings),
+    ) && before.parts.every((parts, index) => keepsOtherParts(edits, parts, after.parts[index] ?? []))
   );
 }
 
-function assignmentsOf({ fragments, launches }: FileFacts): Assignment[] {
+function allAssignments({ fragments, launches }: FileFacts): Assignment[] {
   return [
     ...fragments.flatMap(({ assignments }) => assignments),
     ...launches.flatMap(({ lines, embedded }) => [
@@ -73,7 +76,7 @@ function assignmentsOf({ fragments, launches }: FileFacts): Assignment[] {
 }
 
 /** The configs that are embedded in strings of the file. */
-function insideOf(assignments: readonly Assignment[], source: Source): string[] {
+function embeddedTexts(assignments: readonly Assignment[], source: Source): string[] {
   const texts = new Set(assignments.map(({ document }) => document.text));
   return [...texts].filter((text) => text !== "" && text !== source.text);
 }
@@ -112,29 +115,29 @@ function take(
 }
 
 /** Whether the declared changes account for every removed and every added setting. */
-function explain(changes: readonly SettingChange[], gone: Setting[], come: Setting[]): boolean {
+function accountForChanges(changes: readonly SettingChange[], removed: Setting[], added: Setting[]): boolean {
   const rest = changes.filter((change) => change.kind !== "values");
   for (const change of changes) {
     if (change.kind !== "values") continue;
     let { key } = change;
     // A value that is in both `from` and `to` was neither removed nor added.
     for (const value of change.from.filter((each) => key !== undefined || !change.to.includes(each))) {
-      const found = take(gone, { value });
+      const found = take(removed, { value });
       if (found === undefined) return false;
       key ??= found.key;
     }
     for (const value of change.to.filter((each) => change.key !== undefined || !change.from.includes(each)))
-      if (take(come, { key, value }) === undefined) return false;
+      if (take(added, { key, value }) === undefined) return false;
   }
   for (const change of rest) {
-    const key = gone[0]?.key;
-    const own = gone.filter((setting) => setting.key === key);
+    const key = removed[0]?.key;
+    const own = removed.filter((setting) => setting.key === key);
     for (const { value } of own) {
-      take(gone, { key, value });
-      if (change.kind === "renamed" && take(come, { key: change.key, value }) === undefined) return false;
+      take(removed, { key, value });
+      if (change.kind === "renamed" && take(added, { key: change.key, value }) === undefined) return false;
     }
   }
-  return gone.length === 0 && come.length === 0;
+  return removed.length === 0 && added.length === 0;
 }
 
 function scalarsOf({ path, text }: Source): Part[] {
@@ -159,8 +162,8 @@ function scalarsOf({ path, text }: Source): Part[] {
 }
 
 function wordsOf(source: Source): Part[] {
-  const place = (span: Span): ReturnType<Source["where"]> => source.where(span.start, span.end);
-  return scriptCommands({ text: source.text, place, newlineEnds: true }).flatMap((words, command) =>
+  const locate = (span: Span): ReturnType<Source["where"]> => source.where(span.start, span.end);
+  return splitCommands({ text: source.text, locate, newlineEnds: true }).flatMap((words, command) =>
     words.map(({ text, at: { span } }) => ({ text, span, keys: [], within: "", command })),
   );
 }
@@ -169,7 +172,11 @@ function wordsOf(source: Source): Part[] {
  * Whether every part outside the edits is unchanged, under the same keys or in the same command, and no part
  * was added.
  */
-function staysBeside(edits: readonly TextEdit[], before: readonly Part[], after: readonly Part[]): boolean {
+function keepsOtherParts(
+  edits: readonly TextEdit[],
+  before: readonly Part[],
+  after: readonly Part[],
+): boolean {
   const sorted = [...edits].sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
   const written: Span[] = [];
   let shift = 0;

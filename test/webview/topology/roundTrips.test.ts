@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { estimatedRttSeconds } from "../../engine/protocol/serf/coordinate.ts";
-import type { Coordinate, PoolView } from "../../engine/view/view.ts";
-import { estimatedMs, roundTrips } from "../../webview/topology/roundTrips.ts";
-import { samplePool } from "./samplePool.ts";
+import { estimatedRttSeconds } from "../../../engine/protocol/serf/coordinate.ts";
+import type { Coordinate, PoolView } from "../../../engine/view/view.ts";
+import { estimatedMs, roundTrips } from "../../../webview/topology/roundTrips.ts";
+import { samplePool } from "../samplePool.ts";
 
 function at(x: number, height = 0.0001, adjustment = 0): Coordinate {
   return { vec: [x, 0, 0, 0, 0, 0, 0, 0], error: 0.1, adjustment, height };

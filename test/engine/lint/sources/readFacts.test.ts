@@ -2,14 +2,14 @@
 import { describe, expect, it } from "vitest";
 import { isErrorOrWarning } from "../../../../engine/lint/finding.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
-import { sessionOf } from "../../../../engine/lint/session.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 import { rehearse } from "../../../../engine/simulate/rehearse/rehearse.ts";
 
 type Files = Readonly<Record<string, string>>;
 
 function found(files: Files, seed = ""): string[] {
   const texts = Object.entries(files).map(([path, text]) => [path, text.replace("SEED", seed)] as const);
-  const findings = sessionOf(texts, { rules: RULES }).findings().filter(isErrorOrWarning);
+  const findings = createSession(texts, { rules: RULES }).findings().filter(isErrorOrWarning);
   return findings.map(({ code, path }) => `${code} ${path}`);
 }
 
@@ -170,7 +170,7 @@ const HEALTHY: Readonly<Record<string, Files>> = {
 
 it.each(Object.entries(HEALTHY))("no alarm for %s", (_, files) => {
   expect(found(files)).toEqual([]);
-  expect(rehearse(sessionOf(Object.entries(files), { rules: [] }).fleet).merges).toEqual([]);
+  expect(rehearse(createSession(Object.entries(files), { rules: [] }).fleet).merges).toEqual([]);
 });
 
 it("finds one node name in the files of two numbered machines", () => {
@@ -235,14 +235,16 @@ describe("a config that a Dockerfile copies in", () => {
 
 it("takes no provider of Terraform for an agent", () => {
   const text = 'provider "consul" {\n datacenter = "fen"\n ca_file = "ca.pem"\n}\n';
-  expect(sessionOf([["a.tf", text]], { rules: RULES }).fleet.agents).toEqual([]);
+  expect(createSession([["a.tf", text]], { rules: RULES }).fleet.agents).toEqual([]);
 });
 
 it.each(["put 'retry_join = [\"10.7.0.2\"]'", "curl -X PUT localhost:8500/v1/agent/join/$SEED"])(
   "names a join that no reader understands: %s",
   (line) => {
     const text = `#!/bin/sh\n# retry_join = [\n${line}\n`;
-    expect(sessionOf([["a.sh", text]], { rules: RULES }).unread()).toMatchObject([{ path: "a.sh", line: 3 }]);
+    expect(createSession([["a.sh", text]], { rules: RULES }).unread()).toMatchObject([
+      { path: "a.sh", line: 3 },
+    ]);
   },
 );
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { TextEdit } from "../../../engine/lint/finding.ts";
-import { Source } from "../../../engine/lint/model/source.ts";
-import { FixProof, type Fixable } from "../../../engine/lint/proof.ts";
-import { RULES } from "../../../engine/lint/rules/index.ts";
-import { sessionOf, type FleetSession } from "../../../engine/lint/session.ts";
+import type { TextEdit } from "../../../../engine/lint/finding.ts";
+import { Source } from "../../../../engine/lint/model/source.ts";
+import { FixVerifier, type Fixable } from "../../../../engine/lint/fixes/verifyFixes.ts";
+import { RULES } from "../../../../engine/lint/rules/index.ts";
+import { createSession, type FleetSession } from "../../../../engine/lint/session.ts";
 
 const SERVER = 'datacenter = "osl"\nretry_join = ["10.1.0.11:8300"] # first\nlog_level = "INFO"\n';
 
@@ -23,9 +23,9 @@ function withFix(session: FleetSession, text: string, from: string, to: string):
 }
 
 function holds(text: string, from: string, to: string, path = "consul.hcl"): boolean {
-  const session = sessionOf([[path, text]], { rules: RULES });
+  const session = createSession([[path, text]], { rules: RULES });
   const finding = withFix(session, text, from, to);
-  return new FixProof(session, (_, findings) => findings).each([finding]).has(finding);
+  return new FixVerifier(session, (_, findings) => findings).each([finding]).has(finding);
 }
 
 it.each([
@@ -50,7 +50,7 @@ it("a file that does not parse gets no fix", () => {
 });
 
 it("a trial leaves the session as it was", () => {
-  const session = sessionOf([["consul.hcl", SERVER]], { rules: RULES });
+  const session = createSession([["consul.hcl", SERVER]], { rules: RULES });
   const before = [session.findings(), session.fleet, session.files()] as const;
   const tried = session.tryOut(new Map([["consul.hcl", "server = true\n"]]), () => session.findings());
   expect(tried).not.toEqual(before[0]);

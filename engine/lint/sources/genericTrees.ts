@@ -3,7 +3,7 @@
  * Nix. Containers, flags and settings are recognized by their content, not by their path.
  */
 import type { GossipProduct } from "../model/agent.ts";
-import { assignmentsOf, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import { launchOf, type Fragment, type Launch } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import {
@@ -18,8 +18,8 @@ import {
 import { readCommandLine, type CommandLine } from "./commandLine.ts";
 import { bridgedPort, startedBy, variablesOf } from "./containers.ts";
 import { embeddedDocument, embeddedText } from "./embedded.ts";
-import { fragmentOf, productsOf } from "./fragment.ts";
-import { containerCommands, wordsOfNode } from "./words.ts";
+import { readFragment, productsOf } from "./fragment.ts";
+import { containerCommands, wordsOfNode } from "./shellWords.ts";
 
 export interface Pieces {
   readonly fragments: Fragment[];
@@ -74,7 +74,7 @@ class PieceReader implements Pieces {
       variablesOf(this.source, this.document, entryOf(object, key)?.value),
     );
     if (commands.length === 0 && (image === "" || variables.length === 0)) return false;
-    const home = this.document.place(object.span);
+    const home = this.document.locate(object.span);
     const started = startedBy(this.source, { image, commands, variables, home });
     if (started === undefined) return false;
     const isWhole = !["volumes", "mounts", "mountPoints"].some((key) => entryOf(object, key) !== undefined);
@@ -90,7 +90,7 @@ class PieceReader implements Pieces {
     if (mode !== "bridge" || entryOf(root, "containerDefinitions") === undefined) return [];
     return itemsOf(nodeAt(container, "portMappings")).flatMap((mapping) => {
       const port = nodeAt(mapping, "containerPort");
-      return port?.kind === "number" ? bridgedPort(String(port.value), this.document.place(port.span)) : [];
+      return port?.kind === "number" ? bridgedPort(String(port.value), this.document.locate(port.span)) : [];
     });
   }
 
@@ -123,7 +123,7 @@ class PieceReader implements Pieces {
     const named = productIn(path);
     const [product] = productsOf(object, named === "serf");
     if (product === undefined || named !== product) return false;
-    const assignments = assignmentsOf({ ...this.document, root: object });
+    const assignments = readAssignments({ ...this.document, root: object });
     this.fragments.push(this.fragment(product, path, object, assignments));
     return true;
   }
@@ -133,7 +133,7 @@ class PieceReader implements Pieces {
     for (const product of ["consul", "nomad"] as const) {
       const entries = object.entries.flatMap((entry) => settingOf(entry, product));
       if (!entries.some(({ keys }) => /join/.test(keys[0]?.text ?? ""))) continue;
-      const assignments = assignmentsOf({ ...this.document, root: { ...object, entries } });
+      const assignments = readAssignments({ ...this.document, root: { ...object, entries } });
       this.fragments.push(this.fragment(product, [...path, `${product}_`], object, assignments));
     }
   }
@@ -143,9 +143,9 @@ class PieceReader implements Pieces {
     if (!/\b(?:retry_join|start_join|server_join|encrypt)\b/.test(node.value) || !/[={]/.test(node.value))
       return;
     const inside = embeddedDocument(this.source, embeddedText(this.source, node));
-    const fragment = fragmentOf(this.source, inside.document, inside.isJson, inside.isTemplate);
+    const fragment = readFragment(this.source, inside.document, inside.isJson, inside.isTemplate);
     if (fragment?.alone !== "agent") return;
-    const home = this.document.place(node.span);
+    const home = this.document.locate(node.span);
     this.fragments.push({ ...fragment, id: `${this.source.path}#${path.join(".")}`, home });
   }
 
@@ -162,7 +162,7 @@ class PieceReader implements Pieces {
       products: [product],
       system: product,
       assignments,
-      home: this.document.place(span),
+      home: this.document.locate(span),
       alone: "agent",
       nameScope: "",
       isTemplate: true,

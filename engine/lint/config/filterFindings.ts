@@ -5,7 +5,7 @@
 import picomatch from "picomatch";
 import { hideSecrets, secretHider, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
-import { byPlace, type LintFinding, type PlacedFix, type Severity } from "../finding.ts";
+import { byPosition, type LintFinding, type ResolvedFix, type Severity } from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
 import { addTo, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -16,26 +16,26 @@ import type { LintConfig, RuleSetting } from "./config.ts";
 import type { RuleNames } from "./ruleNames.ts";
 import { hasDirective, suppress } from "./suppress.ts";
 
-export interface Judgement extends Baselined {
+export interface FilteredFindings extends Baselined {
   /** The findings that are not suppressed, by path and position, including those in the baseline. */
   readonly all: readonly LintFinding[];
   readonly fingerprints: ReadonlyMap<LintFinding, string>;
   /** How many findings `lanekeeper.yaml` and comments suppressed. */
-  readonly excused: number;
+  readonly suppressed: number;
 }
 
 /** Filters the findings of the rules and of live pools: severities and comments first, then the baseline. */
-export function judge(
+export function filterFindings(
   session: FleetSession,
   live: readonly LintFinding[],
   { refine, baseline }: { readonly refine: Refine; readonly baseline: readonly BaselineEntry[] },
-): Judgement {
+): FilteredFindings {
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
-  const all = refined(session, live, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
+  const all = refineAll(session, live, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
   const left = new Set(all.map(identityOf));
-  const excused = session.findings().filter((finding) => !left.has(identityOf(finding))).length;
-  return { all, fingerprints: prints, excused, ...applyBaseline(all, prints, baseline) };
+  const suppressed = session.findings().filter((finding) => !left.has(identityOf(finding))).length;
+  return { all, fingerprints: prints, suppressed, ...applyBaseline(all, prints, baseline) };
 }
 
 function identityOf({ path, span, rule }: LintFinding): string {
@@ -43,7 +43,7 @@ function identityOf({ path, span, rule }: LintFinding): string {
 }
 
 /** The findings of the rules and of live pools, after `lanekeeper.yaml` and comments are applied. */
-export function refined(
+export function refineAll(
   session: FleetSession,
   live: readonly LintFinding[],
   refine: Refine,
@@ -60,14 +60,14 @@ const hiddenOnce = memoizeByText(20_000, hideSecrets);
 
 /** Hides secrets in messages, which quote the files and end up in build logs. Edits stay unchanged. */
 function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
-  const places = [finding, ...finding.related];
-  const sources = new Set(places.flatMap(({ path }) => sourceOf(path) ?? []));
+  const locations = [finding, ...finding.related];
+  const sources = new Set(locations.flatMap(({ path }) => sourceOf(path) ?? []));
   const hide = secretHider([...sources].flatMap(secretsOf), hiddenOnce);
-  const titled = (fix: PlacedFix): PlacedFix => ({ ...fix, title: hide(fix.title) });
+  const titled = (fix: ResolvedFix): ResolvedFix => ({ ...fix, title: hide(fix.title) });
   return {
     ...finding,
     message: hide(finding.message),
-    related: finding.related.map((place) => ({ ...place, message: hide(place.message) })),
+    related: finding.related.map((location) => ({ ...location, message: hide(location.message) })),
     ...(finding.fix === undefined ? {} : { fix: titled(finding.fix) }),
     ...(finding.choices === undefined ? {} : { choices: finding.choices.map(titled) }),
   };
@@ -83,20 +83,20 @@ export type Refine = (file: LintedFile, findings: readonly LintFinding[]) => rea
  * Create one for all files, since it compiles the globs. `globPath` makes a finding's path relative to the
  * folder of `lanekeeper.yaml`.
  */
-export function refiner(
+export function createRefiner(
   config: LintConfig,
   names: RuleNames,
   globPath: (path: string) => string = (path) => path,
 ): Refine {
-  const level = levels(config, globPath);
+  const level = compileLevels(config, globPath);
   return (file, findings) => {
-    const left = suppress(file, leveled(findings, level), config.comments, names);
+    const left = suppress(file, applyLevels(findings, level), config.comments, names);
     // Once more, for the findings that `suppress` adds; the others keep their severity.
-    return leveled(left, level).sort(byPlace);
+    return applyLevels(left, level).sort(byPosition);
   };
 }
 
-function leveled(findings: readonly LintFinding[], level: Levels): LintFinding[] {
+function applyLevels(findings: readonly LintFinding[], level: Levels): LintFinding[] {
   return findings.flatMap((finding) => {
     const severity = level(finding);
     if (severity === undefined) return [];
@@ -108,8 +108,8 @@ function leveled(findings: readonly LintFinding[], level: Levels): LintFinding[]
 export type Levels = (finding: LintFinding) => Severity | undefined;
 
 /** Compiles a configuration's globs once. Globs see paths relative to the folder of `lanekeeper.yaml`. */
-export function levels(config: LintConfig, globPath: (path: string) => string): Levels {
-  const overrides = config.overrides.map(({ files, rules }) => ({ matches: globs(files), rules }));
+export function compileLevels(config: LintConfig, globPath: (path: string) => string): Levels {
+  const overrides = config.overrides.map(({ files, rules }) => ({ matches: compileGlobs(files), rules }));
   return (finding) => {
     let setting = config.rules.get(finding.rule) ?? "default";
     for (const { matches, rules } of overrides) {
@@ -121,8 +121,8 @@ export function levels(config: LintConfig, globPath: (path: string) => string): 
 }
 
 /** Whether a path is left out by `ignore`. */
-export function ignores(config: LintConfig): (path: string) => boolean {
-  return globs(config.ignore);
+export function compileIgnore(config: LintConfig): (path: string) => boolean {
+  return compileGlobs(config.ignore);
 }
 
 /**
@@ -144,7 +144,7 @@ function severityOf(
  * each result to the finding that it was made from. Call it last, because comments and the baseline apply per
  * file.
  */
-export function oncePerCause(
+export function mergeDuplicates(
   findings: readonly LintFinding[],
   fleet: Fleet,
 ): ReadonlyMap<LintFinding, LintFinding> {
@@ -188,12 +188,12 @@ function clustersByPath({ agents, clusters }: Fleet): ReadonlyMap<string, string
  * Compiles patterns as .gitignore reads them: without a slash, a file of that name anywhere; with a slash,
  * relative to the folder of `lanekeeper.yaml`; with a trailing slash, everything below.
  */
-export function globs(patterns: readonly string[]): (path: string) => boolean {
+export function compileGlobs(patterns: readonly string[]): (path: string) => boolean {
   if (patterns.length === 0) return () => false;
-  return picomatch(patterns.map(rooted), { dot: true });
+  return picomatch(patterns.map(anchorPattern), { dot: true });
 }
 
-function rooted(pattern: string): string {
+function anchorPattern(pattern: string): string {
   const whole = pattern.endsWith("/") ? `${pattern}**` : pattern;
   return pattern.includes("/") ? whole.replace(/^\.?\//, "") : `**/${whole}`;
 }

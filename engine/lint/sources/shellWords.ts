@@ -19,7 +19,7 @@ export interface Word {
 
 export interface Script {
   readonly text: string;
-  place(span: Span): Location;
+  locate(span: Span): Location;
   /** In a folded YAML block a newline is a space; in a script it ends a command. */
   readonly newlineEnds: boolean;
 }
@@ -28,14 +28,14 @@ export interface Script {
 const DEPTH_MAX = 3;
 
 /** All commands of a script, those in `sh -c "…"` too. */
-export function allCommandsOf(script: Script, depth = 0): Word[][] {
-  const commands = scriptCommands(script);
+export function splitAllCommands(script: Script, depth = 0): Word[][] {
+  const commands = splitCommands(script);
   if (depth >= DEPTH_MAX) return commands;
   const inside = commands
     .filter((words) => !isMessage(words))
     .flat()
     .filter(({ text }) => /\b(?:consul|serf|nomad)(?:\.exe)?\s+(?:agent|join|server)\b/.test(text));
-  return [...commands, ...inside.flatMap(({ inner }) => allCommandsOf(part(script, inner), depth + 1))];
+  return [...commands, ...inside.flatMap(({ inner }) => splitAllCommands(part(script, inner), depth + 1))];
 }
 
 /**
@@ -50,8 +50,9 @@ function isMessage([first, ...words]: readonly Word[]): boolean {
 }
 
 function part(script: Script, { start, end }: Span): Script {
-  const place = (span: Span): Location => script.place({ start: start + span.start, end: start + span.end });
-  return { text: script.text.slice(start, end), place, newlineEnds: script.newlineEnds };
+  const locate = (span: Span): Location =>
+    script.locate({ start: start + span.start, end: start + span.end });
+  return { text: script.text.slice(start, end), locate, newlineEnds: script.newlineEnds };
 }
 
 /**
@@ -83,12 +84,12 @@ const PARTS = new RegExp(
  * The commands of a script, each as its words. Ends at `;`, `&`, `|` and, in a script, at the end of the
  * line.
  */
-export function scriptCommands(script: Script): Word[][] {
+export function splitCommands(script: Script): Word[][] {
   const commands: Word[][] = [[]];
   let word: { text: string; readonly start: number } | undefined;
   const endWord = (end: number): void => {
     if (word !== undefined)
-      commands.at(-1)?.push({ text: word.text, ...placesOf(script, { start: word.start, end }) });
+      commands.at(-1)?.push({ text: word.text, ...locationsOf(script, { start: word.start, end }) });
     word = undefined;
   };
   for (const { index, groups = {} } of script.text.matchAll(PARTS)) {
@@ -110,7 +111,7 @@ export function scriptCommands(script: Script): Word[][] {
 export function quotedWords(script: Script): Word[] {
   return [...script.text.matchAll(/"((?:[^"\\]|\\[^])*)"/g)].map(({ 0: raw, 1: text = "", index }) => ({
     text: text.replace(/\\([^])/g, "$1"),
-    ...placesOf(script, { start: index, end: index + raw.length }),
+    ...locationsOf(script, { start: index, end: index + raw.length }),
   }));
 }
 
@@ -121,7 +122,7 @@ function wordPart(groups: Readonly<Record<string, string | undefined>>): string 
 }
 
 /** The locations of the word and of its value, both without quotes. */
-function placesOf(script: Script, { start, end }: Span): Omit<Word, "text"> {
+function locationsOf(script: Script, { start, end }: Span): Omit<Word, "text"> {
   const raw = script.text.slice(start, end);
   const inner = inQuotes(raw, { start, end }, 0);
   const from = inner.start - start;
@@ -130,9 +131,9 @@ function placesOf(script: Script, { start, end }: Span): Omit<Word, "text"> {
     from > 0 ? { ...inner, start: start + equals } : inQuotes(raw, { start: start + equals, end }, equals);
   return {
     inner,
-    at: script.place({ start, end }),
-    innerAt: script.place(inner),
-    valueAt: script.place(value),
+    at: script.locate({ start, end }),
+    innerAt: script.locate(inner),
+    valueAt: script.locate(value),
   };
 }
 
@@ -152,7 +153,7 @@ export function withoutCommentLines(text: string): string {
  * after `sh -c`.
  */
 export function wordsOfNode(source: Source, document: Document, node: ConfigNode): Word[][] {
-  if (node.kind === "string") return allCommandsOf(scriptOf(source, node));
+  if (node.kind === "string") return splitAllCommands(scriptOf(source, node));
   if (node.kind !== "list") return [];
   const words: Word[] = [];
   const inside: Word[][] = [];
@@ -163,7 +164,7 @@ export function wordsOfNode(source: Source, document: Document, node: ConfigNode
     const isComputed = item.kind === "unknown" && !hasPlaceholder(text);
     words.push(wordOf(document, item, isComputed ? `\${${text}}` : text));
     if (item.kind === "string" && /\s(?:agent|join)\b/.test(text))
-      inside.push(...allCommandsOf(scriptOf(source, item)));
+      inside.push(...splitAllCommands(scriptOf(source, item)));
   }
   return [words, ...inside];
 }
@@ -193,7 +194,7 @@ function scriptOf(source: Source, node: ConfigNode & { kind: "string" }): Script
   return {
     text: embedded.text,
     newlineEnds,
-    place: ({ start, end }) => source.where(embedded.offsetOf(start), embedded.offsetOf(end)),
+    locate: ({ start, end }) => source.where(embedded.offsetOf(start), embedded.offsetOf(end)),
   };
 }
 
@@ -203,8 +204,8 @@ function wordOf(document: Document, node: ConfigNode, text: string): Word {
   return {
     text,
     inner,
-    at: document.place(inner),
-    innerAt: document.place(inner),
-    valueAt: document.place({ start: Math.min(inner.start + equals, inner.end), end: inner.end }),
+    at: document.locate(inner),
+    innerAt: document.locate(inner),
+    valueAt: document.locate({ start: Math.min(inner.start + equals, inner.end), end: inner.end }),
   };
 }

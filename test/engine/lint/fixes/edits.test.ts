@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { applyEdits, applyFixes } from "../../../engine/lint/edits.ts";
-import type { Fix, TextEdit } from "../../../engine/lint/finding.ts";
+import { applyEdits, applyFixes } from "../../../../engine/lint/fixes/edits.ts";
+import type { Fix, TextEdit } from "../../../../engine/lint/finding.ts";
 
 const edit = (path: string, start: number, end: number, text: string): TextEdit => ({
   path,

@@ -4,5 +4,5 @@
  */
 import { setBundle, type Bundle } from "./l10n.ts";
 
-const words = document.getElementById("app")?.dataset["words"];
-if (words !== undefined) setBundle(JSON.parse(words) as Bundle);
+const bundle = document.getElementById("app")?.dataset["words"];
+if (bundle !== undefined) setBundle(JSON.parse(bundle) as Bundle);

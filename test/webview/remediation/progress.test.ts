@@ -1,10 +1,10 @@
 /** What the Remediate page computes, and the data of a runbook that is sent to it. */
 import { expect, it } from "vitest";
-import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
-import { NOTHING_SEEN, type IsolationRow } from "../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, recordVerification } from "../../engine/remediate/runbook/runbook.ts";
-import { casePlan, runbookView } from "../../engine/remediate/runbook/runbookView.ts";
-import type { IsolationView, NowView } from "../../engine/view/remediation.ts";
+import { commandsOf } from "../../../engine/remediate/runbook/commands.ts";
+import { NOTHING_SEEN, type IsolationRow } from "../../../engine/remediate/runbook/observation.ts";
+import { runbookStatus, recordVerification } from "../../../engine/remediate/runbook/runbook.ts";
+import { casePlan, runbookView } from "../../../engine/remediate/runbook/runbookView.ts";
+import type { IsolationView, NowView } from "../../../engine/view/remediation.ts";
 import {
   CELLS_MAX,
   matricesOf,
@@ -12,8 +12,8 @@ import {
   readingsSummary,
   troubles,
   waitOf,
-} from "../../webview/remediation/progress.ts";
-import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/sampleJournal.ts";
+} from "../../../webview/remediation/progress.ts";
+import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/sampleJournal.ts";
 
 const later = OPENED_AT_MS + 5_000;
 

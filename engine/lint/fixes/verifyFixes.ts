@@ -4,27 +4,27 @@
  * new finding appears.
  */
 import { applyEdits, applyFixes } from "./edits.ts";
-import { refined, type Refine } from "./config/judge.ts";
-import { UNUSED_SUPPRESSION } from "./config/ruleNames.ts";
-import { isAsAnnounced, isSettingTaken, readingOf, type FileReading } from "./effect.ts";
-import { folderOf } from "./fileNames.ts";
-import type { LintFinding, PlacedEdit, PlacedFix } from "./finding.ts";
-import { addTo } from "../base/collections.ts";
-import type { Source } from "./model/source.ts";
-import type { FleetSession } from "./session.ts";
+import { refineAll, type Refine } from "../config/filterFindings.ts";
+import { UNUSED_SUPPRESSION } from "../config/ruleNames.ts";
+import { changesAsDeclared, isSettingTaken, readForEdits, type FileReading } from "./checkEdits.ts";
+import { folderOf } from "../fileNames.ts";
+import type { LintFinding, ResolvedEdit, ResolvedFix } from "../finding.ts";
+import { addTo } from "../../base/collections.ts";
+import type { Source } from "../model/source.ts";
+import type { FleetSession } from "../session.ts";
 
 export interface Fixable extends LintFinding {
-  readonly fix: PlacedFix;
+  readonly fix: ResolvedFix;
 }
 
-type Edits = ReadonlyMap<string, readonly PlacedEdit[]>;
+type Edits = ReadonlyMap<string, readonly ResolvedEdit[]>;
 
 /** The finding once with its fix, and once with each of its choices. */
 export function alternativesOf(finding: LintFinding): readonly LintFinding[] {
   return [finding, ...(finding.choices ?? []).map((fix) => ({ ...finding, fix }))];
 }
 
-export class FixProof {
+export class FixVerifier {
   private readonly sources: ReadonlyMap<string, Source>;
   private readonly readings = new Map<string, FileReading>();
   private readonly before: ReadonlyMap<string, number>;
@@ -35,12 +35,12 @@ export class FixProof {
     private readonly refine: Refine,
   ) {
     this.sources = new Map(session.files().map(({ path, source }) => [path, source]));
-    this.before = countsOf(refined(session, [], refine), new Map());
+    this.before = countsOf(refineAll(session, [], refine), new Map());
   }
 
   /** The findings whose fix passes when it is applied alone. */
   each(findings: readonly LintFinding[]): ReadonlySet<Fixable> {
-    return new Set(this.halved(this.candidates(findings)));
+    return new Set(this.passingAlone(this.candidates(findings)));
   }
 
   /** Findings whose fixes pass when they are applied together. Others may pass in a later round. */
@@ -49,27 +49,27 @@ export class FixProof {
   }
 
   private candidates(findings: readonly LintFinding[]): Fixable[] {
-    return findings.filter(isFixable).filter((finding) => this.areAnnounced(editsOf([finding])));
+    return findings.filter(isFixable).filter((finding) => this.areAsDeclared(editsOf([finding])));
   }
 
   /** Most fixes pass, so they are tried in one batch. A batch that fails is bisected. */
-  private halved(batch: readonly Fixable[]): readonly Fixable[] {
+  private passingAlone(batch: readonly Fixable[]): readonly Fixable[] {
     const fitting = this.fitting(batch);
     const others = batch.filter((finding) => !fitting.includes(finding));
-    return [...this.halves(fitting), ...(others.length === 0 ? [] : this.halved(others))];
+    return [...this.bisect(fitting), ...(others.length === 0 ? [] : this.passingAlone(others))];
   }
 
-  private halves(batch: readonly Fixable[]): readonly Fixable[] {
-    if (batch.length === 0 || this.holds(batch)) return batch;
+  private bisect(batch: readonly Fixable[]): readonly Fixable[] {
+    if (batch.length === 0 || this.passes(batch)) return batch;
     if (batch.length === 1) return [];
     const middle = batch.length >> 1;
-    return [...this.halves(batch.slice(0, middle)), ...this.halves(batch.slice(middle))];
+    return [...this.bisect(batch.slice(0, middle)), ...this.bisect(batch.slice(middle))];
   }
 
   private added(accepted: readonly Fixable[], batch: readonly Fixable[]): readonly Fixable[] {
     const all = this.fitting([...accepted, ...batch]);
     if (all.length <= accepted.length) return accepted;
-    if (this.holds(all)) return all;
+    if (this.passes(all)) return all;
     if (batch.length === 1) return accepted;
     const middle = batch.length >> 1;
     return this.added(this.added(accepted, batch.slice(0, middle)), batch.slice(middle));
@@ -85,13 +85,13 @@ export class FixProof {
     return batch.filter(({ fix }) => set.has(fix));
   }
 
-  private holds(batch: readonly Fixable[]): boolean {
+  private passes(batch: readonly Fixable[]): boolean {
     const edits = editsOf(batch);
-    if (batch.length > 1 && !this.areAnnounced(edits)) return false;
+    if (batch.length > 1 && !this.areAsDeclared(edits)) return false;
     const texts = new Map(
       [...edits].map(([path, own]) => [path, applyEdits(this.sources.get(path)?.saved ?? "", own)]),
     );
-    const after = this.session.tryOut(texts, () => countsOf(refined(this.session, [], this.refine), edits));
+    const after = this.session.tryOut(texts, () => countsOf(refineAll(this.session, [], this.refine), edits));
     const due = new Map(this.before);
     for (const finding of batch) {
       const key = keyOf(finding, finding.span.start);
@@ -107,14 +107,14 @@ export class FixProof {
     });
   }
 
-  private areAnnounced(edits: Edits): boolean {
+  private areAsDeclared(edits: Edits): boolean {
     return [...edits].every(([path, own]) => {
       const source = this.sources.get(path);
       if (source === undefined) return false;
-      const unplaced = own.map((edit) => source.unplaced(edit));
+      const textEdits = own.map((edit) => source.toTextEdit(edit));
       return (
-        isAsAnnounced(this.reading(source), unplaced) &&
-        !unplaced.some((edit) =>
+        changesAsDeclared(this.reading(source), textEdits) &&
+        !textEdits.some((edit) =>
           isSettingTaken(edit, this.session.fleet, (folder) => this.readingsIn(folder)),
         )
       );
@@ -122,7 +122,7 @@ export class FixProof {
   }
 
   private reading(source: Source): FileReading {
-    const reading = this.readings.get(source.path) ?? readingOf(source);
+    const reading = this.readings.get(source.path) ?? readForEdits(source);
     this.readings.set(source.path, reading);
     return reading;
   }
@@ -139,7 +139,7 @@ function isFixable(finding: LintFinding): finding is Fixable {
 
 /** By path, in the order of the text. Two findings may ask for the very same edit. */
 function editsOf(batch: readonly Fixable[]): Edits {
-  const found = new Map<string, PlacedEdit[]>();
+  const found = new Map<string, ResolvedEdit[]>();
   const seen = new Set<string>();
   for (const edit of batch.flatMap(({ fix }) => fix.edits)) {
     const { path, span, text } = edit;
@@ -156,7 +156,7 @@ function editsOf(batch: readonly Fixable[]): Edits {
 function countsOf(findings: readonly LintFinding[], edits: Edits): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const finding of findings) {
-    const key = keyOf(finding, placeBefore(finding.span.start, edits.get(finding.path) ?? []));
+    const key = keyOf(finding, offsetBefore(finding.span.start, edits.get(finding.path) ?? []));
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   return counts;
@@ -167,7 +167,7 @@ function keyOf({ rule, path }: LintFinding, start: number): string {
 }
 
 /** Maps an offset back to before the edits. Inserted text maps to the start of its edit. */
-function placeBefore(offset: number, edits: readonly PlacedEdit[]): number {
+function offsetBefore(offset: number, edits: readonly ResolvedEdit[]): number {
   let shift = 0;
   for (const { span, text } of edits) {
     const start = span.start + shift;

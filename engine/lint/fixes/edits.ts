@@ -3,13 +3,13 @@
  * command line. Comments, whitespace and commas elsewhere stay unchanged. Each edit declares what it changes,
  * and `verifyFixes.ts` rejects a fix that changes anything else.
  */
-import { unreachable } from "../base/assert.ts";
-import type { Fix, SettingChange, TextEdit } from "./finding.ts";
-import type { Fleet } from "./model/fleet.ts";
-import { ipOfHost } from "./model/host.ts";
-import type { Join } from "./model/join.ts";
-import type { Scalar, SettingPlace, Location } from "./model/source.ts";
-import type { Texts } from "./rule.ts";
+import { unreachable } from "../../base/assert.ts";
+import type { Fix, SettingChange, TextEdit } from "../finding.ts";
+import type { Fleet } from "../model/fleet.ts";
+import { ipOfHost } from "../model/host.ts";
+import type { Join } from "../model/join.ts";
+import type { Scalar, SettingLocation, Location } from "../model/source.ts";
+import type { Texts } from "../rule.ts";
 
 interface Range {
   readonly start: number;
@@ -17,7 +17,7 @@ interface Range {
 }
 
 /** The value of a setting or of a join entry, with its location. */
-type Written = Pick<SettingPlace, "at"> & ({ readonly value: unknown } | { readonly text: string });
+type Written = Pick<SettingLocation, "at"> & ({ readonly value: unknown } | { readonly text: string });
 
 /** Replaces the value. */
 export function setValue(written: Written, value: Scalar, texts: Texts): TextEdit {
@@ -26,15 +26,15 @@ export function setValue(written: Written, value: Scalar, texts: Texts): TextEdi
   return {
     path,
     span,
-    text: inPlace(String(value), written.at, texts),
+    text: formatValue(String(value), written.at, texts),
     changes: [{ kind: "values", from: [from], to: [String(value)] }],
   };
 }
 
 /** Replaces a gossip key with the one in another setting. */
 export function copyKey(
-  to: SettingPlace,
-  from: SettingPlace,
+  to: SettingLocation,
+  from: SettingLocation,
   fleet: Pick<Fleet, "text" | "textAt">,
 ): TextEdit {
   return setValue({ at: to.at, text: fleet.textAt(to.at) }, fleet.textAt(from.at), fleet);
@@ -59,14 +59,14 @@ function hostOf({ text }: Join): string {
 }
 
 /** Renames a setting or flag. `flag` is the new name in its flag form. */
-export function rename(origin: SettingPlace, key: string, texts: Texts, flag = key): TextEdit {
+export function rename(origin: SettingLocation, key: string, texts: Texts, flag = key): TextEdit {
   const where = nameOf(origin, texts);
   const isFlag = texts.text(where.path)[where.span.start - 1] === "-";
   return { ...where, text: isFlag ? flag : key, changes: [{ kind: "renamed", key }] };
 }
 
 /** Removes a whole setting or flag with its comma, and with its line if nothing else is on it. */
-export function removeEntry({ entry: { path, span } }: SettingPlace, texts: Texts): TextEdit {
+export function removeEntry({ entry: { path, span } }: SettingLocation, texts: Texts): TextEdit {
   return { path, span: removal(texts.text(path), span), text: "", changes: [{ kind: "removed" }] };
 }
 
@@ -90,7 +90,7 @@ function isAllOfEntry({ at, inList }: Join, texts: Texts): boolean {
  * a flag.
  */
 export function addBefore(
-  { entry, written }: SettingPlace,
+  { entry, written }: SettingLocation,
   key: string,
   value: string,
   texts: Texts,
@@ -183,7 +183,7 @@ export function moveJoin(
   }
 }
 
-function addList(origin: SettingPlace, key: string, address: string, texts: Texts): TextEdit {
+function addList(origin: SettingLocation, key: string, address: string, texts: Texts): TextEdit {
   const edit = addBefore(origin, key, address, texts);
   const item = JSON.stringify(address);
   return { ...edit, text: edit.text.replace(item, () => `[${item}]`) };
@@ -208,7 +208,7 @@ export function replaceJoin(join: Join, addresses: readonly string[], texts: Tex
 }
 
 /** The name of the setting or flag, without quotes and dashes. */
-function nameOf({ entry: { path, span } }: SettingPlace, texts: Texts): Location {
+function nameOf({ entry: { path, span } }: SettingLocation, texts: Texts): Location {
   const raw = texts.text(path).slice(span.start, span.end);
   const [before = "", name = ""] = /^(\\?["']?-{0,2})([\w-]+)/.exec(raw)?.slice(1) ?? [];
   const start = span.start + before.length;
@@ -221,7 +221,7 @@ function isPlain(value: string): boolean {
 }
 
 /** The value as it must be written at this location: quoted if it needs quotes and there are none yet. */
-function inPlace(value: string, { path, span }: Location, texts: Texts): string {
+function formatValue(value: string, { path, span }: Location, texts: Texts): string {
   if (isPlain(value)) return value;
   const text = texts.text(path);
   const before = text.slice(text.lastIndexOf("\n", span.start - 1) + 1, span.start);
@@ -234,9 +234,9 @@ function inPlace(value: string, { path, span }: Location, texts: Texts): string 
 /** The quote character that is still open at the end of `before`, if any. */
 function openQuote(before: string): string | undefined {
   let open: string | undefined;
-  for (const [mark] of before.matchAll(/\\.|["']/g)) {
-    if (open === undefined && mark.length === 1) open = mark;
-    else if (open === mark) open = undefined;
+  for (const [token] of before.matchAll(/\\.|["']/g)) {
+    if (open === undefined && token.length === 1) open = token;
+    else if (open === token) open = undefined;
   }
   return open;
 }
@@ -252,20 +252,20 @@ function withQuotes(text: string, { start, end }: Range): Range {
  * is on it.
  */
 function removal(text: string, range: Range): Range {
-  const { start, end } = withItemMark(text, withQuotes(text, range));
+  const { start, end } = withItemDash(text, withQuotes(text, range));
   const item = withComma(text, start, end);
   const lines = withLine(text, item);
   if (lines !== item || item.start !== start || item.end !== end) return lines;
   // Between other words, remove one of the two surrounding spaces.
-  const blank = /[ \t]$/.test(text.slice(0, start)) && /^(?:\s|["']|$)/.test(text.slice(end));
-  return blank ? { start: start - 1, end } : item;
+  const isBetweenWords = /[ \t]$/.test(text.slice(0, start)) && /^(?:\s|["']|$)/.test(text.slice(end));
+  return isBetweenWords ? { start: start - 1, end } : item;
 }
 
 /** Extends the range by the `- ` of a YAML item. */
-function withItemMark(text: string, { start, end }: Range): Range {
+function withItemDash(text: string, { start, end }: Range): Range {
   const line = text.lastIndexOf("\n", start - 1) + 1;
-  const mark = /^[ \t]*(-[ \t]+)$/.exec(text.slice(line, start))?.[1] ?? "";
-  return { start: start - mark.length, end };
+  const token = /^[ \t]*(-[ \t]+)$/.exec(text.slice(line, start))?.[1] ?? "";
+  return { start: start - token.length, end };
 }
 
 /** Extends the range by the comma after it, or by the one before it at the end of a list. */
@@ -286,8 +286,8 @@ function withLine(text: string, range: Range): Range {
   const line = text.lastIndexOf("\n", start - 1) + 1;
   const after = /^[ \t]*(?:\\|(?:#|\/\/)[^\n]*)?(?:\n|$)/.exec(text.slice(end))?.[0];
   if (text.slice(line, start).trim() !== "" || after === undefined) return range;
-  const mark = /[ \t]*\\\n$/.exec(text.slice(Math.max(0, line - 80), line))?.[0];
-  if (mark !== undefined && !after.includes("\\")) return { start: line - mark.length, end };
+  const token = /[ \t]*\\\n$/.exec(text.slice(Math.max(0, line - 80), line))?.[0];
+  if (token !== undefined && !after.includes("\\")) return { start: line - token.length, end };
   return { start: line, end: end + after.length };
 }
 

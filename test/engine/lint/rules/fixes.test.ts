@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { applyFixes } from "../../../engine/lint/edits.ts";
-import { RULES } from "../../../engine/lint/rules/index.ts";
-import { alternativesOf, FixProof } from "../../../engine/lint/proof.ts";
-import { sessionOf } from "../../../engine/lint/session.ts";
+import { applyFixes } from "../../../../engine/lint/fixes/edits.ts";
+import { RULES } from "../../../../engine/lint/rules/index.ts";
+import { alternativesOf, FixVerifier } from "../../../../engine/lint/fixes/verifyFixes.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 
 /** The text of the file after the fixes of that rule that hold. */
 function fixed(code: string, files: Readonly<Record<string, string>>, path: string): string | undefined {
-  const session = sessionOf(Object.entries(files), { rules: RULES });
+  const session = createSession(Object.entries(files), { rules: RULES });
   const found = session.findings().filter((finding) => finding.code === code);
-  const fixes = new FixProof(session, (_, findings) => findings)
+  const fixes = new FixVerifier(session, (_, findings) => findings)
     .together(found)
     .flatMap(({ fix }) => (fix === undefined ? [] : [fix]));
   return applyFixes(fixes, (name) => files[name]).texts.get(path);
@@ -104,10 +104,10 @@ it("a port of the other pool is put right where the address is known to be in th
 
 it("where nobody knows whose address it is, the author chooses what it is", () => {
   const text = 'datacenter = "dc1"\nserver = true\nretry_join = ["10.1.0.9", "10.2.0.9:8302"]\n';
-  const session = sessionOf([["a.hcl", text]], { rules: RULES });
+  const session = createSession([["a.hcl", text]], { rules: RULES });
   const found = session.findings().filter(({ code }) => code === "GM201");
   expect(found.map(({ fix }) => fix)).toEqual([undefined]);
-  const proven = new FixProof(session, (_, findings) => findings).each(found.flatMap(alternativesOf));
+  const proven = new FixVerifier(session, (_, findings) => findings).each(found.flatMap(alternativesOf));
   const texts = [...proven].map(({ fix }) => applyFixes([fix], () => text).texts.get("a.hcl"));
   expect(texts).toEqual([
     text.replace("8302", "8301"),
@@ -206,7 +206,7 @@ it("a name is not put right where the setting of that name is there already", ()
 it("a port is put right without asking only where the right one is known", () => {
   const isSafe = (more: string): boolean | undefined => {
     const text = `datacenter = "dc1"\n${more}retry_join = ["10.1.0.10:8500"]\n`;
-    return sessionOf([["a.hcl", text]], { rules: RULES }).findings()[0]?.fix?.isSafe;
+    return createSession([["a.hcl", text]], { rules: RULES }).findings()[0]?.fix?.isSafe;
   };
   expect([isSafe(""), isSafe("ports { serf_lan = 8311 }\n")]).toEqual([true, false]);
 });

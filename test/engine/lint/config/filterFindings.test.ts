@@ -1,20 +1,20 @@
 import { expect, it } from "vitest";
-import { applyEdits } from "../../../../engine/lint/edits.ts";
+import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
 import { DEFAULT_CONFIG, type LintConfig } from "../../../../engine/lint/config/config.ts";
-import { judge, refiner } from "../../../../engine/lint/config/judge.ts";
+import { filterFindings, createRefiner } from "../../../../engine/lint/config/filterFindings.ts";
 import { HOUSEKEEPING, RuleNames } from "../../../../engine/lint/config/ruleNames.ts";
 import type { LintFinding } from "../../../../engine/lint/finding.ts";
 import { rejoinAfterLeave } from "../../../../engine/lint/rules/rejoin-after-leave.ts";
 import { segmentJoinMismatch } from "../../../../engine/lint/rules/segment-join-mismatch.ts";
 import { staleMembersKept } from "../../../../engine/lint/rules/stale-members-kept.ts";
-import { sessionOf } from "../../../../engine/lint/session.ts";
+import { createSession } from "../../../../engine/lint/session.ts";
 
 const RULES = [rejoinAfterLeave, staleMembersKept, segmentJoinMismatch];
 const names = new RuleNames([...RULES, ...HOUSEKEEPING]);
 
 function lint(text: string, config: Partial<LintConfig> = {}, path = "agent.hcl"): readonly LintFinding[] {
-  const refine = refiner({ ...DEFAULT_CONFIG, ...config }, names);
-  return judge(sessionOf([[path, text]], { rules: RULES }), [], { refine, baseline: [] }).all;
+  const refine = createRefiner({ ...DEFAULT_CONFIG, ...config }, names);
+  return filterFindings(createSession([[path, text]], { rules: RULES }), [], { refine, baseline: [] }).all;
 }
 const codes = (findings: readonly LintFinding[]): string[] => findings.map(({ code }) => code);
 

@@ -2,22 +2,22 @@
  * The history of attached pools, so that a dashboard can go back in time. In memory, with a limit per pool.
  */
 import { History, type PoolView, type RecordedUpdate } from "../../engine/index.ts";
-import type { PoolSession, SessionNews } from "../pools/poolSession.ts";
+import type { PoolSession, SessionUpdate } from "../pools/poolSession.ts";
 
-export class Pasts {
+export class PoolHistories {
   /** A pool that the user attaches again starts a new history, and the old one is garbage collected. */
   private readonly histories = new WeakMap<PoolSession["observation"], History>();
 
   /** `bytesMax`: the limit for one pool's history, bytes; read when that history starts. */
   constructor(private readonly bytesMax: () => number) {}
 
-  hear(session: PoolSession, news: SessionNews): void {
-    if (news.kind === "delta" || news.kind === "events")
-      this.histories.get(session.observation)?.handle(news);
-    if (news.kind !== "view") return;
+  handle(session: PoolSession, update: SessionUpdate): void {
+    if (update.kind === "delta" || update.kind === "events")
+      this.histories.get(session.observation)?.handle(update);
+    if (update.kind !== "view") return;
     const history = this.histories.get(session.observation) ?? new History(this.bytesMax());
     this.histories.set(session.observation, history);
-    history.handle(news);
+    history.handle(update);
   }
 
   entries(session: PoolSession): readonly RecordedUpdate[] {

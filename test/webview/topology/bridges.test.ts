@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { parseFilter } from "../../engine/view/filter.ts";
-import { stateCode, type PoolView } from "../../engine/view/view.ts";
-import { gridBlocks } from "../../webview/overview/stateGrid.ts";
-import { bridgeSentence, bridgesOf, hullGroups, statesOf } from "../../webview/topology/bridges.ts";
-import { samplePool } from "./samplePool.ts";
+import { parseFilter } from "../../../engine/view/filter.ts";
+import { stateCode, type PoolView } from "../../../engine/view/view.ts";
+import { gridBlocks } from "../../../webview/overview/stateGrid.ts";
+import { bridgeSentence, bridgesOf, hullGroups, statesOf } from "../../../webview/topology/bridges.ts";
+import { samplePool } from "../samplePool.ts";
 
 const view = samplePool(500);
 const wan = {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { RULES } from "../../../engine/lint/rules/index.ts";
-import { FixProof } from "../../../engine/lint/proof.ts";
-import { lintFleet, sessionOf } from "../../../engine/lint/session.ts";
-import { applyFixes } from "../../../engine/lint/edits.ts";
-import { languageOf, parseConfig } from "../../../engine/lint/parse/language.ts";
-import type { SyntaxProblem } from "../../../engine/lint/parse/tree.ts";
-import { isErrorOrWarning } from "../../../engine/lint/finding.ts";
-import { examplesOf } from "./ruleExamples.ts";
+import { RULES } from "../../../../engine/lint/rules/index.ts";
+import { FixVerifier } from "../../../../engine/lint/fixes/verifyFixes.ts";
+import { lintFleet, createSession } from "../../../../engine/lint/session.ts";
+import { applyFixes } from "../../../../engine/lint/fixes/edits.ts";
+import { languageOf, parseConfig } from "../../../../engine/lint/parse/language.ts";
+import type { SyntaxProblem } from "../../../../engine/lint/parse/tree.ts";
+import { isErrorOrWarning } from "../../../../engine/lint/finding.ts";
+import { examplesOf } from "../ruleExamples.ts";
 
 function problemsOf(path: string, text: string): readonly SyntaxProblem[] {
   const language = languageOf(path, text);
@@ -35,9 +35,9 @@ describe.each(RULES.map(({ code, id }) => [code, id] as const))("%s %s", (_, id)
   });
 
   it("offers fixes for the wrong example that hold, each alone", () => {
-    const session = sessionOf(Object.entries(wrong), { rules: RULES });
+    const session = createSession(Object.entries(wrong), { rules: RULES });
     const fixable = session.findings().filter(({ fix }) => fix !== undefined);
-    const proven = new FixProof(session, (_, findings) => findings).each(fixable);
+    const proven = new FixVerifier(session, (_, findings) => findings).each(fixable);
     expect([...proven].map(({ fix }) => fix?.title)).toEqual(fixable.map(({ fix }) => fix?.title));
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { PoolView } from "../../engine/view/view.ts";
-import { accusedRows, readings } from "../../webview/suspicion/matrix.ts";
-import { samplePool } from "./samplePool.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { accusedRows, readings } from "../../../webview/suspicion/matrix.ts";
+import { samplePool } from "../samplePool.ts";
 
 function accused(pairs: readonly (readonly [accuser: number, accused: number])[]): PoolView {
   const view = samplePool(20);

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { parseFilter } from "../../engine/view/filter.ts";
-import { memberRow, stateOf } from "../../engine/view/view.ts";
-import { shownIds, sortedBy, sortIds } from "../../webview/members/order.ts";
-import { samplePool } from "./samplePool.ts";
+import { parseFilter } from "../../../engine/view/filter.ts";
+import { memberRow, stateOf } from "../../../engine/view/view.ts";
+import { shownIds, sortedBy, sortIds } from "../../../webview/members/order.ts";
+import { samplePool } from "../samplePool.ts";
 
 const view = samplePool(500);
 const all = shownIds(view, parseFilter(""), false);
