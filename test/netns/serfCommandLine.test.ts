@@ -93,7 +93,7 @@ describe.skipIf(isSkipped)("a runbook by commands alone", () => {
       },
       150_000,
     );
-    const verify = [...places(), "--record", folder, "--confirmed", "--send"];
+    const verify = ["--record", folder, "--confirmed", "--send"];
     const verified = await eventually(
       "every pair to be blocked",
       async () => {
