@@ -1,6 +1,6 @@
 /**
- * Two Consul clusters that are both named dc1, with three servers and a client each, were merged before anybody looked.
- * They are separated by the printed commands alone, from `observe` to the runbook's end.
+ * Two Consul clusters that are both named dc1, with three servers and a client each, were merged before
+ * anybody looked. They are separated by the printed commands alone, from `observe` to the runbook's end.
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";

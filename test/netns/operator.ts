@@ -1,6 +1,6 @@
 /**
- * An operator at a terminal on the lab's router, who knows one address and nothing else. Every further command, of
- * Lanekeeper or on a host, is copied from what the command before it printed.
+ * An operator at a terminal on the lab's router, who knows one address and nothing else. Every further
+ * command, of Lanekeeper or on a host, is copied from what the command before it printed.
  */
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,7 @@
 /**
- * Which addresses this user has allowed a runbook to contact. A runbook's folder may come from anywhere, so the record
- * is kept outside it: one empty file for each confirmation, named by a hash of all that was confirmed.
+ * Which addresses this user has allowed a runbook to contact. A runbook's folder may come from anywhere, so
+ * the record is kept outside it: one empty file for each confirmation, named by a hash of all that was
+ * confirmed.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";

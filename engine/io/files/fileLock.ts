@@ -1,14 +1,22 @@
-/** Lets one process at a time run a short piece of work. The lock is a folder, which is created atomically everywhere. */
+/**
+ * Lets one process at a time run a short piece of work. The lock is a folder, which is created atomically
+ * everywhere.
+ */
 import { mkdirSync, rmdirSync, statSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { reasonOf } from "./fileReason.ts";
 
 const RETRY_MS = 50;
-/** The work takes milliseconds. A lock that stays for this many retries was left by a process that was killed. */
+/**
+ * The work takes milliseconds. A lock that stays for this many retries was left by a process that was killed.
+ */
 const ABANDONED_RETRIES = 200;
 
-/** `work` is synchronous, so that no lock is held while something is awaited. The error says why there is no lock. */
+/**
+ * `work` is synchronous, so that no lock is held while something is awaited. The error says why there is no
+ * lock.
+ */
 export async function withLock<Value>(lock: string, work: () => Value): Promise<Result<Value, string>> {
   try {
     await acquire(lock);

@@ -1,4 +1,6 @@
-/** How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself. */
+/**
+ * How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself.
+ */
 import { formatAddress } from "../../base/address.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { coveringRanges, missingRanges } from "../../observe/client/admission.ts";
@@ -54,8 +56,9 @@ export function rememberedAccess({ access, readBy }: Journal): Access {
 }
 
 /**
- * The fields to change so that every agent can be read, also while the rules are in place; empty if none. `usualApi` is
- * an API address that the user works with elsewhere. Nothing here is contacted before the user has given it as an option.
+ * The fields to change so that every agent can be read, also while the rules are in place; empty if none.
+ * `usualApi` is an API address that the user works with elsewhere. Nothing here is contacted before the user
+ * has given it as an option.
  */
 export function suggestAccess(journal: Journal, access: Access, usualApi?: string): Access {
   const { gossip = [], cidr = [], http = [], rpc = [] } = access;
@@ -74,8 +77,8 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
 }
 
 /**
- * The likely URL of each server's HTTP API, since gossip doesn't advertise it. It has the scheme of `knownUrl`, and also
- * its port if that URL is a member's own.
+ * The likely URL of each server's HTTP API, since gossip doesn't advertise it. It has the scheme of
+ * `knownUrl`, and also its port if that URL is a member's own.
  */
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
   const { members, poolKind } = journal.case;

@@ -1,6 +1,6 @@
 /**
- * Keeps a runbook going after the computer's clock was set back. Otherwise no reading would be newer than the open
- * step until the clock had caught up.
+ * Keeps a runbook going after the computer's clock was set back. Otherwise no reading would be newer than the
+ * open step until the clock had caught up.
  */
 import { t } from "../../base/message.ts";
 import { addToLog, type Journal } from "./journal.ts";

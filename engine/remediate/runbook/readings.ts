@@ -1,6 +1,7 @@
 /**
- * What a runbook remembers of earlier readings: the newest member list of each agent, and the newest Raft configuration
- * of each server. Each keeps its time, so a remembered reading proves no more than the same file given again.
+ * What a runbook remembers of earlier readings: the newest member list of each agent, and the newest Raft
+ * configuration of each server. Each keeps its time, so a remembered reading proves no more than the same
+ * file given again.
  */
 import { MEMBER_STATES, stateCode } from "../../view/view.ts";
 import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "./journal.ts";
@@ -18,7 +19,9 @@ const UNKNOWN_MEMBERS_MAX = 20;
 /** In place of a state's code, for a member that a list doesn't name. */
 const ABSENT = "-";
 
-/** Adds the readings to the journal. Earlier readings of the same agents are replaced, unless they are newer. */
+/**
+ * Adds the readings to the journal. Earlier readings of the same agents are replaced, unless they are newer.
+ */
 export function rememberReadings(journal: Journal, readings: readonly SourceReading[]): Journal {
   const { members } = journal.case;
   const lists = readings.flatMap(({ source, seen }) =>
@@ -50,7 +53,10 @@ export function rememberReadings(journal: Journal, readings: readonly SourceRead
   };
 }
 
-/** Drops what these addresses gave earlier, so that an old answer never stands in for an agent that is silent now. */
+/**
+ * Drops what these addresses gave earlier, so that an old answer never stands in for an agent that is silent
+ * now.
+ */
 export function forgetSources(journal: Journal, sources: readonly string[]): Journal {
   if (journal.readings === undefined) return journal;
   const isKept = ({ source }: { readonly source: string }): boolean => !sources.includes(source);

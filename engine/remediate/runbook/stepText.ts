@@ -1,4 +1,7 @@
-/** The open step of a runbook as text for a terminal: one instruction, its commands, and what is still missing. */
+/**
+ * The open step of a runbook as text for a terminal: one instruction, its commands, and what is still
+ * missing.
+ */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";

@@ -1,6 +1,7 @@
 /**
- * Which addresses a command may contact for a runbook: those that are typed now, and the remembered ones if this user
- * typed them earlier on this machine. So a folder from somebody else never decides where a token goes.
+ * Which addresses a command may contact for a runbook: those that are typed now, and the remembered ones if
+ * this user typed them earlier on this machine. So a folder from somebody else never decides where a token
+ * goes.
  */
 import path from "node:path";
 import { t } from "../../../base/message.ts";
@@ -66,7 +67,9 @@ export async function poolRequests(
   return failure?.ok === false ? failure : ok(results.flatMap((result) => (result.ok ? [result.value] : [])));
 }
 
-/** Adds the typed options to what this user has confirmed, confirms the result, and keeps it in the journal. */
+/**
+ * Adds the typed options to what this user has confirmed, confirms the result, and keeps it in the journal.
+ */
 export function rememberAccess(journal: Journal, typed: Access): Journal {
   const access = { ...confirmedAccess(journal), ...typed };
   if (Object.keys(typed).length === 0 || !hasAddress(access)) return journal;

@@ -114,7 +114,10 @@ function continuation(
   ];
 }
 
-/** What to save by hand, from the agents that the open step needs and that didn't answer; undefined for nothing. */
+/**
+ * What to save by hand, from the agents that the open step needs and that didn't answer; undefined for
+ * nothing.
+ */
 function outputToCollect(
   { journal: before, status, nowMs }: ShownStep,
   live: Observation,

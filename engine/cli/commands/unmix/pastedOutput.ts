@@ -1,4 +1,7 @@
-/** Reads what agents' commands printed, for a runbook: from files, from a folder of them, or from standard input. */
+/**
+ * Reads what agents' commands printed, for a runbook: from files, from a folder of them, or from standard
+ * input.
+ */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { t } from "../../../base/message.ts";

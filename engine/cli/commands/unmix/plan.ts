@@ -1,6 +1,6 @@
 /**
- * `lanekeeper unmix plan`: starts a runbook in a folder, with its journal, document and firewall rules. Runs nothing.
- * Exit codes: 0 written, 1 refused, 2 wrong use.
+ * `lanekeeper unmix plan`: starts a runbook in a folder, with its journal, document and firewall rules. Runs
+ * nothing. Exit codes: 0 written, 1 refused, 2 wrong use.
  */
 import { t } from "../../../base/message.ts";
 import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
@@ -60,7 +60,10 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   return 0;
 }
 
-/** The rules are written at once, so that they can be reviewed. The journal records that they may be applied from now on. */
+/**
+ * The rules are written at once, so that they can be reviewed. The journal records that they may be applied
+ * from now on.
+ */
 function recordRules(journal: Journal, { policy }: CaseRuleSet, nowMs: number): Journal {
   const text = `Wrote firewall rules ${policy.id}, revision ${policy.revision}. Don't apply them before the step Isolate.`;
   return addToLog(withOffer(journal, actionKey({ kind: "block", ports: "gossip" }), nowMs), nowMs, text);

@@ -1,4 +1,6 @@
-/** Gossip doesn't show Raft, so a runbook may turn out to be of the wrong kind. This leads to the right one. */
+/**
+ * Gossip doesn't show Raft, so a runbook may turn out to be of the wrong kind. This leads to the right one.
+ */
 import { formatCidr } from "../../../base/address.ts";
 import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";

@@ -1,6 +1,7 @@
 /**
- * `lanekeeper unmix next`, `status` and `say`: record what was read or confirmed, and show the open step. They run nothing.
- * Exit codes: 0 step shown, 1 a problem to solve first or a wait that ended without result, 2 wrong use.
+ * `lanekeeper unmix next`, `status` and `say`: record what was read or confirmed, and show the open step.
+ * They run nothing. Exit codes: 0 step shown, 1 a problem to solve first or a wait that ended without result,
+ * 2 wrong use.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t, textOf } from "../../../base/message.ts";
@@ -128,7 +129,8 @@ export async function unmixSay(
     );
   const step = currentStep(stored.value)?.id;
   if (step === undefined) return exitWith(2, "all steps are done; there is nothing left to confirm");
-  // The statement is about the step that was open when it was made, even if another command closes that step first.
+  // The statement is about the step that was open when it was made, even if another command closes that step
+  // first.
   const statement = { step, what, ...(found[0] === undefined ? {} : { member: found[0].id }) };
   const updated = await updateRunbook(folder, (before) => {
     const nowMs = Date.now();
@@ -159,7 +161,10 @@ function confirmStep(before: Journal, number: number): Result<Screen, string> {
   );
 }
 
-/** Whether addresses were typed, and nothing at all could be read. If so, this says why; they aren't remembered. */
+/**
+ * Whether addresses were typed, and nothing at all could be read. If so, this says why; they aren't
+ * remembered.
+ */
 function isWrongAddress({ typed, pasted }: Sources, answers: AgentReadings): boolean {
   const isWrong = hasAddress(typed) && pasted.length + answers.readings.length === 0;
   if (isWrong) warnOfProblems(answers);

@@ -1,4 +1,7 @@
-/** What the runbook's commands end with: the open step, its files and document, and the command that continues it. */
+/**
+ * What the runbook's commands end with: the open step, its files and document, and the command that continues
+ * it.
+ */
 import path from "node:path";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
@@ -25,7 +28,9 @@ export function screenOf(context: Context, commands: readonly ActionCommands[] =
   return { journal, seen, nowMs, status, commands, document, files: commands.flatMap(({ files }) => files) };
 }
 
-/** The open step with the commands that are allowed now. Its journal records that they may be run from now on. */
+/**
+ * The open step with the commands that are allowed now. Its journal records that they may be run from now on.
+ */
 export function offerCommands({ journal: before, seen, nowMs }: Context, withOptional = false): Screen {
   let journal = before;
   const commands: ActionCommands[] = [];

@@ -1,4 +1,7 @@
-/** Decides how long `unmix next --wait` keeps reading: until the user has something to do, or waiting is pointless. */
+/**
+ * Decides how long `unmix next --wait` keeps reading: until the user has something to do, or waiting is
+ * pointless.
+ */
 import { t } from "../../../base/message.ts";
 import { offeredAt, type Journal } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";

@@ -31,7 +31,8 @@ function statements(shell: ShellFolder): readonly string[] {
 
 it("keeps what one command records while another waits for its input", () => {
   const shell = new ShellFolder({ "members.txt": mergedMembers(4) });
-  // The filler exceeds the pipe's buffer, so `next` has read the journal and is reading its input when `say` starts.
+  // The filler exceeds the pipe's buffer, so `next` has read the journal and is reading its input when `say`
+  // starts.
   const input =
     "{ head -c 200000 /dev/zero | tr '\\0' '\\n'; lanekeeper unmix say rb done >/dev/null; cat members.txt; }";
   const { out } = shell.run(`${PLAN}; ${input} | lanekeeper unmix next rb --from n0=-`);

@@ -14,7 +14,9 @@ const member = (name: string, ip: string, dc: string): unknown => ({
   Tags: { role: "node", dc },
 });
 
-/** The API of one of two agents. Their gossip addresses are examples, so no test here gives one as an option. */
+/**
+ * The API of one of two agents. Their gossip addresses are examples, so no test here gives one as an option.
+ */
 function agentApi(name: string, dc: string) {
   const answers: Readonly<Record<string, unknown>> = {
     "/v1/agent/members": [member("a-1", "192.0.2.1", "dc1"), member("b-1", "192.0.2.2", "dc2")],
