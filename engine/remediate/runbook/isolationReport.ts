@@ -43,15 +43,15 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
   const count = (kind: PairResult["verdict"]["kind"]): number =>
     results.filter(({ verdict }) => verdict.kind === kind).length;
   const [blocked, open, unknown] = [count("blocked"), count("open"), count("unknown")];
-  const isHeard = lists?.a === "heard" || lists?.b === "heard";
-  const holds = results.length > 0 && blocked === results.length && !isHeard;
+  const isStillActive = lists?.a === "heard" || lists?.b === "heard";
+  const holds = results.length > 0 && blocked === results.length && !isStillActive;
   return {
     blocked,
     open,
     unknown,
     holds,
     summary: t`${blocked} of ${results.length} pairs are blocked, ${open} open, ${unknown} unknown.`,
-    holes: open === 0 && isHeard ? [stillActiveText(cuts)] : holesOf(results, cuts),
+    holes: open === 0 && isStillActive ? [stillActiveText(cuts)] : holesOf(results, cuts),
     unproven: unprovenOf(results),
     cuts,
   };
@@ -223,14 +223,14 @@ export function judgeLists(
   const side = (key: SideKey): SideSays => {
     const conclusiveMs = conclusiveFromMs(split, key, poolType, blockedAtMs);
     const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
-    const foreign = split[otherSide(key)];
+    const others = split[otherSide(key)];
     const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > blockedAtMs);
-    const showsActive = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => isActive(stateOf(id)));
+    const showsActive = ({ stateOf }: SidedList): boolean => others.some(({ id }) => isActive(stateOf(id)));
     if (read.some((list) => list.atMs >= conclusiveMs && showsActive(list))) return "heard";
     const answered = new Set(read.map(({ agent }) => agent));
     const isWhole = [...own].every((id) => answered.has(id));
     // A member that ACLs hide may still be active.
-    const hides = ({ stateOf }: SidedList): boolean => foreign.some(({ id }) => stateOf(id) === "unknown");
+    const hides = ({ stateOf }: SidedList): boolean => others.some(({ id }) => stateOf(id) === "unknown");
     return own.size > 0 && isWhole && !read.some((list) => showsActive(list) || hides(list))
       ? "failed"
       : undefined;

@@ -111,7 +111,7 @@ function idsOf({ members }: RunbookCase, names: readonly string[]): Result<numbe
     const found = members.filter((member) => member.name === name);
     const [only] = found;
     if (only === undefined || found.length > 1)
-      return fail(`${found.length === 0 ? "nobody" : "more than one member"} is called "${name}"`);
+      return fail(`${found.length === 0 ? "no member" : "more than one member"} is called "${name}"`);
     ids.push(only.id);
   }
   return ok(ids);

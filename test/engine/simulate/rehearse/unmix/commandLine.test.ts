@@ -86,7 +86,7 @@ it("says what of the words is wrong", async () => {
   });
   expect(await run({ ...PASTED, forget: ["nobody"] })).toMatchObject({
     code: 2,
-    err: expect.stringContaining('nobody is called "nobody"') as string,
+    err: expect.stringContaining('no member is called "nobody"') as string,
   });
   expect(await run({ ...PASTED, retryJoin: ["a1"] })).toMatchObject({
     code: 2,
