@@ -53,7 +53,10 @@
   </p>
   {#if bridges.length === 0 && others.length === 0}
     <p class="quiet">
-      {t`No merged pools found. You can still start a runbook for any two sides.`}
+      <Sentence
+        text={view.census?.question?.sentence ??
+          t`No merged pools found. You can still start a runbook for any two sides.`}
+      />
     </p>
   {/if}
   <ul class="findings">
