@@ -33,7 +33,7 @@
   const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
 
   $effect(() => {
-    if (nextToShow !== undefined) untrack(() => show(hidden[0]?.key ?? "").catch(ignoreOutdated));
+    if (nextToShow !== undefined) void untrack(() => show(hidden[0]?.key ?? "").catch(ignoreOutdated));
   });
 
   function show(action: string): Promise<void> {

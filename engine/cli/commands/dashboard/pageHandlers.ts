@@ -47,7 +47,10 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
-    startRunbook: runbook,
+    startRunbook: ({ members }) =>
+      members === undefined
+        ? runbook()
+        : referToTerminal(`unmix plan ${sideOptions(pool.snapshot(), undefined, { a: [], b: members })} ${from()}`),
     grantAccess: runbook,
     addOutput: runbook,
     openRunbook: runbook,
