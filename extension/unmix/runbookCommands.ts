@@ -145,7 +145,7 @@ function confirmChoices(actions: RunbookActions, { journal, status, statements }
   const { current } = status;
   if (current === undefined) return [];
   return statements.map((what) => ({
-    label: what === "kept" ? `$(lock) ${t`Keep the Rules`}` : `$(check) ${t`Mark as Done`}`,
+    label: what === "kept" ? `$(lock) ${t`Keep the Rules Permanently`}` : `$(check) ${t`Mark as Done`}`,
     detail:
       what === "kept"
         ? t`The rules stay on the hosts and keep the two pools apart.`

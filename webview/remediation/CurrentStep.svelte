@@ -69,10 +69,10 @@
     <div class="confirm">
       {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
       <p class="offers-row">
-        {#each now.statements as what, index (what)}
+        {#each now.statements as what (what)}
           <Button
-            label={what === "kept" ? t`Keep the Rules` : t`Mark as Done`}
-            look={index === 0 ? "primary" : "secondary"}
+            label={what === "kept" ? t`Keep the Rules Permanently` : t`Mark as Done`}
+            look={what === "kept" ? "secondary" : "primary"}
             onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what })}
           />
         {/each}

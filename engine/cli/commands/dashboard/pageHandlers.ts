@@ -50,7 +50,9 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()
-        : referToTerminal(`unmix plan ${sideOptions(pool.snapshot(), undefined, { a: [], b: members })} ${from()}`),
+        : referToTerminal(
+            `unmix plan ${sideOptions(pool.snapshot(), undefined, { a: [], b: members })} ${from()}`,
+          ),
     grantAccess: runbook,
     addOutput: runbook,
     openRunbook: runbook,
