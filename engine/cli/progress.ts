@@ -1,4 +1,4 @@
-/** Shows on a terminal that a command is working, or that it waits for typed input, until it prints something. */
+/** Shows on a terminal that a command is working or waiting for typed input, until it prints. */
 import { escapeControlChars } from "../base/controlChars.ts";
 import type { ProgressLine } from "../workers/progressLine.ts";
 

@@ -1,4 +1,4 @@
-/** A line on a terminal's standard error that appears when work lasts over a second, and vanishes before any output. */
+/** A line on a terminal that appears when work lasts over a second, and vanishes before any output. */
 import { writeSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 

@@ -1,4 +1,4 @@
-/** Draws the line that shows how long a command has worked. It is a thread, because most long work blocks the main one. */
+/** Draws the progress line. It is a thread, because most long work blocks the main one. */
 import { writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { CLEAR_LINE, LINE, type ProgressSetup } from "./progressLine.ts";

@@ -1,6 +1,6 @@
 /**
- * `lanekeeper explain [TEXT|FILE…|-]`: says what a log line, an error or a whole log means. Uses no network. Exit codes:
- * 0 all known, 1 something is not known, 2 wrong use.
+ * `lanekeeper explain [TEXT|FILE…|-]`: says what a log line, an error or a whole log means. Uses no network.
+ * Exit codes: 0 all known, 1 something is not known, 2 wrong use.
  */
 import { jsonText } from "../../base/json.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
@@ -53,7 +53,7 @@ export function addCommand(program: Command): void {
     });
 }
 
-/** Runs the command and returns its exit code. `words` are a text or the names of files; none or `-`: standard input. */
+/** Returns the exit code. `words` are a text or the names of files; none or `-`: standard input. */
 export async function runExplain(
   words: readonly string[],
   { output, all = false }: ExplainOptions,
@@ -93,7 +93,7 @@ export async function runExplain(
 /** What is more likely a mistyped file than a log line. */
 const FILE_NAME = /^[\w./~*-]+\.(?:log|txt|json)(?:\.\w+|\*)?$/;
 
-/** The words are files if all of them are, or if some are and the others look like files. Else they are one line. */
+/** The words are files if one is, and the others at least look like files. Else they are one line. */
 async function readArguments(
   words: readonly string[],
   streams: ExplainStreams,

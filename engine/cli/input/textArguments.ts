@@ -1,4 +1,4 @@
-/** Reads the texts that `diagnose` and `explain` are given: files, archives, folders of logs, and standard input. */
+/** Reads the arguments of `diagnose` and `explain`: files, archives, folders of logs, standard input. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -12,7 +12,7 @@ import { showProgress } from "../progress.ts";
 /** `consul.log`, `consul.log.2.gz`, `consul.log-20260301`, `syslog.1`, `members.txt` */
 const TEXT_FILE = /(?:\.log|\.txt|^syslog|^messages)(?:[.-][\d-]+)?(?:\.gz)?$/;
 
-/** Puts the logs in a folder in place of the folder. A folder without any stays, and so does an agent's data folder. */
+/** Replaces each folder by the logs in it. A folder without any stays, as does an agent's data folder. */
 export function expandLogFolders(places: readonly string[]): string[] {
   return places.flatMap((place) => {
     const isDataFolder = Object.keys(START_FILES).some((name) => existsSync(path.join(place, name)));

@@ -38,9 +38,10 @@ export interface CatalogEntry {
   /** Never changes; such as `probe-timeout`. */
   readonly id: string;
   /**
-   * Matches the whole message, without time, level and logger. Named groups replace `{name}` in `means` and `todo`; one
-   * whose name begins with `url` is an address out of a URL, without the URL's escapes. `{saveRaft}` is the first safe step
-   * where two clusters share a Raft, as `diagnose` names it. `{from|A program}` has words for a line without that name.
+   * Matches the whole message, without time, level and logger. Named groups replace `{name}` in `means` and
+   * `todo`; one whose name begins with `url` is an address out of a URL, without the URL's escapes.
+   * `{saveRaft}` is the first safe step where two clusters share a Raft, as `diagnose` names it. `{from|A
+   * program}` has words for a line without that name.
    */
   readonly line: RegExp;
   /** A message that `line` matches; unknown lines are compared with it. */
@@ -49,7 +50,7 @@ export interface CatalogEntry {
   readonly weight: Weight;
   readonly means: string;
   readonly todo: string;
-  /** Instead of `todo` where Loki, Tempo, Mimir or Alertmanager said it: they have neither force-leave nor gossip keys. */
+  /** Replaces `todo` for Loki, Tempo, Mimir and Alertmanager, which have no force-leave and no keys. */
   readonly todoInRing?: string;
   /** The upstream file and symbol that writes the line. */
   readonly source: string;

@@ -23,7 +23,7 @@ export function findEntry(message: string): Match<CatalogEntry> | undefined {
     const match = of.line.exec(message);
     if (match !== null) return { of, names: match.groups ?? {} };
   }
-  // Serf's agent writes `agent: ` as part of the message; for Consul it is the logger's name. `==> ` is a command's.
+  // `agent: ` is part of Serf's messages, but the name of Consul's logger. Commands print `==> `.
   const prefix = /^(?:agent: |==> )/.exec(message)?.[0];
   return prefix === undefined ? undefined : findEntry(message.slice(prefix.length));
 }
@@ -66,7 +66,7 @@ function searchFact(text: string): BareFact | undefined {
   return undefined;
 }
 
-/** Enough to get past `memberlist: ` and tell its messages apart, and mostly before the first name or number. */
+/** Enough to tell memberlist's messages apart, and mostly short of the first name or number. */
 const PREFIX_CHARS = 24;
 const REMEMBERED_PREFIXES = 10_000;
 
@@ -85,7 +85,7 @@ const TOKEN = /\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?::|<\w+>|<?[=!]))?|./gs;
 /** A token that stands for one character, whatever its case: `a`, `\.` or `[Aa]`. */
 const LITERAL = /^(?:([^\\.[()|?*+{$])|\\(\W)|\[(\w)\3\])$/i;
 
-/** Each match of an anchored pattern begins with one of these, in lower case: `^(?:a: )?b+` gives `a: b` and `b`. */
+/** What each match of an anchored pattern begins with, in lower case: `^(?:a )?b+` gives `a b`, `b`. */
 export function literalPrefixes(pattern: RegExp): string[] {
   return [...new Set(expand("", ["(", ...(pattern.source.match(TOKEN) ?? []), ")"]))];
 }

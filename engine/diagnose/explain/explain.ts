@@ -1,4 +1,4 @@
-/** Explains each log line or error of a text. Says so if a message is not known, and names the most similar known ones. */
+/** Explains each log line or error of a text. For an unknown one, names the most similar known ones. */
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
@@ -62,7 +62,7 @@ const WORDS_MAX = 60;
 
 const EXAMPLES = CATALOG.map((entry) => ({ entry, words: fixedWords(entry.example) }));
 
-/** The entries whose examples share most words with an unknown message: a hint where to read, never an answer. */
+/** The entries whose examples share most words with the message: a hint, never an answer. */
 function nearestTo(message: string): readonly CatalogEntry[] {
   const words = fixedWords(message);
   if (words.size < 2) return [];

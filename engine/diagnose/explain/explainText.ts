@@ -1,4 +1,4 @@
-/** Prints explanations as text for a terminal and as Markdown for an editor: what matters first, routine lines last. */
+/** Prints explanations for a terminal or as Markdown: what matters first, routine lines last. */
 import { markdownText } from "../../base/markdown.ts";
 import { msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";

@@ -1,4 +1,4 @@
-/** Sorts log messages into the logs of their agents, whose lines may alternate, and bounds what is kept of them. */
+/** Sorts log messages into the logs of their agents, and bounds what is kept of them. */
 import { copyText, memoize } from "../../base/collections.ts";
 import type { BareFact } from "../catalog/entry.ts";
 import type { TextLine } from "../evidence/evidence.ts";
@@ -11,7 +11,7 @@ import type { Reading } from "./logMessage.ts";
 /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
 type Program = AgentLog["program"] | "serf";
 
-/** A fact at one line. Repeats of a message share their `fact`, and only those that are kept need their time parsed. */
+/** A fact at one line. Repeats share their `fact`, and the time is parsed only for those that are kept. */
 interface Sighting extends Pick<LogLine, "time" | "poolType"> {
   readonly fact: BareFact;
   readonly line: number;
@@ -137,7 +137,7 @@ export class AgentLogs {
     return this.last;
   }
 
-  /** Drops repeats: of member events, or of all facts if there are too many. If need be, the middle goes too. */
+  /** Drops repeated member events. If there are still too many facts, other repeats, then the middle. */
   private shorten(): void {
     if (this.logs.length > LOGS_MAX) {
       const dropped = new Set(removeMiddle(this.logs, LOGS_MAX / 2));
@@ -177,7 +177,7 @@ function repeatsFailedJoin(facts: readonly Sighting[], fact: BareFact, line: num
   return earlier?.fact.kind === "joinFailed" && line - earlier.line <= REPEAT_LINES;
 }
 
-/** What only these programs write. Docker's name alone says nothing, since it also passes on its containers' lines. */
+/** What only these programs write. Docker's name alone proves nothing: it relays its containers' lines. */
 const PROGRAMS: readonly (readonly [Program, RegExp])[] = [
   ["serf", /EventMember/],
   ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="[^"]{0,30}memberlist: /],
@@ -194,12 +194,12 @@ function programOf(product: AgentLog["product"], line: string): Program {
   return PROGRAMS.find(([, words]) => words.test(line))?.[0];
 }
 
-/** A host's journal may have Docker's lines beside those of Serf, Consul or Nomad. Then it is the agent's log. */
+/** A journal with Docker's lines beside those of Serf, Consul or Nomad is the agent's log. */
 function joinPrograms(before: Program, next: Program): Program {
   return next === "serf" ? next : (before ?? next);
 }
 
-/** Docker's lines may stand beside those of a ring's member too. Unless a node of Swarm joins, it is the member's log. */
+/** With Docker's lines beside those of a ring's member, it is the member's log unless a Swarm node joins. */
 function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
   const isOfRing =
     program === "swarm" && product === "ring" && !facts.some(({ fact }) => fact.kind === "memberJoined");
@@ -209,7 +209,7 @@ function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
 /** Somebody may paste one line from each of five servers. */
 const FALSE_HOSTS_MIN = 6;
 
-/** Where each line has another word before it, that word is no host, but a request's ID or a time in an unknown form. */
+/** If each line has another word before it, that is no host, but a request's ID or an odd time. */
 function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
   if (logs.length < FALSE_HOSTS_MIN || logs.some(({ hostLines }) => hostLines > 1)) return logs;
   return [

@@ -30,7 +30,7 @@ export interface TableHead {
   readonly hasDatacenters: boolean;
 }
 
-/** A row of a table. A member's is `isTruncated` if its end is missing, and with it the state or the datacenter. */
+/** A row of a table. A member's `isTruncated` if its end is missing, with the state or the datacenter. */
 export interface Row<Value> {
   /** Index of its line. */
   readonly at: number;
@@ -38,7 +38,7 @@ export interface Row<Value> {
   readonly isTruncated?: boolean;
 }
 
-/** Rows that follow each other, with or without the header above them. Others of the same table may come later. */
+/** Consecutive rows, with or without their header. More rows of the same table may come later. */
 export interface Rows<Value> extends TableHead {
   readonly hasHeader: boolean;
   /** Where the second column begins; -1 if that says nothing. */
@@ -78,7 +78,7 @@ export type Block = {
 } & (
   | { readonly kind: "members"; readonly table: Rows<SeenMember> }
   | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
-  /** Whole lists and Raft configurations that were found by their fields, and lines between them that may be more. */
+  /** Lists and Raft configurations that were found by their fields, and unread lines between them. */
   | (Found & { readonly kind: "found"; readonly unreadAt: readonly number[] })
   /** Outputs of commands that stand inside of a value. */
   | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
@@ -99,8 +99,8 @@ export type Block = {
 );
 
 /**
- * Looks at `lines[at]`. If it recognizes that line, it reads all lines that belong to it. `open` is the table that was
- * read last and may go on: there, less is needed to recognize a row.
+ * Looks at `lines[at]`. If it recognizes that line, it reads all lines that belong to it. `open` is the table
+ * that was read last and may go on: there, less is needed to recognize a row.
  */
 export type BlockReader = (
   lines: readonly string[],

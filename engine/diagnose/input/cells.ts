@@ -34,12 +34,12 @@ export function cellsOf(line: string): Cell[] {
   }));
 }
 
-/** Whether this may be an address that was made unreadable: `10.x.x.4:8301`, `[removed]:7946`, `█████`, `:8301`. */
+/** Whether this may be a masked address: `10.x.x.4:8301`, `[removed]:7946`, `█████`, `:8301`. */
 export function isMasked(text: string): boolean {
   return MASK.test(text) || /:\d{1,5}$/.test(text);
 }
 
-/** Where the second column begins; -1 if that says nothing, because of a single space or characters of another width. */
+/** Where the second column begins; -1 after a single space, or after characters of another width. */
 export function columnOf(line: string): number {
   const [first, second] = cellsOf(line);
   if (first === undefined || second === undefined) return -1;
@@ -47,7 +47,7 @@ export function columnOf(line: string): number {
   return isKept && !/[^\x20-\x7e]/.test(first.text) ? second.start : -1;
 }
 
-/** A comment of reStructuredText. Chinese, Japanese and Korean sentences have no spaces, and no host has a name in these scripts. */
+/** A comment of reStructuredText, or Chinese, Japanese or Korean text, which has no spaces. */
 const NO_NAME = /^\.\.\s|[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]/;
 /** Who wrote the next message of a chat, and when. */
 const SPEAKER = /^@?\p{L}[\p{L}\d .'_-]{0,40}\s[[(—-]? ?(?:\w+ at )?\d{1,2}:\d\d(?: ?[AP]M)?[\])]?$/iu;
@@ -68,8 +68,8 @@ export function isOtherHead(line: string): boolean {
 }
 
 /**
- * Whether a line that was not understood may be a row, or a part of one. `above` is what separates the cells of the table
- * above it; without a table, it must look like a row by itself.
+ * Whether a line that was not understood may be a row, or a part of one. `above` is what separates the cells
+ * of the table above it; without a table, it must look like a row by itself.
  */
 export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): boolean {
   const text = line.trim();
@@ -85,8 +85,6 @@ export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): 
     (above === "columns" && /[\p{L}\p{N}█]/u.test(text) && !/(?: .*\.|[?!:,;])$/.test(text))
   );
 }
-
-// The tags of a member as lists print them, and its state.
 
 /** The state for Serf's word, or for our own `suspect`. Serf's `none` means unknown. */
 export function listedState(status: string): MemberState {
@@ -109,19 +107,19 @@ export function tagsOf(text: string): Readonly<Record<string, string>> {
   return tags;
 }
 
-/** Tags whose value has no comma: what follows one there is the next tag, cut off. */
+/** Tags whose value has no comma: what follows one there is the next tag, truncated. */
 const LOCATION_TAGS: ReadonlySet<string> = new Set(["dc", "datacenter", "region"]);
 /** Tags of Consul's and Nomad's agents, which all name their role too. */
 const AGENT_TAG = /(?:^|,)(?:acls|ap|bootstrap|build|expect|ft_\w+|raft_vsn|segment|vsn|vsn_max|vsn_min)=/g;
 
 /**
- * What is left of an agent's tags if their end is cut off; undefined if they are whole. The last tag may be half, and counts for
- * nothing.
+ * What is left of an agent's tags if their end is truncated; undefined if they are whole. The last tag may be
+ * half, and counts for nothing.
  */
 export function factsOfTruncatedTags(text: string): AgentFacts | undefined {
   if (text !== "" && !text.includes("=")) return NO_FACTS;
   const found = text.match(AGENT_TAG) ?? [];
-  // Newer releases of `consul members -detailed` print `ap` and `segment` for every member, also for a plain Serf agent.
+  // Newer Consuls print `ap` and `segment` for every member, even for a plain Serf agent.
   const isAgent = found.length > 1 && found.some((tag) => !/^,?(?:ap|segment)=/.test(tag));
   const tags = tagsOf(text);
   if (!isAgent || /^(?:consul|node|nomad)$/.test(tags["role"] ?? "")) return undefined;

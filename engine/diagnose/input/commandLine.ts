@@ -1,4 +1,4 @@
-/** Reads typed commands with their shell prompts, headings, an agent's banner, and lines that can be ignored. */
+/** Reads typed commands and their prompts, headings, an agent's banner, and lines to ignore. */
 import { parseHostPort } from "../../base/address.ts";
 import { NO_COMMAND, type Block, type Command, type TableHead } from "./block.ts";
 import { hasColumns } from "./cells.ts";

@@ -1,4 +1,4 @@
-/** The first stage: splits a text into lines, and undoes what terminals, mail and chats do to its characters. */
+/** The first stage: splits a text into lines, and undoes what terminals, mail and chats did to it. */
 import { joinLines, newLine, type Line } from "./line.ts";
 
 /** Most lines that are read at once. A log is read in parts, so this limits only other texts. */
@@ -57,7 +57,7 @@ function plainSpaces(line: string): string {
 /** The longest line in the source of a mail. Source: RFC 2045 §6.7. */
 const MAIL_WIDTH = 76;
 
-/** A full line that goes on ends with `=`. It may be two shorter, because an escape such as `=3D` isn't split. */
+/** A line that continues ends with `=`. It may be two short, since an escape like `=3D` isn't split. */
 function hasSoftBreak({ text }: Line): boolean {
   return text.length >= MAIL_WIDTH - 2 && text.endsWith("=");
 }

@@ -1,6 +1,6 @@
 /**
- * Opens what shippers and viewers put around a log line: the prefixes of syslog, journalctl, containers and grep, the
- * marks of Markdown and HTML, and exports. Inside is the line as the agent wrote it.
+ * Opens what shippers and viewers put around a log line: the prefixes of syslog, journalctl, containers and
+ * grep, the marks of Markdown and HTML, and exports. Inside is the line as the agent wrote it.
  */
 import { memoizeByText } from "../../base/collections.ts";
 import { parseJson } from "../../base/foreignJson.ts";
@@ -54,7 +54,7 @@ export function isPlainMessage(text: string): boolean {
   return !MAY_BE_WRAPPED.test(text);
 }
 
-/** All messages of a line: mostly one, several in an export. `hostColumn` is where a CSV file names the host. */
+/** All messages of a line; an export may have several. `hostColumn` is where CSV names the host. */
 export function openEnvelope(line: string, hostColumn = -1): readonly Opened[] {
   return open({ host: "", time: "", text: line }, hostColumn, 0);
 }
@@ -92,7 +92,7 @@ const BETWEEN_MESSAGES = new RegExp(
   String.raw`(?:(?<!\s|(?<!occurs):)\s|(?<=:)\n|\\n|['"], ['"])\s*(?=${DATED.source})`,
 );
 
-/** A chat, a ticket's field or a program's dump leaves all lines of a log in one. JSON has a reader of its own. */
+/** A chat, a ticket or a program's dump may leave a whole log in one line. JSON has its own reader. */
 function splitMessages(line: string): readonly string[] {
   const [first = "", ...others] = TWO_LEVELS.test(line) ? line.split(BETWEEN_MESSAGES) : [];
   const isJson = (): boolean => /^\s*[[{]/.test(first) && parseJson(line).ok;
@@ -109,7 +109,7 @@ function hasOpenQuote(text: string): boolean {
   return (text.match(/(?<!\\)"/g)?.length ?? 0) % 2 === 1;
 }
 
-/** The log line between quotes, as in `msg="2026/11/23 01:36:48 [INFO] serf: …"`, or in JSON whose end is missing. */
+/** A log line between quotes: `msg="2026/11/23 01:36:48 [INFO] serf: …"`, or in truncated JSON. */
 function openQuoted(outer: Opened): readonly Opened[] {
   // Alertmanager's own fields say more than the line of memberlist inside of them.
   if (/^[^"]*\bcomponent=cluster /.test(outer.text)) return [];
@@ -155,7 +155,7 @@ const NOT_A_HOST = new RegExp(
 );
 const ANY_TIME = new RegExp(TIME, "g");
 
-/** The host in any prefix of a dated line: its first word besides times. Many lines in a row have the same prefix. */
+/** The host in a dated line's prefix: its first word besides times. Neighbors often share a prefix. */
 const hostIn = memoizeByText(1_000, (prefix) => {
   const label = /\b(?:pod|host|hostname|instance)="([^"]+)"/.exec(prefix)?.[1];
   const words = prefix.replace(ANY_TIME, " ").split(/[\s|]+/);
@@ -163,7 +163,7 @@ const hostIn = memoizeByText(1_000, (prefix) => {
   return label ?? word.replace(/^<\d+>|^\[(?:pod\/)?|(?:\/[\w.-]+)?\]$|(?::\d+)?:$|-\d+-$|-$/g, "");
 });
 
-/** Opens a line that has no date of its own, such as the second line of a message. `above` has the same prefix. */
+/** Opens a line without a date, such as a message's second line. `above` has the same prefix. */
 export function openContinuation(line: string, above: string): string {
   const bare = stripPrefixes({ host: "", time: "", text: stripMarkup(line) });
   if (bare.text.length < line.length) return openJson(bare)[0]?.text ?? bare.text;

@@ -135,7 +135,7 @@ export class EvidenceBuilder {
     return { ...NO_EVIDENCE, lists, raft, logs: this.logs.end(this.from), counts, stores };
   }
 
-  /** Where the lines above have no heading, one inside of them is more likely a remark than the name of another agent. */
+  /** Unless the lines above have a heading too, one between them is a remark and names no agent. */
   private addHeading({ name, isInside }: Block & { kind: "heading" }, cursor: Cursor): void {
     if (isInside && this.heading === undefined) {
       this.members?.addEmpty(cursor);
@@ -232,7 +232,7 @@ export class EvidenceBuilder {
     }
   }
 
-  /** The first list after a command is that command's output. Loose rows that begin with a known list are two lists. */
+  /** The first list after a command is its output. Loose rows that begin with a known list are two lists. */
   private closeTable(): void {
     const { members, peers } = this;
     [this.members, this.peers] = [undefined, undefined];

@@ -1,4 +1,4 @@
-/** The line that goes through the stages of `paste.ts`. A stage returns new lines and never changes those it got. */
+/** The line that goes through the stages of `paste.ts`. No stage changes the lines that it gets. */
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { copyText } from "../../base/collections.ts";
 import type { TextLine } from "../evidence/evidence.ts";
@@ -15,7 +15,7 @@ export interface Line {
   readonly isTruncated: boolean;
   /** The prefix that was stripped from a row, which may have the time at which a recorder saw it. */
   readonly prefix?: string;
-  /** The log messages in it, once it is classified. Mostly one; an export may have a whole log in one line. */
+  /** Its log messages, once it is classified. An export may have a whole log in one line. */
   readonly messages: readonly LogLine[];
 }
 
@@ -87,7 +87,7 @@ export class Cursor {
     return new Cursor(this.part, at);
   }
 
-  /** What may say that this line is a secret: the line above, or all lines up to the name of the list it is in. */
+  /** What may mark this line as a secret: the line above, or all up to the name of the list it is in. */
   above(): string {
     const { lines } = this.part;
     let first = Math.max(0, this.at - 1);

@@ -32,7 +32,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** Makes the stage that finds the log messages in each line. A CSV header holds for all later parts of its text. */
+/** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
 export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {
   let hostColumn: number | undefined;
   return (lines) =>
@@ -94,7 +94,7 @@ const HCLOG_START = new RegExp(
   String.raw`^\s*(${ISO_TIME}) \[(${LEVEL_NAME})\] +(?:[\w./@-]+\.go:\d+: )?(?:([\w.@-]+): )?`,
 );
 const GO_START = new RegExp(String.raw`^\s*(${GO_TIME}) \[(${LEVEL_NAME})\] +`);
-/** Agents that write to syslog leave out the date, because syslog adds its own. So do people who quote a line. */
+/** Agents that write to syslog leave out the date, and so do people who quote a line. */
 const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${LOGGER}): )?`);
 
 function readDated(line: string, host: string): LogLine | undefined {
@@ -117,7 +117,7 @@ const LOOSE = new RegExp(
   "is",
 );
 
-/** What is left of a line when syslog, a viewer or a person has changed its time and level, or removed them. */
+/** A line whose time and level were changed or removed by syslog, a viewer or a person. */
 function readLoose(line: string): LogLine | undefined {
   const found = /agent|nomad|consul|serf|raft|memberlist/.test(line) ? LOOSE.exec(line)?.groups : undefined;
   const { before = "", level = "", logger = "", text = "" } = found ?? {};
@@ -132,7 +132,7 @@ function levelNamed(level: string): string {
 
 const ANY_LOGGER = new RegExp(String.raw`\b${LOGGER}`);
 
-/** A line in a format that we don't know. Its time and logger may stand anywhere, and its quotes may be escaped. */
+/** A line of an unknown format. Its time and logger may be anywhere, and its quotes may be escaped. */
 export function readUnknownFormat(whole: string): LogLine {
   const line = whole.slice(0, LOG_CHARS_MAX);
   const [opened] = line.startsWith("{") ? openEnvelope(line) : [];
@@ -186,7 +186,7 @@ function withLineBreaks(value: string): string {
   return value.replaceAll("\\n", "\n").replaceAll("\\t", "\t");
 }
 
-/** Alertmanager passes on memberlist's lines with their date and level, and MetalLB with their place in the source. */
+/** Alertmanager relays memberlist's lines with their date and level, MetalLB with their source file. */
 const INNER_START = new RegExp(String.raw`^(?:${GO_TIME} )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?`);
 /** The files through which dskit and go-kit pass memberlist's own lines. They drop its prefix. */
 const MEMBERLIST_CALLER = /^$|\b(?:memberlist_logger|log|stdlib)\.go:/;
@@ -235,7 +235,7 @@ const SYSLOG_DAY = /\b[A-Z][a-z]{2} +(\d\d?)\b/;
 const CLOCK = /(?<![\d:])(\d\d?):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?/;
 const EPOCH = /(?<![\w.])(1\d{9})(?:\.?(\d{3})\d{0,6})?(?!\w)/;
 
-/** The first time in this text, in any form, in ms since 1970. Without a year, it is only good for comparing lines. */
+/** The first time in a text, in ms since 1970. Without a year, it is only good for comparing lines. */
 export function timeIn(text: string): number | undefined {
   const exact = isoMs(text);
   if (exact !== undefined) return exact;

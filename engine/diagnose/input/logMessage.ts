@@ -74,7 +74,7 @@ const NOTHING = {
 
 const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match: { of, names: {} } }));
 
-/** Logs repeat themselves: a pool of a few thousand members has about this many different events and warnings. */
+/** Logs repeat themselves: a pool of a few thousand members has about this many different messages. */
 const REMEMBERED_MESSAGES = 10_000;
 const REMEMBERED_CHARS_MAX = 400;
 const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
@@ -148,7 +148,7 @@ function factsOfTruncated(text: string): readonly BareFact[] {
   return JSON.stringify(facts) === JSON.stringify(readMessage(`${left}0`).facts) ? facts : [];
 }
 
-/** Whether the line has more member events than messages were found: an unknown envelope may hold a whole log. */
+/** Whether the line has more member events than were found: an unknown envelope may hold a whole log. */
 function hasMoreEvents(line: string, found: number): boolean {
   const first = line.indexOf("EventMember");
   if (first < 0 || !line.includes("EventMember", first + 1)) return false;
@@ -187,8 +187,9 @@ const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
 const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
 
 /**
- * The lines below `lines[at]` that belong to its message, without their envelopes. Older agents write the parts of an
- * error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog intlogger.go, logPlain.
+ * The lines below `lines[at]` that belong to its message, without their envelopes. Older agents write the
+ * parts of an error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog
+ * intlogger.go, logPlain.
  */
 export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
   if (lines[at + 1]?.messages[0]?.level) return NO_LINES;

@@ -1,4 +1,4 @@
-/** Counts a text's log messages by their catalog entry and their causes. `diagnose` and `explain` both read the result. */
+/** Counts a text's log messages by catalog entry and causes, for both `diagnose` and `explain`. */
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
@@ -41,7 +41,7 @@ export interface MessageSummary {
   readonly count: number;
   /** Messages with neither an entry nor a cause. */
   readonly unknown: number;
-  /** Some unknown messages are in no group. If one of those is a warning about the pool, so is one in a group. */
+  /** Some unknown messages are in no group. Warnings about the pool have a limit of their own. */
   readonly isCutOff: boolean;
 }
 
@@ -54,7 +54,7 @@ const WARNING = /^(?:WARN|ERR|CRIT|FATAL|PANIC)/;
 const POOL_WORDS =
   /memberlist|serf|raft|gossip|autopilot|join|leader|quorum|\b(?:ring|member|peer|cluster)s?\b/i;
 
-/** Most groups of unknown warnings about the pool, and of other unknown messages: there each line may be new. */
+/** Most groups of unknown warnings about the pool, and most groups of other unknown messages. */
 const UNKNOWN_GROUPS_MAX = 5_000;
 const LINES_MAX = 3;
 const MEMBERS_MAX = 9;

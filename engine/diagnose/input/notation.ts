@@ -1,5 +1,6 @@
 /**
- * Reads a value as programs print it: JSON, Python's and Ruby's literals, Go's `%+v` and `%#v`, HCL. The end may be missing.
+ * Reads a value as programs print it: JSON, Python's and Ruby's literals, Go's `%+v` and `%#v`, HCL. The end
+ * may be missing.
  * Source: fmt's documentation for Go; the others as their interpreters print them.
  */
 

@@ -1,6 +1,6 @@
 /**
- * A table whose rows are being read. Blank lines, log lines and lines that were not understood do not end it, since a
- * merged list in two halves looks like two healthy ones. Only what surely begins another table does.
+ * A table whose rows are being read. Blank lines, log lines and lines that were not understood do not end it,
+ * since a merged list in two halves looks like two healthy ones. Only what surely begins another table does.
  */
 import type { RaftPeer } from "../../view/view.ts";
 import type { Coverage, MemberList, SeenMember, TextLine } from "../evidence/evidence.ts";
@@ -50,7 +50,7 @@ export class OpenTable<Value> implements TableHead {
   /** The first line after it and the empty lines below it. */
   private reach = 0;
   readonly values: Value[] = [];
-  /** Rows of tags in other columns than the header's may be of another agent. Types have a header of their own each time. */
+  /** Rows of tags that don't line up with the header may be another agent's. */
   isAligned: boolean;
   /** A remark between its rows may have been the heading of another list. */
   mayBeSeveral = false;
@@ -77,7 +77,7 @@ export class OpenTable<Value> implements TableHead {
     this.next = first.index + (head.hasHeader ? 1 : 0);
   }
 
-  /** Whether these rows may belong to this table, by what stands above them. `sort` puts a header between the rows. */
+  /** Whether these rows may belong to this table. `sort` moves a header between the rows. */
   continuesWith({ form, hasHeader, column, rows }: Rows<Value>, { index }: Cursor): boolean {
     if (form !== this.form && this.values.length > 0) return false;
     if (!hasHeader) return true;
@@ -126,7 +126,7 @@ export class OpenTable<Value> implements TableHead {
     this.extendTo(cursor);
   }
 
-  /** Notes a line that was not understood. Right below the rows it is one of them, unless it is a sentence. */
+  /** Notes an unread line. Right below the rows it is one of them, unless it is a sentence. */
   addUnread(cursor: Cursor, text: string): void {
     if (this.isSentence(text)) return;
     if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
@@ -171,7 +171,7 @@ export class OpenTable<Value> implements TableHead {
   }
 }
 
-/** Separates joined lists: `for a in …; do serf members -rpc-addr=$a; done` prints them with nothing in between. */
+/** Separates lists that `for a in …; do serf members -rpc-addr=$a; done` printed without a gap. */
 export function splitAtKnown(list: MemberList, known: readonly MemberList[]): MemberList[] {
   const names = new Set(list.members.map(({ name }) => name));
   const begun = known.find(({ members }) => {

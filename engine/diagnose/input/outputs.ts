@@ -1,4 +1,4 @@
-/** Takes apart outputs that a tool interleaved: the two sides of a `diff`, or the answers of several hosts. */
+/** Takes apart interleaved outputs: the two sides of a `diff`, or the answers of several hosts. */
 import { newLine, type Line } from "./line.ts";
 import { HEAD_CHARS, IPV4, isTableLine, startsMessage } from "./tokens.ts";
 
@@ -40,7 +40,7 @@ function separateDiff(lines: readonly Line[]): Separated {
   return { outputs, rest: lines.filter((line) => !rows.has(line)) };
 }
 
-/** What pdsh, Compose, Fabric and `parallel --tag` write before a line. A member's name has its address after it. */
+/** The prefix of pdsh, Compose, Fabric and `parallel --tag`. An address would follow a member's name. */
 const HOST = new RegExp(
   String.raw`^\[?([a-z][\w.@-]*|${IPV4})(?:: | +\| |\](?: out:)? |\t(?=.* {2}))(?!\s*(?:\S*:\d{1,5}|[\d.]+)\s)`,
   "i",

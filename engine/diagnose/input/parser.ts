@@ -1,4 +1,4 @@
-/** The last stage: gives each line to the first reader that knows it, and collects evidence and log messages. */
+/** The last stage: gives each line to the first reader that knows it, and collects the results. */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import type { Block, BlockReader } from "./block.ts";
 import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
@@ -137,7 +137,7 @@ export class Parser {
     this.builder.addUnread(cursor, text);
   }
 
-  /** People paste errors and messages without their time and level. Tables, prompts and headings are no messages. */
+  /** People paste messages without time and level. Tables, prompts and headings are no messages. */
   private countBareLine(cursor: Cursor, block: Block | undefined): void {
     const { line, part, at, index } = cursor;
     if (index < this.uncounted || line.text === "" || (block !== undefined && block.next !== at + 1)) return;

@@ -6,7 +6,7 @@
  *     strip quotes    a mail's `>`                                               stripPrefixes.ts
  *     unwrap logs     lines that a screen wrapped or truncated                   unwrapLogs.ts
  *     classify        log lines, out of their envelopes                          logLine.ts
- *     clean tables    all other lines: numbers, frames, prompts, wrapped rows    stripPrefixes.ts, unwrapTables.ts
+ *     clean tables    other lines: numbers, frames, prompts, wrapping            unwrapTables.ts and others
  *     parse           lists, Raft's peers, commands, log messages                parser.ts
  *
  * A new shape of input belongs into one of them. What none understands is reported as unread. Never throws.
@@ -32,7 +32,7 @@ export function readPaste(text: string, from: string): Paste {
   return stream.end();
 }
 
-/** A text is split into parts only if it is longer than any paste, so the stages see all of a paste together. */
+/** Only a text longer than any paste is split, so the stages see all of a paste together. */
 const FIRST_PART_CHARS = 2_000_000;
 /** The lines of a small part are garbage before the collector has to move them. */
 const PART_CHARS = 128_000;

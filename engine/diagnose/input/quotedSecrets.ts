@@ -1,8 +1,9 @@
-/** Hides secrets in the lines that a result quotes, once the whole input has shown which words are secrets. */
+/** Hides secrets in the lines that a result quotes, once the whole input has shown what is secret. */
 
 /**
- * Returns the data with `hide` applied to every `text` and `more`, and to the `names` of a catalog match. Member names
- * and addresses stay as they are, because verdicts depend on them. Unchanged parts keep their identity.
+ * Returns the data with `hide` applied to every `text` and `more`, and to the `names` of a catalog match.
+ * Member names and addresses stay as they are, because verdicts depend on them. Unchanged parts keep their
+ * identity.
  */
 export function hideInQuotes<Data>(data: Data, hide: (text: string) => string, isQuote = false): Data {
   if (typeof data === "string") return isQuote ? (hide(data) as Data) : data;

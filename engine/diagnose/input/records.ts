@@ -1,8 +1,8 @@
 /**
- * Finds members and Raft's servers in values of any shape, by the names of their fields. A name is enough where others show
- * that this is a list of members.
- * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf cmd/serf/command/members.go;
- * dskit kv/memberlist/status.gohtml, ring/ring_status.gohtml.
+ * Finds members and Raft's servers in values of any shape, by the names of their fields. A name is enough
+ * where others show that this is a list of members.
+ * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf
+ * cmd/serf/command/members.go; dskit kv/memberlist/status.gohtml, ring/ring_status.gohtml.
  */
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
@@ -233,7 +233,7 @@ function isOfCatalog(fields: Fields): boolean {
   return isNode && ["dc", "datacenter", "taggedaddresses", "createindex"].some((name) => fields.has(name));
 }
 
-/** Somebody picked a member's `dc` and no status; and `nomad server members -detailed` printed none until Nomad 1.0. */
+/** Somebody picked `dc` and no status; `nomad server members -detailed` had none until Nomad 1.0. */
 function isStateless(fields: Fields): boolean {
   const isPicked =
     fields.has("name") && textOf(fields, "dc") !== "" && !fields.has("id") && !fields.has("state");

@@ -1,4 +1,4 @@
-/** Reads what Loki, Tempo, Mimir and Alertmanager serve about themselves: the source of their pages, and their metrics. */
+/** Reads the status pages and the metrics of Loki, Tempo, Mimir and Alertmanager. */
 import type { Block, Command } from "./block.ts";
 import { findRecords } from "./records.ts";
 import { promptOf } from "./terminal.ts";
@@ -108,8 +108,6 @@ function readSource(lines: readonly string[], at: number, command: Command): Blo
   return rest === undefined ? block : { ...block, rest };
 }
 
-// Reads the source of a page's table, as `curl` prints it: the first row names the fields of the others.
-
 const TOKEN = /<\/?([a-z][\w-]*)[^>]*>|[^<]+|</gi;
 const BEGINNING = /<(?:table|thead|tbody|tr)\b/i;
 const LINES_MAX = 200_000;
@@ -123,6 +121,7 @@ export interface PageTable {
   readonly next: number;
 }
 
+/** The HTML of a table, as `curl` prints it: the first row names the fields of the others. */
 export function readPageTable(lines: readonly string[], at: number): PageTable | undefined {
   if (!BEGINNING.test(lines[at] ?? "")) return undefined;
   const rows: string[][] = [];

@@ -1,4 +1,4 @@
-/** Strips what quotes, comments, editors, spreadsheets and Markdown put around the lines of a command's output. */
+/** Strips what quotes, comments, editors, spreadsheets and Markdown put around a command's output. */
 import { mapRuns, type Line } from "./line.ts";
 import {
   hasPrefixLike,
@@ -37,7 +37,7 @@ const NUMBER = /^\s{0,40}(\d{1,6})(?::|[.)|│](?=\s|$)|(?=\s|$))/;
 const LONE_NUMBERS_MIN = 3;
 const ADDRESS = new RegExp(String.raw`^(?:\S*:\d{1,5}|${IPV4})\s`);
 
-/** Strips numbers that count the lines: before each line, or on every line or every second line by themselves. */
+/** Strips line numbers: before each line, or alone on every line or every second line. */
 function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
   const numbers = lines.map(({ text }) => Number(NUMBER.exec(text)?.[1]));
   const stripped = new Map<number, string>();

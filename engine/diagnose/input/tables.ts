@@ -1,6 +1,6 @@
 /**
- * The tables of `consul members`, `serf members`, `nomad server members` and `operator raft list-peers`, with or without their
- * header. Each is described by its header and by what its columns hold.
+ * The tables of `consul members`, `serf members`, `nomad server members` and `operator raft list-peers`, with
+ * or without their header. Each is described by its header and by what its columns hold.
  * Source: consul command/members, command/operator/raft/listpeers; serf cmd/serf/command/members.go; nomad
  * command/server_members.go.
  */
@@ -253,12 +253,12 @@ function typeFacts(
   };
 }
 
-/** The spaces before a row: a name, an address with its port, and a state follow. Nomad's port is a column. */
+/** The spaces before a row's name, address, port and state. Nomad's port is a column of its own. */
 const BEFORE_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+:\d{1,5}\s+${STATE}(?:\s|$))`);
 const BEFORE_NOMAD_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+\s+\d{1,5}\s+${STATE}(?:\s|$))`);
 const JOINED_CHARS_MAX = 1_000_000;
 
-/** A table in one line, as a chat leaves it or with `\n` written out; or with each cell in a line of its own. */
+/** A table in one line, as a chat leaves it or with `\n` written out; or with one cell in each line. */
 export const readJoinedRows: BlockReader = (lines, at) => {
   let next = at + 1;
   if (lines[at] === "Node" && lines[next] === "Address") while (/^\S+$/.test(lines[next] ?? "")) next += 1;

@@ -1,4 +1,4 @@
-/** What a terminal shows around the output of a command: prompts, and remarks of shells, `ssh`, `kubectl` and `time`. */
+/** What a terminal shows around an output: prompts, and remarks of shells, `ssh`, `kubectl` and `time`. */
 import { hasColumns } from "./cells.ts";
 import type { Line } from "./line.ts";
 
@@ -50,7 +50,7 @@ const BEFORE_COMMAND = new RegExp(String.raw`^(\s{0,12}\S.{0,120}?[^\w\s./=-]\s*
 
 const UNKNOWN_PROMPTS_MAX = 20;
 
-/** A prompt that we don't know shows itself by standing before one of our commands. It becomes a plain `$`. */
+/** Replaces an unknown prompt by `$`. It is recognized by standing before one of our commands. */
 export function normalizePrompts(lines: readonly Line[]): readonly Line[] {
   const before = lines.map(({ text }) =>
     COMMAND.test(text) ? BEFORE_COMMAND.exec(text)?.[1]?.trim() : undefined,

@@ -26,7 +26,7 @@ function joinEach(
 /** Most lines of one message that `jq` printed. */
 const JSON_LINES_MAX = 60;
 
-/** Joins messages that show where they go on: JSON as `jq` prints it, and lines that an editor ended with `\`. */
+/** Joins messages that show where they continue: JSON from `jq`, and lines that end with `\`. */
 function joinMarked(lines: readonly Line[]): readonly Line[] {
   const jsonCount = (at: number): number => {
     const fields = lines.slice(at, at + JSON_LINES_MAX).map(({ text }) => text);
@@ -55,8 +55,8 @@ const WRAP_MARK = /^[+↪⤷↳](?! \S+ › )/;
 /** No mail or editor wraps at a larger width. */
 const WORD_WRAP_WIDTH_MAX = 160;
 /**
- * A terminal wraps every line at its last column, a mail mostly before it. Lines count as wrapped between words if
- * this many, and this share of them, end early: a single short line above a remark proves nothing.
+ * A terminal wraps every line at its last column, a mail mostly before it. Lines count as wrapped between
+ * words if this many, and this share of them, end early: a single short line above a remark proves nothing.
  */
 const EARLY_BREAKS_MIN = 3;
 const EARLY_SHARE_MIN = 0.25;
@@ -89,13 +89,13 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   return early >= EARLY_BREAKS_MIN && early >= EARLY_SHARE_MIN * breaks ? joined : undefined;
 }
 
-/** Whether the line may go on from the one above: it is no other message, no heading, and no part of an error's list. */
+/** Whether the line may continue the one above: it is no message, heading or item of an error. */
 function mayBeRest(line: Line | undefined): boolean {
   if (line === undefined || startsMessage(line.text)) return false;
   return !/^(?: ?[#$*]|==>| ?\t| {2}|$)/.test(line.text.replace(WRAP_MARK, ""));
 }
 
-/** Joins what a terminal wrapped: the longest lines have one length, and at least two and half of them go on below. */
+/** Joins what a terminal wrapped: of the longest lines, at least two and at least half continue below. */
 function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   let width = SCREEN_WIDTH_MIN;
   for (const line of lines) if (line.width > width) width = line.width - (line.text.startsWith("+") ? 1 : 0);
@@ -117,7 +117,7 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   );
 }
 
-/** Messages of one kind often have one length. This many different kinds don't, unless something truncated them. */
+/** Messages of one kind often have one length. So many kinds don't, unless they were truncated. */
 const TRUNCATED_KINDS_MIN = 3;
 /** Among thousands of lines, a few share the greatest length by chance. */
 const TRUNCATED_SHARE_MIN = 0.01;

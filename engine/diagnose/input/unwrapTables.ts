@@ -1,4 +1,4 @@
-/** Joins the rows of tables that a terminal or a mail wrapped. A line that may be a row itself is never joined. */
+/** Joins table rows that a terminal or a mail wrapped. A line that may be a row is never joined. */
 import { cellsOf, hasColumns, mayBeRow } from "./cells.ts";
 import { isLeftOut, readCommand } from "./commandLine.ts";
 import { joinLines, type Line } from "./line.ts";
@@ -75,7 +75,7 @@ function groupRows(lines: readonly Line[]): RowLines[] {
 
 /** An address, or the ID of a Raft peer. */
 const ADDRESS_OR_ID = new RegExp(String.raw`\s${IPV4}|:\d{1,5}\s|\s[0-9a-f]{8}-[0-9a-f]{4}-`, "i");
-/** The end of a type, then a release and a protocol. It only looks like a name with the beginning of an address. */
+/** The end of a type, a release and a protocol, which only look like a name and half an address. */
 const BUILD_COLUMN = /^[a-z]{1,7} +\d\.\d+\.\d+(?:[+-]\w+)? +\d(?: |$)/;
 
 function startsRow({ text }: Line): boolean {
@@ -101,8 +101,8 @@ function wordsOf(line: Line): string[] {
 }
 
 /**
- * Joins a table whose header shows that it was wrapped between words. No cell is split then, but the columns of the
- * second lines are lost.
+ * Joins a table whose header shows that it was wrapped between words. No cell is split then, but the columns
+ * of the second lines are lost.
  */
 function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly Line[] | undefined {
   if (header === undefined || headerRest === undefined || !/^\S/.test(headerRest.text)) return undefined;
@@ -123,7 +123,7 @@ function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly L
 
 /** Joins a table that a terminal wrapped at its last column. */
 function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number): readonly Line[] {
-  // Two spaces stand between columns. If the header's rest begins with one, the other was trimmed from every line.
+  // Two spaces separate columns. If the rest begins with one, the other was trimmed from each line.
   const lostSpace =
     table[0]?.text.length === longest && /^ (?!Version|Index|By)[A-Z]/.test(table[1]?.text ?? "");
   const width = hasHeader && lostSpace ? longest + 1 : longest;

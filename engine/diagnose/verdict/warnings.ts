@@ -60,7 +60,7 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
 
 /** Bare lines of memberlist and Raft show their product only by its ports. */
 function productOf({ first: { product, text } }: MessageGroup): LoggedWarning["product"] {
-  return /:830[012]\b/.test(text) ? "consul" : /:464[78]\b/.test(text) ? "nomad" : product;
+  return /:8(?:30[012]|50[01])\b/.test(text) ? "consul" : /:464[678]\b/.test(text) ? "nomad" : product;
 }
 
 function hasLastingCause({ causes }: MessageGroup): boolean {

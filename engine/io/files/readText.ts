@@ -39,7 +39,7 @@ export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
 function textDecoderFor(beginning: Uint8Array): (part: Uint8Array) => string {
   const encoding = encodingOf(beginning);
   refuseBinary(beginning, encoding);
-  // Its strings take one byte a character where they can. Those of `TextDecoder` take two, and are searched slower.
+  // Its strings take one byte a character where possible. Those of `TextDecoder` are searched slower.
   const utf8 = new StringDecoder("utf8");
   if (encoding === "utf-8") return (part) => utf8.write(part);
   const other = decoderFor(beginning);

@@ -134,7 +134,7 @@ export const CONSUL_SERVERS: readonly CatalogEntry[] = [
   },
   {
     id: "bootstrap-expects-differ",
-    line: /^(?:consul: )?Member (?:\{(?<old>\S+) .*\} )?has a conflicting expect value\.(?: All nodes should expect the same number\.)?(?:: member="\{(?<member>\S+) .*)?$/,
+    line: /^(?:consul: )?Member (?:\{(?<old>\S+) .*\} )?has a conflicting expect value\. All nodes should expect the same number\.(?:: member="\{(?<member>\S+) .*)?$/,
     example:
       'Member has a conflicting expect value. All nodes should expect the same number.: member="{web-3 10.1.0.3 8301 map[dc:dc1 expect:5] alive 1 5 2 2 5 4}"',
     saidBy: "Consul",
