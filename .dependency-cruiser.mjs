@@ -19,7 +19,7 @@ const LAYERS = [
 const INNER_LAYERS = {
   protocol: ["wire", "swim", "serf", "products"],
   diagnose: ["evidence", "health", "catalog", "input", "verdict|detectors", "explain"],
-  observe: ["client", "recording", "metrics"],
+  observe: ["client", "check", "recording", "metrics"],
   remediate: ["firewall", "runbook"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],
 };

@@ -11,6 +11,7 @@ import { VERSION } from "../base/version.ts";
 const COMMANDS: Readonly<Record<string, () => Promise<{ addCommand(program: Command): void }>>> = {
   observe: () => import("./commands/observe/index.ts"),
   dashboard: () => import("./commands/dashboard/index.ts"),
+  "check-pool": () => import("./commands/checkPool.ts"),
   "check-join": () => import("./commands/checkJoin.ts"),
   decode: () => import("./commands/decode.ts"),
   diagnose: () => import("./commands/diagnose.ts"),

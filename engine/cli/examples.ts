@@ -13,6 +13,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper dashboard --http",
     "lanekeeper dashboard --cluster",
   ],
+  "check-pool": [
+    "lanekeeper check-pool 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
+    "lanekeeper check-pool 10.1.0.4:7946 10.1.7.2:7946 --cidr 10.1.0.0/16 --format json",
+  ],
   "check-join": [
     "lanekeeper check-join http://127.0.0.1:8500 10.1.0.4:8301 && consul join 10.1.0.4",
     "lanekeeper check-join 10.1.0.4:8302 10.2.0.4:8302 --plane wan --key-file key.txt",
@@ -52,7 +56,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper cluster start --dc dc1=3+12,dc2=3+12",
     "lanekeeper cluster start --dc dc1=3+12 --simulate --seed 7",
   ],
-  "cluster fault": ["lanekeeper cluster fault kill dc1-client-3 --for 30s"],
+  "cluster fault": [
+    "lanekeeper cluster fault kill dc1-client-3 --for 30s",
+    "lanekeeper cluster fault blockUdp dc1-client-3",
+    "lanekeeper cluster fault partition dc1-client-3 --to dc1-client-5",
+  ],
   "cluster join": ["lanekeeper cluster join dc1-client-1 dc2-client-1"],
   "cluster scenario": ["lanekeeper cluster scenario accidental-join --assert"],
   "cluster export": ["lanekeeper cluster export --format compose"],
@@ -64,6 +72,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 /** Exit codes by the command's words; they must agree with the comment in the command's file. */
 const EXIT_CODES: Readonly<Record<string, string>> = {
   observe: "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged",
+  "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
   "check-join": "0 one cluster already or a join that is meant, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
@@ -81,6 +90,7 @@ const RIGHTS: Readonly<Record<string, string>> = {
   dashboard: BY_API,
   diagnose:
     'none. Make the lists with a token that can read node_prefix "" and operator: without it, members are missing',
+  "check-pool": "the pool's gossip key if it has one; after a key rotation, the old key too",
   firewall: BY_GOSSIP,
   "force-leave": `${BY_API}. The scripts need operator write, and read access to node_prefix "" and agent_prefix "" (Nomad: agent write, node read)`,
   "unmix plan": BY_GOSSIP,

@@ -25,7 +25,7 @@ const LONGEST = 6;
 /**
  * Nomad's servers use WAN times in every pool. Source: nomad config.go, DefaultConfig; memberlist util.go.
  */
-export function timingsOf({ kind, poolType }: PoolInfo, members: number): Timings {
+export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType">, members: number): Timings {
   const profile = kind === "nomad" || poolType === "wan" ? "WAN" : "LAN";
   const { suspicionMult, probeIntervalMs, probeTimeoutMs } = PROFILES[profile];
   const scale = Math.max(1, Math.log10(Math.max(1, members)));

@@ -4,6 +4,7 @@
  */
 import type { Command } from "commander";
 import { FIRST } from "../../diagnose/verdict/steps.ts";
+import { HEALTH_KINDS } from "../../view/health.ts";
 
 export interface Schema {
   readonly description?: string;
@@ -109,6 +110,7 @@ const censusFields = {
     type: ["object", "null"],
   }),
 };
+const pings = record({ sent: whole, answered: whole, late: whole });
 const rehearsed = {
   merges: list(
     record({
@@ -176,6 +178,41 @@ export const OUTPUT_SCHEMA = {
       record({
         version,
         finding: record({ ...findingFields, toBeCertain: text }),
+      }),
+    ),
+    checkPool: about(
+      "check-pool --format json",
+      record({
+        version,
+        verdict: { enum: ["healthy", "problem", "unknown"] },
+        summary: text,
+        findings: list(
+          record({
+            id: text,
+            ...findingFields,
+            kind: { enum: HEALTH_KINDS },
+            toBeCertain: text,
+            members: texts,
+          }),
+        ),
+        gaps: about("what couldn't be checked or explained", texts),
+        scope: about("how much of the pool was checked", texts),
+        poolSize: whole,
+        members: about(
+          "the members that were checked closely, with their answers to this machine",
+          list(record({ name: text, address: text, state, tcp: pings, udp: pings, paddedUdp: pings })),
+        ),
+        pairs: list(
+          record({
+            from: text,
+            to: text,
+            result: { enum: ["reached", "notReached", "listedAsFailed", "notListed", "unknown"] },
+            pings: whole,
+            answered: whole,
+          }),
+        ),
+        pairsTried: about("ordered pairs for which a member reported on a ping", whole),
+        cost: record({ requests: whole, bytes: whole, durationMs: whole }),
       }),
     ),
     checkJoin: about(

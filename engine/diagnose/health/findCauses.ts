@@ -3,6 +3,7 @@
  * the rows below see nothing by or about that member. So a member gets one finding, and the healthy members
  * that it accuses get none.
  */
+import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause } from "./cause.ts";
 import { missingKey } from "./missingKey.ts";
@@ -22,6 +23,8 @@ const CAUSES: readonly Cause[] = [
   lossSeenFromHere, //      answers some pings and not others
   udpBlocked, //            answers over TCP only
   lossSeenByPeers, //       misses pings of several members, and they miss its pings
+  lossBetweenMembers, //    answers this machine, but only some pings of other members
+  blockedBetweenGroups, //  all answer this machine, but no ping passes between two groups of them
   linkCut, //               two members miss only each other's pings
   tcpBlocked, //            answers over UDP only
   largePacketsDropped, //   answers small pings only

@@ -35,6 +35,7 @@ import {
   type PoolView,
 } from "../../view/view.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
+import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
 /** Attaches as the request says and resolves with the first answer; detaches again if nobody answers. */
 export function attachPool(
@@ -140,21 +141,19 @@ async function firstThatAnswers<Pool extends PoolSource>(
   return fail(last ?? { kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
 }
 
+export function guestSecurity({ keys, label }: Pick<AttachRequest, "keys" | "label">): PacketSecurity {
+  if (keys.length === 0) return { label };
+  const secrets = keys.map((key) => new Secret(key));
+  // While a pool is moving to encryption, a member may have the key and still answer in plain text.
+  return { label, keyring: new Keyring(new NodeAead(), secrets), verifyIncoming: false };
+}
+
 function createGuestPool(request: AttachRequest, ip: string, trace?: (line: string) => void): GuestPool {
-  const { keys, label } = request;
-  const keyring =
-    keys.length === 0
-      ? undefined
-      : new Keyring(
-          new NodeAead(),
-          keys.map((key) => new Secret(key)),
-        );
   return new GuestPool({
-    info: poolInfo(request, keyring !== undefined),
+    info: poolInfo(request, request.keys.length > 0),
     seed: { ip, port: request.seed.port },
     seedName: request.seed.host,
-    // While a pool is moving to encryption, a member may have the key and still answer in plain text.
-    security: { label, ...(keyring === undefined ? {} : { keyring, verifyIncoming: false }) },
+    security: guestSecurity(request),
     confirmed: parseCidrs(request.confirmedCidrs).cidrs,
     intervalMs: request.intervalMs,
     membersMax: request.membersMax,
@@ -182,7 +181,7 @@ async function firstAnswer(pool: GuestPool): Promise<PoolProblem | undefined> {
   return started ?? answered;
 }
 
-function notBound(error: unknown): PoolProblem {
+export function notBound(error: unknown): PoolProblem {
   const message = t`No socket could be opened: ${error instanceof Error ? error.message : String(error)}.`;
   return { kind: "refused", message, advice: t`Bind to an address of this machine, or to none.` };
 }

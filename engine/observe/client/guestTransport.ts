@@ -7,17 +7,23 @@
  */
 import { addressRange, cidrContains, formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
+import { concatBytes } from "../../base/bytes.ts";
 import type { Outbox, StreamId } from "../../base/machine.ts";
 import { t } from "../../base/message.ts";
+import type { Random } from "../../base/random.ts";
 import { encodeMessage } from "../../protocol/wire/messageCodec.ts";
 import { MESSAGE_TYPE, type StreamMessage } from "../../protocol/wire/messages.ts";
 import { sealPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { RING_STREAM_START, sealStream } from "../../protocol/wire/stream.ts";
 import { MessageTally } from "../../protocol/wire/tally.ts";
 
+/** The size of a full gossip packet. Source: memberlist config.go, UDPBufferSize. */
+export const PADDED_PACKET_BYTES = 1_400;
+
 /** The messages that a guest may send in a datagram. */
 export type GuestMessage =
-  | { readonly kind: "ping"; readonly seqNo: number; readonly node: string }
+  /** With `padding`, random bytes fill the packet up to `PADDED_PACKET_BYTES`. */
+  | { readonly kind: "ping"; readonly seqNo: number; readonly node: string; readonly padding?: Random }
   | {
       readonly kind: "indirectPing";
       readonly seqNo: number;
@@ -102,7 +108,15 @@ export class GuestTransport {
             target: this.own(what.target).ip,
             port: what.target.address.port,
           });
-    const bytes = sealPacket([message], { ...this.security, crc: false, compress: false });
+    const seal = (plain: Uint8Array): Uint8Array =>
+      sealPacket([plain], { ...this.security, crc: false, compress: false });
+    let bytes = seal(message);
+    if (what.kind === "ping" && what.padding !== undefined) {
+      // Agents ignore what follows a message. It is random, so that no tunnel can compress it.
+      const { padding } = what;
+      const length = PADDED_PACKET_BYTES - bytes.length;
+      bytes = seal(concatBytes([message, Uint8Array.from({ length }, () => padding.below(256))]));
+    }
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
     this.tally.countSent(MESSAGE_TYPE[what.kind]);

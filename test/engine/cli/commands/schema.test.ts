@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { OUTPUT_SCHEMA, type Schema } from "../../../../engine/cli/commands/schema.ts";
+import { LOOPBACK } from "../../../support/agents/loopback.ts";
 
 /** Lists where a value does not fit a schema. Knows only the keywords that our schemas use. */
 function misfits(value: unknown, schema: Schema, at = "$"): string[] {
@@ -33,6 +34,7 @@ const MEMBERS =
 const EXAMPLES: Readonly<Record<string, () => unknown>> = {
   lint: () => printed(["lint", "test/support/vscode/demo", "--format", "json"]),
   diagnose: () => printed(["diagnose", "-", "--output", "json"], `${MEMBERS}what is this\n`),
+  checkPool: () => printed(["check-pool", `${LOOPBACK}.0.1:7946`, "--format", "json"]),
   checkJoin: () => printed(["check-join", "127.0.0.1:1", "127.0.0.1:1", "--format", "json"]),
   explain: () =>
     printed(["explain", "-", "--output", "json"], "memberlist: Suspect a has failed, no acks received\nwhat"),

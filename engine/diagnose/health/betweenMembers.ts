@@ -1,0 +1,97 @@
+/**
+ * Troubles on the paths between members, while this machine reaches them all. Only indirect pings show them,
+ * because logs don't have the pings that were answered.
+ */
+import { msg } from "../../base/message.ts";
+import { assignBlame, isRecurring } from "./blame.ts";
+import { doubtsAbout, type Found } from "./cause.ts";
+import { THIS_MACHINE, type Probe } from "./signals.ts";
+import { groupBy, isAnswered, isUnanswered, type Tally } from "./tally.ts";
+
+/** The pings between two members, in both directions. */
+type Link = readonly Probe[];
+
+function linksOf(tally: Tally): Link[] {
+  const pings = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
+  // Without any answer, there is nothing to compare a failed ping with.
+  if (!pings.some(isAnswered)) return [];
+  return [...groupBy(pings, linkKey).values()];
+}
+
+function linkKey({ from, to }: Probe): string {
+  return [from, to].sort().join("\n");
+}
+
+function involves(member: string): (probe: Probe) => boolean {
+  return ({ from, to }) => from === member || to === member;
+}
+
+function peersOf(member: string, pings: readonly Probe[]): string[] {
+  return [...new Set(pings.filter(involves(member)).map(({ from, to }) => (from === member ? to : from)))];
+}
+
+function answersThisMachine(tally: Tally, member: string): boolean {
+  const pings = tally.ownProbes(member, "udp");
+  return pings.length >= 4 && pings.filter(isAnswered).length >= 0.9 * pings.length;
+}
+
+export function lossBetweenMembers(tally: Tally): Found[] {
+  const working = new Set(linksOf(tally).flatMap((link) => (link.some(isAnswered) ? link : [])));
+  const pings = tally.all("probe").filter((probe) => working.has(probe));
+  return assignBlame(pings.filter(isUnanswered), tally.members.size).culprits.flatMap(
+    ({ member }): Found[] => {
+      const own = pings.filter(involves(member));
+      const others = pings.filter((probe) => !involves(member)(probe));
+      if (!answersThisMachine(tally, member) || !isRecurring(own, others, isUnanswered)) return [];
+      const name = tally.names([member]);
+      return [
+        {
+          kind: "packetLoss",
+          certainty: "likely",
+          members: [member],
+          sentence: msg`Packets between ${tally.described([member])} and other members get lost.`,
+          evidence: [
+            msg`${own.filter(isUnanswered).length} of ${own.length} pings between it and other members got no
+            answer, far more than among those.`,
+            ...doubtsAbout(tally, member),
+          ],
+          firstStep: msg`Check the network between ${name} and the other members for drops. It answers this
+          machine, so begin with what differs on that path: a tunnel, a router, a full conntrack table.`,
+        },
+      ];
+    },
+  );
+}
+
+/** One member that no other reaches, or two groups that don't reach each other. Single links are `linkCut`. */
+export function blockedBetweenGroups(tally: Tally): Found[] {
+  const links = linksOf(tally);
+  const down = links.filter((link) => link.length >= 3 && link.every(isUnanswered)).flat();
+  const [first] = down;
+  if (first === undefined) return [];
+  const [a = [], b = []] = [peersOf(first.to, down).sort(), peersOf(first.from, down).sort()].sort(
+    (one, other) => one.length - other.length,
+  );
+  const isAcross = ({ from, to }: Probe): boolean =>
+    (a.includes(from) && b.includes(to)) || (b.includes(from) && a.includes(to));
+  const answered = links.flat().filter(isAnswered);
+  if (b.length < 2 || !down.every(isAcross) || answered.some(isAcross)) return [];
+  if (![...a, ...b].every((member) => answersThisMachine(tally, member))) return [];
+  const isAlone = a.length === 1 && !a.some((member) => answered.some(involves(member)));
+  return [
+    {
+      kind: isAlone ? "udpBlocked" : "linkCut",
+      certainty: "likely",
+      members: a.length === 1 ? a : [],
+      affected: isAlone ? [] : [...a, ...b],
+      sentence: isAlone
+        ? msg`UDP is blocked between ${tally.described(a)} and the other members.`
+        : msg`UDP doesn't get through between two groups: ${tally.names(a)} on one side, ${tally.names(b)} on
+            the other.`,
+      evidence: [msg`${down.length} pings between them got no answer, although all answer this machine.`],
+      toBeCertain: msg`If TCP is blocked too, they will list each other as failed within a minute.`,
+      firstStep: msg`Open ${tally.port(a[0])} for UDP between ${tally.names(a)} and ${tally.names(b)}, in both
+        directions. Check the routes too.`,
+    },
+  ];
+}

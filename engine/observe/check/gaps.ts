@@ -1,0 +1,119 @@
+/** The reasons why a check can't call a pool healthy, although the table of causes may name no cause. */
+import { listed, msg, type Message } from "../../base/message.ts";
+import type { HealthFinding } from "../../diagnose/health/signals.ts";
+import { coveringRanges } from "../client/admission.ts";
+import type { KnownMember } from "./memberList.ts";
+import type { Peer } from "./requests.ts";
+import type { CheckedPair, Results } from "./results.ts";
+
+/** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
+const MISSED_SHARE_MAX = 0.1;
+/** A screened member that missed this many pings has missed its second chance too. */
+const SCREENING_MISSES = 2;
+
+/** The members that couldn't be asked, unless a finding is about them. */
+export function notChecked(
+  results: Results,
+  checked: readonly Peer[],
+  findings: readonly HealthFinding[],
+): Message[] {
+  const isOpen = ({ name }: Named): boolean => !findings.some(({ members }) => members.includes(name));
+  const members = results.members.filter(isOpen);
+  const outside = members.filter((each) => each.address !== undefined && results.peerOf(each) === undefined);
+  const ranges = coveringRanges(outside.map(({ address }) => address?.ip ?? ""));
+  const isLeftOut = (member: KnownMember): boolean => {
+    const peer = results.peerOf(member);
+    if (peer === undefined || checked.some(({ name }) => name === member.name)) return false;
+    return member.state !== "alive" || results.missesOf(peer) >= SCREENING_MISSES;
+  };
+  return [
+    ...seedProblems(results),
+    ...about(
+      outside,
+      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. Their addresses are in
+        ${listed(ranges, 10)}.`,
+    ),
+    ...about(
+      members.filter(({ address }) => address === undefined),
+      (names) => msg`Listed as failed, and gossip no longer has the address: ${names}. To see whether they
+        still run, add their addresses to the check. An agent's \`members\` command shows them.`,
+    ),
+    ...about(
+      members.filter(isLeftOut),
+      (names) => msg`Also suspicious, but not checked closely: ${names}. To check one, give its address.`,
+    ),
+    ...checked
+      .filter((peer) => isOpen(peer) && results.isUnusable(peer))
+      .map((peer) => unusable(results, peer)),
+  ];
+}
+
+function seedProblems({ exchanges }: Results): Message[] {
+  return exchanges.flatMap(({ request, problem }) =>
+    request.to.name === "" && problem !== undefined ? [msg`${problem.message} ${problem.advice}`] : [],
+  );
+}
+
+function unusable(results: Results, peer: Peer): Message {
+  const problem = results.sentTo(peer).find((exchange) => exchange.problem !== undefined)?.problem;
+  return problem === undefined
+    ? msg`Another agent answers at ${peer.endpoint.text}, the address of ${peer.name}.`
+    : msg`${peer.name}: ${problem.message} ${problem.advice}`;
+}
+
+/** Symptoms for which the table of causes has no finding. */
+export function unexplained(
+  results: Results,
+  checked: readonly Peer[],
+  pairs: readonly CheckedPair[],
+): Message[] {
+  const usable = checked.filter((peer) => !results.isUnusable(peer));
+  const silent = usable.filter((peer) => results.sentTo(peer).every(({ result }) => result !== "answered"));
+  const answering = usable.filter((peer) => !silent.includes(peer));
+  const isUnreliable = (peer: Peer): boolean => {
+    const own = results.sentTo(peer).filter(({ request }) => request.kind !== "indirect");
+    const neverWorks = own.some(({ request: { kind } }) =>
+      own.every(({ request, result }) => request.kind !== kind || result !== "answered"),
+    );
+    return neverWorks || results.missesOf(peer) > Math.max(1, MISSED_SHARE_MAX * own.length);
+  };
+  const isDoubted = ({ name }: Peer): boolean =>
+    results.lists.some(({ members }) => members.get(name)?.state !== "alive");
+  const isAnswering = (name: string): boolean => answering.some((peer) => peer.name === name);
+  const open = pairs.filter(({ from, to }) => isAnswering(from) && isAnswering(to));
+  const broken = open.filter(({ result }) => result !== "reached");
+  const retried = open.filter(({ result, pings, answered }) => result === "reached" && answered < pings);
+  const pairNames = (some: readonly CheckedPair[]): Named[] =>
+    some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
+  return [
+    ...about(
+      silent,
+      (names) => msg`No answer from ${names}: stopped, or not reachable at the advertised address. Check
+        whether the agent runs.`,
+    ),
+    ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
+    ...about(answering.filter(isDoubted), (names) => msg`Running, but not alive in every list: ${names}.`),
+    ...about(pairNames(broken), (names) => msg`Not shown to reach each other: ${names}.`),
+    ...about(
+      retried.length > Math.max(1, MISSED_SHARE_MAX * open.length) ? pairNames(retried) : [],
+      (names) => msg`Some pings between members got lost: ${names}.`,
+    ),
+  ];
+}
+
+interface Named {
+  readonly name: string;
+}
+
+function about(members: readonly Named[], sentence: (names: Message) => Message): Message[] {
+  return members.length === 0
+    ? []
+    : [
+        sentence(
+          listed(
+            members.map(({ name }) => name),
+            6,
+          ),
+        ),
+      ];
+}

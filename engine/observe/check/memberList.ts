@@ -1,0 +1,84 @@
+/** The member lists that a check reads, and the pool that they describe together. */
+import { formatAddress, type Address } from "../../base/address.ts";
+import { addTo, majorityOf } from "../../base/collections.ts";
+import { decodeSerfState } from "../../protocol/serf/pushPullMessage.ts";
+import { decodeTags, tagValue } from "../../protocol/serf/tags.ts";
+import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import type { MemberState, PoolKind } from "../../view/view.ts";
+import { stateOfRow } from "../client/answer.ts";
+
+export interface KnownMember {
+  readonly name: string;
+  /** Undefined for most failed members: after half a minute, gossip has only their names. */
+  readonly address: Address | undefined;
+  readonly state: MemberState;
+  readonly incarnation: number;
+  readonly datacenter: string;
+}
+
+export interface MemberList {
+  /** The member that advertises the address that was asked; "" if none does. */
+  readonly reporter: string;
+  readonly kind: PoolKind;
+  readonly members: ReadonlyMap<string, KnownMember>;
+}
+
+const KIND_OF_ROLE: ReadonlyMap<string, PoolKind> = new Map([
+  ["consul", "consul"],
+  ["node", "consul"],
+  ["nomad", "nomad"],
+]);
+
+export function readMemberList(rows: PushPullColumns, askedAt: string): MemberList {
+  const decoded = decodeSerfState(rows.userState);
+  const serf = decoded.ok ? decoded.value : undefined;
+  const members = new Map<string, KnownMember>();
+  let kind: PoolKind = serf === undefined ? "memberlist" : "serf";
+  let reporter = "";
+  for (const name of serf?.known.keys() ?? []) {
+    const state = serf?.left.has(name) === true ? "left" : "failed";
+    members.set(name, { name, address: undefined, state, incarnation: 0, datacenter: "" });
+  }
+  for (const [row, name] of rows.names.entries()) {
+    const tags = decodeTags(rows.meta(row));
+    const tag = (key: string): string => (tags.ok ? tagValue(tags.value, key) : undefined) ?? "";
+    const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
+    const state = stateOfRow(rows, row, name, serf);
+    const incarnation = rows.incarnations[row] ?? 0;
+    members.set(name, { name, address, state, incarnation, datacenter: tag("dc") });
+    kind = KIND_OF_ROLE.get(tag("role")) ?? kind;
+    if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
+  }
+  // The table of causes keeps the empty name for this machine.
+  members.delete("");
+  return { reporter, kind, members };
+}
+
+/** Whether the list's reporter still gossips with the member at this address. */
+export function listsAsActive({ members }: MemberList, name: string, address: string): boolean {
+  const member = members.get(name);
+  return member?.address !== undefined && isActive(member) && formatAddress(member.address) === address;
+}
+
+export function isActive({ state }: KnownMember): boolean {
+  return state === "alive" || state === "suspect";
+}
+
+/**
+ * Every member that hasn't left, in the state that most lists give it. `lastSeen` has addresses that the
+ * lists may have forgotten.
+ */
+export function combineLists(
+  lists: readonly MemberList[],
+  lastSeen: ReadonlyMap<string, Address>,
+): KnownMember[] {
+  const byName = new Map<string, KnownMember[]>();
+  for (const { members } of lists) for (const member of members.values()) addTo(byName, member.name, member);
+  return [...byName].flatMap(([name, entries]) => {
+    const best = entries.find(isActive) ?? entries.find(({ address }) => address !== undefined) ?? entries[0];
+    if (best === undefined) return [];
+    const state = majorityOf(entries.map((entry) => entry.state)) ?? best.state;
+    if (state === "left") return [];
+    return [{ ...best, state, address: best.address ?? lastSeen.get(name) }];
+  });
+}

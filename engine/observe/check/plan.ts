@@ -1,0 +1,125 @@
+/** What a check asks, step by step. Each step sees the answers to all steps before it. */
+import type { Random } from "../../base/random.ts";
+import { isActive, type KnownMember } from "./memberList.ts";
+import type { Exchange, Peer, Request } from "./requests.ts";
+import type { Results } from "./results.ts";
+
+/** So many members are checked closely, each with every other. */
+export const CHECKED_MAX = 16;
+/** Suspects leave room for some healthy members, which they are compared with. */
+const SUSPECTS_MAX = 12;
+/** In a larger pool, so many members are pinged once to find the suspects. */
+export const SCREENED_MAX = 1_000;
+/** Rounds of pings to each member. They alternate, which tells a blocked port from a restart. */
+const ROUNDS = 4;
+const ROUND = ["udp", "paddedUdp", "udp", "tcp"] as const;
+/** Further pings to a member that answers only some, and to all such members together. */
+const REPEATS = 48;
+const REPEATS_MAX = 400;
+/** Further tries of a pair whose ping failed, and of all such pairs together. */
+const RETRIES = 4;
+const RETRIES_MAX = 200;
+/** Lists name further members, such as the other side of a split. They are followed this many times. */
+const LIST_HOPS = 3;
+
+type Steps<Result> = Generator<readonly Request[], Result, Results>;
+
+/** Yields the requests of each step. `checked` gets the members that are checked closely. */
+export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Random): Steps<void> {
+  let results = yield seeds.map((to) => ({ kind: "list", to }));
+  const isRing = results.kind === "ring";
+  if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
+  for (let hop = 0; hop < LIST_HOPS; hop += 1) {
+    const added = choose(results, checked, random);
+    checked.push(...added);
+    const unread = added.filter(
+      (peer) => !results.sentTo(peer).some(({ request }) => request.kind === "list"),
+    );
+    results = yield unread.map((to) => ({ kind: "list", to }));
+  }
+  const peers = checked.filter((peer) => !results.isUnusable(peer));
+  const round = isRing ? (["tcp"] as const) : ROUND;
+  const direct = peers.flatMap((to) => repeat(ROUNDS, round).map((kind) => ({ kind, to })));
+  const pairs = (isRing ? [] : peers).flatMap((to, at) =>
+    // Each helper begins with its neighbor, so that not all ping the same member at once.
+    [...peers.slice(at + 1), ...peers.slice(0, at)]
+      .filter((target) => results.mayPing(to, target))
+      .map((target) => ({ kind: "indirect" as const, to, target })),
+  );
+  results = yield [...direct, ...pairs];
+  if (!isRing) yield [...retryPairs(results, pairs), ...repeatPings(results, peers)];
+}
+
+function reachable(results: Results): { member: KnownMember; peer: Peer }[] {
+  return results.members.flatMap((member) => {
+    const peer = results.peerOf(member);
+    return peer === undefined ? [] : [{ member, peer }];
+  });
+}
+
+/** Pings the members of a large pool once, and again those that didn't answer. */
+function* screen(before: Results, random: Random): Steps<Results> {
+  const kinds = before.kind === "ring" ? (["tcp"] as const) : (["paddedUdp", "tcp"] as const);
+  const ping = (to: Peer): Request[] => kinds.map((kind) => ({ kind, to }));
+  const active = reachable(before).filter(({ member }) => isActive(member));
+  const peers = shuffled(active, random)
+    .slice(0, SCREENED_MAX)
+    .map(({ peer }) => peer);
+  const results = yield peers.flatMap(ping);
+  const missed = peers.filter((peer) => results.missesOf(peer) > 0);
+  return yield missed.slice(0, 4 * SUSPECTS_MAX).flatMap(ping);
+}
+
+/** The members to add to `checked`: those that the user named, then the suspects, then any. */
+function choose(results: Results, checked: readonly Peer[], random: Random): Peer[] {
+  const candidates = shuffled(reachable(results), random).filter(
+    ({ member }) => !checked.some(({ name }) => name === member.name),
+  );
+  const named = candidates.filter(({ peer }) => results.listOf(peer) !== undefined);
+  const doubt = ({ member, peer }: (typeof candidates)[number]): number =>
+    results.missesOf(peer) + (member.state === "alive" ? 0 : 2);
+  // A member raises its incarnation each time that it refutes a suspicion.
+  const suspects = [...candidates]
+    .sort((a, b) => doubt(b) - doubt(a) || b.member.incarnation - a.member.incarnation)
+    .slice(0, SUSPECTS_MAX);
+  const healthyFirst = [...candidates].sort((a, b) => doubt(a) - doubt(b));
+  return [...new Set([...named, ...suspects, ...healthyFirst])]
+    .slice(0, CHECKED_MAX - checked.length)
+    .map(({ peer }) => peer);
+}
+
+function retryPairs(results: Results, pairs: readonly Extract<Request, { kind: "indirect" }>[]): Request[] {
+  const open = pairs.filter(
+    ({ to, target }) => answersUdp(results, to) && results.pairOf(to, target).result !== "reached",
+  );
+  return repeat(RETRIES, open).slice(0, RETRIES_MAX);
+}
+
+/** It takes many pings to tell packet loss or a slow member from chance. */
+function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
+  const isUnreliable = (peer: Peer): boolean =>
+    results.sentTo(peer).some((exchange) => exchange.request.kind !== "tcp" && isMissed(results, exchange));
+  const unreliable = peers.filter((peer) => answersUdp(results, peer) && isUnreliable(peer));
+  const pings = unreliable.map((to) => ({ kind: "udp" as const, to }));
+  return repeat(REPEATS, pings).slice(0, REPEATS_MAX);
+}
+
+function isMissed(results: Results, exchange: Exchange): boolean {
+  // A nack is an answer of the helper.
+  return exchange.result !== "notReached" && results.outcomeOf(exchange) !== "answered";
+}
+
+function answersUdp(results: Results, peer: Peer): boolean {
+  return results.sentTo(peer).some(({ request, result }) => request.kind === "udp" && result === "answered");
+}
+
+function repeat<Item>(times: number, items: readonly Item[]): Item[] {
+  return Array.from({ length: times }, () => items).flat();
+}
+
+function shuffled<Item>(items: readonly Item[], random: Random): Item[] {
+  return items
+    .map((item) => ({ item, place: random.float() }))
+    .sort((a, b) => a.place - b.place)
+    .map(({ item }) => item);
+}

@@ -1,0 +1,96 @@
+/**
+ * An active check of a pool's health, as a sans-I/O machine. It follows `plan.ts`, sends only through a
+ * `GuestTransport`, and ends by itself with one event, the report.
+ */
+import type { Cidr } from "../../base/address.ts";
+import type { Input, Machine, Outbox } from "../../base/machine.ts";
+import { msg, type Message } from "../../base/message.ts";
+import type { Random } from "../../base/random.ts";
+import { earliest, NEVER, type Instant } from "../../base/time.ts";
+import type { PacketSecurity } from "../../protocol/wire/packet.ts";
+import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guestTransport.ts";
+import { CHECKED_MAX, planCheck } from "./plan.ts";
+import { buildReport, type CheckReport } from "./report.ts";
+import { REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, Requests, type Peer } from "./requests.ts";
+import { Results, type CheckTarget } from "./results.ts";
+
+export interface CheckOptions extends CheckTarget {
+  readonly security: PacketSecurity;
+  /** Besides the seeds, only addresses in these ranges are contacted. */
+  readonly confirmed: readonly Cidr[];
+  readonly isRing: boolean;
+}
+
+/** The time limits for a pool that is checked completely, and for a larger one. */
+const SMALL_POOL_MS_MAX = 58_000;
+const LARGE_POOL_MS_MAX = 118_000;
+
+/** What a check will send. Users see this before it begins. */
+export function describeCheck(isRing: boolean): Message[] {
+  return [
+    isRing
+      ? msg`This check reads the lists of up to ${CHECKED_MAX} members, and pings members over TCP.`
+      : msg`This check reads the lists of up to ${CHECKED_MAX} members, pings members over TCP, over UDP and
+          with ${PADDED_PACKET_BYTES} bytes, and asks them to ping each other.`,
+    msg`It sends at most ${REQUESTS_PER_SECOND} requests a second, and ${REQUESTS_PER_MEMBER_SECOND} a second
+      to one member. It doesn't join the pool.`,
+    msg`It ends within a minute, or within two for more than ${CHECKED_MAX} members.`,
+  ];
+}
+
+export class PoolCheck implements Machine<"stop", CheckReport> {
+  private readonly transport: GuestTransport;
+  private readonly requests: Requests;
+  private readonly checked: Peer[] = [];
+  private readonly steps: ReturnType<typeof planCheck>;
+  private startedAt: Instant | undefined;
+  private limitMs = SMALL_POOL_MS_MAX;
+  private isDone = false;
+
+  constructor(
+    private readonly options: CheckOptions,
+    random: Random,
+  ) {
+    const { security, seeds, confirmed, isRing } = options;
+    this.transport = new GuestTransport(security, seeds, confirmed, isRing);
+    this.requests = new Requests(this.transport, security, random);
+    const endpoints = seeds.map((seed) => this.transport.admit(seed));
+    const peers = endpoints.flatMap((endpoint) =>
+      endpoint instanceof Endpoint ? [{ name: "", endpoint }] : [],
+    );
+    this.steps = planCheck(peers, this.checked, random);
+  }
+
+  get deadline(): Instant {
+    if (this.startedAt === undefined) return 0;
+    return this.isDone ? NEVER : earliest(this.requests.deadline, this.startedAt + this.limitMs);
+  }
+
+  step(now: Instant, input: Input<"stop">, out: Outbox<CheckReport>): void {
+    if (this.isDone) return;
+    this.startedAt ??= now;
+    const durationMs = now - this.startedAt;
+    if (input.kind === "command" || now >= this.startedAt + this.limitMs)
+      return this.finish(durationMs, false, out);
+    this.requests.step(now, input, out);
+    while (this.requests.isIdle) {
+      const results = this.results();
+      if (results.members.length > CHECKED_MAX) this.limitMs = LARGE_POOL_MS_MAX;
+      const next = this.steps.next(results);
+      if (next.done === true) return this.finish(durationMs, true, out);
+      this.requests.add(next.value);
+    }
+  }
+
+  private results(): Results {
+    return new Results(this.options, this.transport, this.requests.exchanges);
+  }
+
+  private finish(durationMs: number, isComplete: boolean, out: Outbox<CheckReport>): void {
+    this.isDone = true;
+    this.requests.abandon(out);
+    const { bytesOut: bytes } = this.transport.traffic;
+    const cost = { requests: this.requests.sentCount, bytes, durationMs: Math.round(durationMs) };
+    out.event(buildReport(this.results(), this.checked, isComplete, cost));
+  }
+}

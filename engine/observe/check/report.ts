@@ -1,0 +1,109 @@
+/** The result of a check as data: who reaches whom, the findings, and what stays open. */
+import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { findCauses } from "../../diagnose/health/findCauses.ts";
+import type { HealthFinding } from "../../diagnose/health/signals.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import type { MemberState } from "../../view/view.ts";
+import { notChecked, unexplained } from "./gaps.ts";
+import type { Peer, Request } from "./requests.ts";
+import type { CheckedPair, Results } from "./results.ts";
+import { signalsOf } from "./signals.ts";
+
+export interface PingCount {
+  readonly sent: number;
+  readonly answered: number;
+  /** Of the answered ones, those that took longer than the pool's probe timeout. */
+  readonly late: number;
+}
+
+/** What this machine got from one member. `tcp` includes reading its list. */
+export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUdp", PingCount>> {
+  readonly name: string;
+  readonly address: string;
+  readonly state: MemberState;
+}
+
+export interface CheckReport {
+  readonly verdict: "healthy" | "problem" | "unknown";
+  readonly summary: Message;
+  readonly findings: readonly HealthFinding[];
+  /** What couldn't be checked or explained. With any of these, the verdict isn't `healthy`. */
+  readonly gaps: readonly Message[];
+  /** How much of the pool was checked, and what such a check can't show. */
+  readonly scope: readonly Message[];
+  /** Members that haven't left. */
+  readonly poolSize: number;
+  /** The members that were checked closely, and each ordered pair of them. A ring has no pairs. */
+  readonly members: readonly CheckedMember[];
+  readonly pairs: readonly CheckedPair[];
+  /** The ordered pairs for which a member reported on a ping. */
+  readonly pairsTried: number;
+  readonly cost: { readonly requests: number; readonly bytes: number; readonly durationMs: number };
+}
+
+export function buildReport(
+  results: Results,
+  checked: readonly Peer[],
+  isComplete: boolean,
+  cost: CheckReport["cost"],
+): CheckReport {
+  const peers = [...checked].sort((a, b) => compareNames(a.name, b.name));
+  const members = peers.map((peer) => checkedMember(results, peer));
+  const pairs = (results.kind === "ring" ? [] : peers).flatMap((from) =>
+    peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
+  );
+  const findings = findCauses(signalsOf(results));
+  const problems = findings.filter(
+    ({ kind, certainty }) => kind !== "thisMachine" && certainty !== "possible",
+  );
+  const gaps = [
+    ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
+    ...notChecked(results, peers, findings),
+    ...(findings.length === 0 && isComplete ? unexplained(results, peers, pairs) : []),
+  ];
+  const verdict = problems.length > 0 ? "problem" : findings.length + gaps.length > 0 ? "unknown" : "healthy";
+  const poolSize = results.members.length;
+  const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
+  const summary = {
+    problem: msg`Found ${problems.length}{a problem|# problems} in this pool.`,
+    unknown: msg`Can't tell whether this pool is healthy.`,
+    healthy:
+      members.length < poolSize
+        ? msg`No problem found in a sample of this pool.`
+        : results.kind === "ring"
+          ? msg`No problem found: every member answers, and lists all others as alive.`
+          : msg`Healthy: every member answers, and reaches all others.`,
+  }[verdict];
+  const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
+  return { verdict, summary, findings, gaps, scope, poolSize, members, pairs, pairsTried, cost };
+}
+
+function checkedMember(results: Results, peer: Peer): CheckedMember {
+  const count = (...kinds: Request["kind"][]): PingCount => {
+    const sent = results.sentTo(peer).filter(({ request }) => kinds.includes(request.kind));
+    return {
+      sent: sent.length,
+      answered: sent.filter(({ result }) => result === "answered").length,
+      late: sent.filter((exchange) => results.outcomeOf(exchange) === "late").length,
+    };
+  };
+  const { name, endpoint } = peer;
+  const state = results.members.find((member) => member.name === name)?.state ?? "left";
+  const counts = { tcp: count("list", "tcp"), udp: count("udp"), paddedUdp: count("paddedUdp") };
+  return { name, address: endpoint.text, state, ...counts };
+}
+
+function scopeOf(results: Results, checked: number, pairsTried: number): Message[] {
+  const size = results.members.length;
+  const asked = new Set(results.exchanges.map(({ request }) => request.to.endpoint.text)).size;
+  const members = joinMessages([
+    msg`Checked ${checked} of ${size}{1 member|# members}.`,
+    asked > checked && size > checked ? msg`${asked - checked} more got only a first ping.` : "",
+  ]);
+  if (results.kind === "ring")
+    return [members, msg`A ring gossips over TCP only, so the paths between its members weren't tested.`];
+  return [
+    joinMessages([members, msg`Tried ${pairsTried} of ${size * (size - 1)} pairs, counting each direction.`]),
+    msg`TCP and large packets were tested only from this machine. Pairs were tested with small UDP packets.`,
+  ];
+}

@@ -1,0 +1,115 @@
+/** What a check has learned so far. It decides the next requests, and in the end becomes the report. */
+import type { Address } from "../../base/address.ts";
+import { addTo } from "../../base/collections.ts";
+import type { Probe } from "../../diagnose/health/signals.ts";
+import { timingsOf } from "../../view/timings.ts";
+import type { PoolKind, PoolType } from "../../view/view.ts";
+import { Endpoint, type GuestTransport } from "../client/guestTransport.ts";
+import { combineLists, listsAsActive, type KnownMember, type MemberList } from "./memberList.ts";
+import type { Exchange, Peer } from "./requests.ts";
+
+export interface CheckTarget {
+  /** The addresses that the user gave, all meant to be of one pool. */
+  readonly seeds: readonly Address[];
+  readonly poolType: PoolType;
+  /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
+  readonly lastSeen?: ReadonlyMap<string, Address>;
+}
+
+export interface CheckedPair {
+  readonly from: string;
+  readonly to: string;
+  /** `listedAsFailed` and `notListed`: `from` doesn't gossip with `to`, so it wasn't asked to ping it. */
+  readonly result: "reached" | "notReached" | "listedAsFailed" | "notListed" | "unknown";
+  /** The pings that `from` reported on, and how many of them `to` answered. */
+  readonly pings: number;
+  readonly answered: number;
+}
+
+export class Results {
+  readonly lists: readonly MemberList[];
+  /** Without those that left. */
+  readonly members: readonly KnownMember[];
+  readonly kind: PoolKind;
+  private readonly probeTimeoutMs: number;
+  private readonly byAddress = new Map<string, Exchange[]>();
+
+  constructor(
+    readonly target: CheckTarget,
+    private readonly transport: GuestTransport,
+    readonly exchanges: readonly Exchange[],
+  ) {
+    for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
+    // Another agent may have taken over a member's address. Its list isn't of this pool.
+    this.lists = exchanges.flatMap(({ request: { to }, list }) =>
+      list !== undefined && (to.name === "" || to.name === list.reporter) ? [list] : [],
+    );
+    this.members = combineLists(this.lists, target.lastSeen ?? new Map());
+    this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
+    this.probeTimeoutMs = timingsOf({ kind: this.kind, poolType: target.poolType }, 1).probeTimeoutMs;
+  }
+
+  /** Undefined if the member's address is unknown or may not be contacted. */
+  peerOf({ name, address }: KnownMember): Peer | undefined {
+    const endpoint = address === undefined ? undefined : this.transport.admit(address);
+    return endpoint instanceof Endpoint ? { name, endpoint } : undefined;
+  }
+
+  /** The requests that went to the member's address. */
+  sentTo({ endpoint }: Peer): readonly Exchange[] {
+    return this.byAddress.get(endpoint.text) ?? [];
+  }
+
+  pairOf(from: Peer, to: Peer): CheckedPair {
+    const pings = this.sentTo(from).filter(
+      ({ request, result }) =>
+        request.kind === "indirect" && request.target.name === to.name && result !== "silent",
+    );
+    const answered = pings.filter(({ result }) => result === "answered").length;
+    const result = answered > 0 ? "reached" : pings.length > 0 ? "notReached" : this.whyUntried(from, to);
+    return { from: from.name, to: to.name, result, pings: pings.length, answered };
+  }
+
+  private whyUntried(from: Peer, to: Peer): CheckedPair["result"] {
+    const list = this.listOf(from);
+    if (list === undefined || this.mayPing(from, to)) return "unknown";
+    return list.members.get(to.name)?.state === "failed" ? "listedAsFailed" : "notListed";
+  }
+
+  listOf({ name }: Peer): MemberList | undefined {
+    return this.lists.find(({ reporter }) => reporter === name);
+  }
+
+  /** Whether the answer at its address was an error or another agent's list. Pings would only fill a log. */
+  isUnusable(peer: Peer): boolean {
+    const answers = this.sentTo(peer).filter(
+      ({ request, result }) => request.kind === "list" && result === "answered",
+    );
+    return answers.length > 0 && !answers.some(({ list }) => list?.reporter === peer.name);
+  }
+
+  /**
+   * A member adds its gossip to every ping, so a ping to another pool could merge the two. A helper is only
+   * asked to ping a member that it pings anyway.
+   */
+  mayPing(helper: Peer, target: Peer): boolean {
+    const has = (list: MemberList, { name, endpoint }: Peer): boolean =>
+      listsAsActive(list, name, endpoint.text);
+    const own = this.listOf(helper);
+    const lists = own === undefined ? this.lists : [own];
+    return helper !== target && lists.some((list) => has(list, helper) && has(list, target));
+  }
+
+  outcomeOf({ request, result, rttMs = 0 }: Exchange): Probe["outcome"] {
+    if (result === "notReached") return "silent";
+    const isLate = result === "answered" && request.kind !== "indirect" && rttMs > this.probeTimeoutMs;
+    return isLate ? "late" : result;
+  }
+
+  /** How many of this machine's own requests to the member got no answer, or a late one. */
+  missesOf(peer: Peer): number {
+    return this.sentTo(peer).filter(
+      (exchange) => exchange.request.kind !== "indirect" && this.outcomeOf(exchange) !== "answered",
+    ).length;
+  }
+}

@@ -1,0 +1,50 @@
+/** Turns the results of a check into signals for the table of causes. */
+import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/health/signals.ts";
+import { isActive, type MemberList } from "./memberList.ts";
+import type { Exchange } from "./requests.ts";
+import type { Results } from "./results.ts";
+
+export function signalsOf(results: Results): PoolSignals {
+  const { kind, target, members, lists, exchanges } = results;
+  return {
+    kind,
+    poolType: target.poolType,
+    members: members.map(({ name, address = { ip: "", port: 0 }, state, datacenter }) => ({
+      name,
+      ...address,
+      state,
+      datacenter,
+    })),
+    signals: [
+      ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
+      ...lists.map(listSignal),
+      ...exchanges.flatMap((exchange) => exchangeSignals(results, exchange)),
+    ],
+  };
+}
+
+function listSignal({ reporter, members }: MemberList): Signal {
+  const all = [...members.values()];
+  return {
+    kind: "list",
+    reporter,
+    alive: all.filter(isActive).map(({ name }) => name),
+    failed: all.filter(({ state }) => state === "failed").map(({ name }) => name),
+  };
+}
+
+function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
+  const { request, result, list, key } = exchange;
+  const outcome = results.outcomeOf(exchange);
+  if (request.kind === "indirect") {
+    const [from, to] = [request.to.name, request.target.name];
+    return result === "silent" ? [] : [{ kind: "probe", from, to, over: "udp", outcome }];
+  }
+  const member = request.to.name || (list?.reporter ?? "");
+  if (member === "" || (list !== undefined && list.reporter !== member)) return [];
+  const over = request.kind === "list" ? "tcp" : request.kind;
+  return [
+    { kind: "probe", from: THIS_MACHINE, to: member, over, outcome },
+    ...(key === undefined ? [] : [{ kind: "primaryKey" as const, member, key }]),
+  ];
+}

@@ -1,0 +1,303 @@
+/** A check of simulated test clusters, which begins after their trouble did. */
+import { expect, it } from "vitest";
+import { formatAddress, parseCidr, type Address } from "../../../../engine/base/address.ts";
+import { textOf } from "../../../../engine/base/message.ts";
+import { SeededRandom } from "../../../../engine/base/random.ts";
+import { Secret } from "../../../../engine/base/secret.ts";
+import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { PoolCheck, type CheckOptions } from "../../../../engine/observe/check/poolCheck.ts";
+import type { CheckReport } from "../../../../engine/observe/check/report.ts";
+import { checkReportText } from "../../../../engine/observe/check/reportText.ts";
+import { compressIfShorter } from "../../../../engine/protocol/wire/compression.ts";
+import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
+import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
+import type { World } from "../../../../engine/simulate/world/world.ts";
+import type { ClusterSpec, Fault } from "../../../../engine/view/cluster.ts";
+import { specOf } from "../../simulate/testCluster/clusters.ts";
+
+const n = (number: number): string => `dc1-client-${number}`;
+const targets = [n(3)];
+const isOneWay = false;
+const CHECKER = "checker";
+
+interface Sent {
+  readonly at: number;
+  readonly to: string;
+  readonly bytes?: Uint8Array;
+}
+
+class Scene {
+  readonly cluster;
+  readonly runtime;
+  /** The packets and connections of the last check. */
+  sent: Sent[] = [];
+
+  constructor(size = 6, spec: Partial<ClusterSpec> = {}) {
+    const datacenters = [{ name: "dc1", servers: 0, clients: size }];
+    const simulated = simulateCluster(specOf({ product: "serf", datacenters, ...spec }), 0);
+    if (!simulated.ok) throw new Error(simulated.error);
+    ({ cluster: this.cluster, runtime: this.runtime } = simulated.value);
+  }
+
+  after(fault: Fault, ms = 20_000): this {
+    expect(this.cluster.inject({ fault })).toMatchObject({ ok: true });
+    this.runtime.runFor(ms);
+    return this;
+  }
+
+  address(name: string): Address {
+    return this.cluster.agent(name)?.plan.lan ?? { ip: "", port: 0 };
+  }
+
+  /** Gives a member these keys, the first as its primary one. */
+  setKeys(name: string, keys: readonly Secret[]): void {
+    const keyring = this.cluster.agent(name)?.nodes.get("lan")?.node.options.keyring;
+    const old = [...(keyring?.all ?? [])];
+    for (const key of [...keys].reverse()) {
+      keyring?.add(key);
+      keyring?.use(key);
+    }
+    for (const key of old) if (!keys.includes(key)) keyring?.remove(key);
+  }
+
+  check(
+    seeds = [n(1)],
+    options: Partial<CheckOptions> & { cidr?: string; stopAfterMs?: number } = {},
+  ): CheckReport {
+    const cidr = parseCidr(options.cidr ?? "127.90.0.0/16");
+    const check = new PoolCheck(
+      {
+        seeds: seeds.map((name) => this.address(name)),
+        poolType: "lan",
+        security: { label: "" },
+        confirmed: cidr.ok ? [cidr.value] : [],
+        isRing: false,
+        ...options,
+      },
+      new SeededRandom(1),
+    );
+    const world = this.runtime as unknown as World<"stop", CheckReport>;
+    const node = world.add({ name: CHECKER, zone: "dc1", address: { ip: "127.89.0.1", port: 1 } }, check);
+    const [send, dial] = [node.send.bind(node), node.dial.bind(node)];
+    this.sent = [];
+    node.send = (to, bytes) => {
+      this.sent.push({ at: world.now, to: formatAddress(to), bytes });
+      send(to, bytes);
+    };
+    node.dial = (to) => {
+      this.sent.push({ at: world.now, to: formatAddress(to) });
+      return dial(to);
+    };
+    const reports: CheckReport[] = [];
+    node.onEvent = (report) => reports.push(report);
+    if (options.stopAfterMs !== undefined) world.after(options.stopAfterMs, () => node.command("stop"));
+    world.runFor(200_000, () => reports.length > 0);
+    world.remove(node);
+    const [report] = reports;
+    if (report === undefined) throw new Error("the check didn't end");
+    return report;
+  }
+}
+
+function causes({ findings }: CheckReport): string[] {
+  return findings.map(({ kind, members }) => [kind, ...members].join(" "));
+}
+
+function gapsOf({ gaps }: CheckReport): string {
+  return gaps.map((gap) => textOf(gap)).join("\n");
+}
+
+function secured(...keys: Secret[]): Pick<CheckOptions, "security"> {
+  return { security: { label: "", keyring: new Keyring(new NodeAead(), keys), verifyIncoming: false } };
+}
+
+it("calls 16 members healthy after it has tried every pair, within its budget", () => {
+  const scene = new Scene(16);
+  const report = scene.check();
+  expect(report).toMatchObject({ verdict: "healthy", poolSize: 16, pairsTried: 240, findings: [], gaps: [] });
+  expect(report.cost.durationMs).toBeLessThan(15_000);
+  expect(report.cost.requests).toBe(scene.sent.length);
+  for (const first of scene.sent) {
+    const second = scene.sent.filter(({ at }) => at >= first.at && at < first.at + 999);
+    expect(second.length).toBeLessThanOrEqual(50);
+    expect(second.filter(({ to }) => to === first.to).length).toBeLessThanOrEqual(4);
+  }
+  const padded = scene.sent.flatMap(({ bytes }) =>
+    bytes !== undefined && bytes.length > 200 ? [bytes] : [],
+  );
+  expect(new Set(padded.map(({ length }) => length))).toEqual(new Set([1_400]));
+  expect(padded.filter((bytes) => compressIfShorter(bytes) !== undefined)).toEqual([]);
+});
+
+it.each<[Fault, string]>([
+  [{ kind: "blockUdp", targets }, `udpBlocked ${n(3)}`],
+  [{ kind: "blockTcp", targets }, `tcpBlocked ${n(3)}`],
+  [{ kind: "dropLarge", targets, bytesMax: 400 }, `largePacketsDropped ${n(3)}`],
+  [{ kind: "slow", targets, stoppedMs: 3_000, runningMs: 500 }, `slowMember ${n(3)}`],
+  [{ kind: "loss", probability: 0.3, from: targets, to: ["all"], isOneWay }, `packetLoss ${n(3)}`],
+  [{ kind: "partition", from: targets, to: [n(5)], isOneWay }, `linkCut ${n(3)} ${n(5)}`],
+  [{ kind: "partition", from: targets, to: [n(5)], isOneWay: true }, `linkCut ${n(3)} ${n(5)}`],
+])("names member and cause of %j within a minute", (fault, cause) => {
+  for (const size of [5, 16]) {
+    const report = new Scene(size).after(fault).check();
+    expect(causes(report), checkReportText(report)).toEqual([cause]);
+    expect(report.verdict).toBe("problem");
+    expect(report.cost.durationMs).toBeLessThan(60_000);
+  }
+});
+
+it("prints the answer first, and then who reaches whom", () => {
+  const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
+  expect(checkReportText(report)).toMatchInlineSnapshot(`
+    "Found a problem in this pool.
+
+    Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
+      Do first  Check routes and firewall rules between the two hosts, in both directions, for port 7946.
+      Confirm   Try to connect from each of the two hosts to the other.
+      Evidence  10 pings between the two got no answer.
+
+       MEMBER        ADDRESS          STATE  TCP  UDP  LARGE  1 2 3 4
+    1  dc1-client-1  127.90.1.1:7946  alive  5/5  8/8  4/4    . + + +
+    2  dc1-client-2  127.90.1.2:7946  alive  5/5  8/8  4/4    + . + +
+    3  dc1-client-3  127.90.1.3:7946  alive  5/5  8/8  4/4    + + . X
+    4  dc1-client-4  127.90.1.4:7946  alive  5/5  8/8  4/4    + + X .
+
+    TCP, UDP, LARGE: answers to this machine's requests.
+    Numbered columns: whether the row's member reaches that member (+ reaches it, X doesn't reach it).
+    Checked 4 of 4 members. Tried 12 of 12 pairs, counting each direction.
+    TCP and large packets were tested only from this machine. Pairs were tested with small UDP packets.
+    Sent 88 requests (26 kB) in 7 s.
+    "
+  `);
+});
+
+const HALF = [n(4), n(5), n(6)];
+
+it("asks the members that others call failed, and so finds a split", () => {
+  const report = new Scene().after({ kind: "partition", from: HALF, to: ["all"], isOneWay }, 30_000).check();
+  expect(causes(report)).toEqual(["split"]);
+  expect(report.pairs).toContainEqual(
+    expect.objectContaining({ from: n(1), to: n(5), result: "listedAsFailed" }),
+  );
+});
+
+it("asks for an address of the other side when gossip has forgotten them all", () => {
+  const scene = new Scene().after({ kind: "partition", from: HALF, to: ["all"], isOneWay }, 180_000);
+  const report = scene.check();
+  expect(report.verdict).toBe("unknown");
+  expect(gapsOf(report)).toMatch(/no longer has the address: .*dc1-client-5/);
+  expect(causes(scene.check([n(1), n(5)]))).toEqual(["split"]);
+  expect(causes(scene.check([n(1)], { lastSeen: new Map([[n(5), scene.address(n(5))]]) }))).toEqual([
+    "split",
+  ]);
+});
+
+it("never lets a member ping another pool, which could merge the two", () => {
+  const scene = new Scene().after({ kind: "separate", targets: HALF }, 1_000);
+  const crossing: string[] = [];
+  scene.runtime.watch({
+    onPacket: (_now, from, to) => {
+      const names = [from.name, to?.name ?? CHECKER];
+      if (!names.includes(CHECKER) && HALF.includes(from.name) !== HALF.includes(to?.name ?? ""))
+        crossing.push(names.join(" to "));
+    },
+  });
+  const report = scene.check([n(1), n(5)]);
+  expect(causes(report)).toEqual(["notJoined"]);
+  expect([report.pairsTried, crossing]).toEqual([12, []]);
+});
+
+it("finds the member that missed a key rotation, whichever keys it is given", () => {
+  const [old, current] = [new Secret(new Uint8Array(16).fill(1)), new Secret(new Uint8Array(16).fill(2))];
+  for (const keys of [[current, old], [old, current], [current]]) {
+    const scene = new Scene(6, { isEncrypted: true });
+    for (const { name } of scene.cluster.agents) scene.setKeys(name, name === n(3) ? [old] : [current]);
+    scene.runtime.runFor(20_000);
+    expect(causes(scene.check([n(1)], secured(...keys)))).toEqual([`missingKey ${n(3)}`]);
+  }
+});
+
+it("sends one request to a pool whose key it lacks", () => {
+  const report = new Scene(6, { isEncrypted: true }).check();
+  expect(report).toMatchObject({ verdict: "unknown", cost: { requests: 1 } });
+  expect(gapsOf(report)).toContain("is encrypted");
+});
+
+it("stays inside the confirmed ranges, and then can't tell", () => {
+  const scene = new Scene();
+  const report = scene.check([n(1)], { cidr: "127.90.1.0/30" });
+  expect(new Set(scene.sent.map(({ to }) => to))).toEqual(
+    new Set([1, 2, 3].map((at) => `127.90.1.${at}:7946`)),
+  );
+  expect(report).toMatchObject({ verdict: "unknown", pairsTried: 6 });
+  expect(gapsOf(report)).toContain("127.90.1.0/24");
+});
+
+it.each<Fault>([
+  { kind: "kill", targets },
+  { kind: "pause", targets },
+  { kind: "wrongAddress", targets },
+])("doesn't call a pool healthy, or blame another member, under $kind", (fault) => {
+  for (const afterMs of [0, 20_000, 120_000]) {
+    const report = new Scene().after(fault, afterMs).check();
+    expect(report.verdict).not.toBe("healthy");
+    expect(report.findings.flatMap(({ members }) => members).filter((name) => name !== n(3))).toEqual([]);
+    expect(checkReportText(report).split("MEMBER")[0]).toContain(n(3));
+  }
+});
+
+it("calls a pool healthy after a member has left, and with 1 % loss everywhere", () => {
+  const scene = new Scene(8).after({ kind: "leave", targets });
+  const all = [CHECKER, ...scene.cluster.agents.map(({ name }) => name)];
+  scene.runtime.network.disturb(all, all, { loss: 0.01 });
+  expect(scene.check()).toMatchObject({ verdict: "healthy", poolSize: 7 });
+});
+
+it("blames this machine when only it gets no UDP", () => {
+  const scene = new Scene();
+  scene.runtime.network.filter([CHECKER], { drops: "incomingUdp" });
+  const report = scene.check();
+  expect([report.verdict, ...causes(report)]).toEqual(["unknown", "thisMachine"]);
+});
+
+it("names a member that only its peers can't reach over UDP", () => {
+  const scene = new Scene();
+  const { network } = scene.runtime;
+  const packet = network.packet.bind(network);
+  network.packet = (from, to, bytes) =>
+    to.name === n(3) && from.name !== CHECKER ? { kind: "lost", why: "partition" } : packet(from, to, bytes);
+  scene.runtime.runFor(20_000);
+  expect(causes(scene.check())).toEqual([`udpBlocked ${n(3)}`]);
+});
+
+it("makes one finding of UDP that is blocked between two groups", () => {
+  const scene = new Scene(16);
+  const { network } = scene.runtime;
+  const packet = network.packet.bind(network);
+  const isOdd = (name: string): boolean => /[13579]$/.test(name);
+  network.packet = (from, to, bytes) =>
+    [from.name, to.name].includes(CHECKER) || isOdd(from.name) === isOdd(to.name)
+      ? packet(from, to, bytes)
+      : { kind: "lost", why: "partition" };
+  const report = scene.check();
+  expect(causes(report)).toEqual(["linkCut"]);
+  expect(report.pairs.filter(({ result }) => result === "notReached")).toHaveLength(128);
+  expect(report.cost.durationMs).toBeLessThan(60_000);
+});
+
+it("finds the suspect in a large pool, and says how many pairs it tried", () => {
+  const scene = new Scene(60);
+  const healthy = scene.check();
+  expect(healthy).toMatchObject({ verdict: "healthy", poolSize: 60, pairsTried: 240 });
+  expect(checkReportText(healthy)).toMatch(
+    /in a sample[^]*Checked 16 of 60 members.*Tried 240 of 3540 pairs/,
+  );
+  scene.after({ kind: "dropLarge", targets: [n(47)], bytesMax: 400 }, 0);
+  expect(causes(scene.check())).toEqual([`largePacketsDropped ${n(47)}`]);
+});
+
+it("reports what it has when it is stopped, and counts no open request as lost", () => {
+  const report = new Scene().after({ kind: "blockUdp", targets }).check([n(1)], { stopAfterMs: 1_500 });
+  expect(report).toMatchObject({ verdict: "unknown", findings: [] });
+  expect(gapsOf(report)).toContain("was stopped");
+});

@@ -1,0 +1,113 @@
+/** `lanekeeper check-pool` against six real Serf agents, with troubles that observing alone doesn't show. */
+import { afterAll, describe, expect, it } from "vitest";
+import { skip } from "../support/agents/agents.ts";
+import { labObstacle, SerfLab } from "./lab.ts";
+import { lanekeeper } from "./verify.ts";
+
+const HOSTS = ["a1", "a2", "a3", "a4", "a5", "a6"];
+const [OLD_KEY, NEW_KEY] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString("base64")) as [
+  string,
+  string,
+];
+const obstacle = labObstacle(["serf"], ["nft"]);
+const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
+
+interface Checked {
+  readonly code: number;
+  readonly causes: readonly string[];
+  readonly pairsTried: number;
+  readonly stdout: string;
+}
+
+const labs: SerfLab[] = [];
+afterAll(() => Promise.all(labs.map(({ lab }) => lab.remove())));
+
+async function startPool(args: readonly string[] = []): Promise<SerfLab> {
+  const pool = new SerfLab(`lkcp${labs.length}`);
+  labs.push(pool);
+  await pool.startPools(HOSTS, args);
+  return pool;
+}
+
+/** Drops what arrives at `host` and matches. */
+async function drop({ lab }: SerfLab, host: string, match: string): Promise<void> {
+  const rules = `table inet trouble {\n chain input {\n type filter hook input priority 0\n ${match} drop\n }\n}\n`;
+  expect(await lab.exec(host, "nft", ["-f", lab.write(host, "trouble.nft", rules)])).toMatchObject({
+    code: 0,
+  });
+}
+
+/** Runs the command on the router, which no rule is about. */
+async function check(
+  pool: SerfLab,
+  hosts: readonly string[],
+  args: readonly string[] = [],
+): Promise<Checked> {
+  const words = [...hosts.map((host) => pool.address(host)), "--cidr", "10.77.1.0/24", "--format", "json"];
+  const { code, stdout, stderr } = await lanekeeper(pool, "check-pool", ...words, ...args);
+  expect(stderr).toContain("at most 50 requests a second");
+  const { findings, pairsTried, cost } = JSON.parse(stdout) as {
+    findings: { kind: string; members: string[] }[];
+    pairsTried: number;
+    cost: { durationMs: number };
+  };
+  expect(cost.durationMs).toBeLessThan(60_000);
+  return {
+    code,
+    causes: findings.map(({ kind, members }) => [kind, ...members].join(" ")),
+    pairsTried,
+    stdout,
+  };
+}
+
+describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 300_000 }, () => {
+  it("calls a healthy pool healthy, and leaves no member and no error behind", async () => {
+    const pool = await startPool();
+    const checked = await check(pool, ["a1"]);
+    expect(checked, checked.stdout).toMatchObject({ code: 0, causes: [], pairsTried: 30 });
+    expect([...(await pool.statuses("a1")).keys()].sort()).toEqual(HOSTS);
+    const lines = HOSTS.flatMap((host) => pool.lab.log(host).split("\n"));
+    expect(lines.filter((line) => /\[(ERR|WARN)\]/.test(line) && line.includes("10.77.1.1:"))).toEqual([]);
+  });
+
+  it("finds one cut link", async () => {
+    const pool = await startPool();
+    await drop(pool, "a3", `ip saddr ${pool.lab.ip("a5")}`);
+    await drop(pool, "a5", `ip saddr ${pool.lab.ip("a3")}`);
+    const checked = await check(pool, ["a1"]);
+    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["linkCut a3 a5"] });
+  });
+
+  it("finds a member that drops large packets", async () => {
+    const pool = await startPool();
+    await drop(pool, "a3", "udp length > 400");
+    const checked = await check(pool, ["a1"]);
+    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["largePacketsDropped a3"] });
+  });
+
+  it("finds a split by asking the members that are listed as failed", async () => {
+    const pool = await startPool();
+    const [near, far] = [HOSTS.slice(0, 3), HOSTS.slice(3)];
+    const from = (hosts: string[]): string =>
+      `ip saddr { ${hosts.map((host) => pool.lab.ip(host)).join(", ")} }`;
+    await Promise.all(HOSTS.map((host) => drop(pool, host, from(near.includes(host) ? far : near))));
+    await pool.everywhere(HOSTS, "two halves", (host) => pool.alive(host, near.includes(host) ? near : far));
+    const checked = await check(pool, ["a1"]);
+    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["split"] });
+  });
+
+  it("finds the member that missed a new key", async () => {
+    const pool = await startPool([`-encrypt=${OLD_KEY}`]);
+    const others = HOSTS.filter((host) => host !== "a3");
+    await pool.lab.stop("a3");
+    await pool.everywhere(others, "a3 to fail", (host) => pool.alive(host, others));
+    await pool.serf("a1", "keys", `-install=${NEW_KEY}`);
+    await pool.serf("a1", "keys", `-use=${NEW_KEY}`);
+    pool.startAgent("a3", [`-encrypt=${OLD_KEY}`]);
+    await pool.everywhere(["a3"], "a3 to run", (host) => pool.alive(host, ["a3"]));
+    const keyFile = pool.lab.write("rt", "keys.txt", `${NEW_KEY}\n${OLD_KEY}\n`);
+    const checked = await check(pool, ["a1", "a3"], ["--key-file", keyFile]);
+    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["missingKey a3"] });
+    for (const key of [OLD_KEY, NEW_KEY]) expect(checked.stdout).not.toContain(key);
+  });
+});
