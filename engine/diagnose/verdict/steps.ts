@@ -16,6 +16,7 @@ export function listPeers(kind: PoolKind): string {
  * the other side's data. The time in the name keeps a second run from replacing the first, better snapshot.
  */
 function saveSnapshot(kind: PoolKind): string {
+  // Stays English: it is a command.
   return `${kind === "nomad" ? "nomad operator" : "consul"} snapshot save -stale saved-$(date +%s).snap`;
 }
 
