@@ -135,7 +135,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       ? [{ name: "peers.json", languageId: "plaintext", text: `${JSON.stringify(peers, null, 2)}\n` }]
       : [],
     lines: [
-      ...onEach(servers, t`go on only if this passes on the one of them that has the file`),
+      ...onEach(servers, t`continue only if this passes on the one of them that has the file`),
       `${snapshot} inspect ${snapshotName(journal.case, on)}`,
       ...onEach(servers, t`then all of them`),
       stopLine(poolKind),
