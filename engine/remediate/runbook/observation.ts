@@ -169,19 +169,11 @@ function observeAgents(
     const found = runbookCase.members.filter(({ name }) => name === reporter);
     return found.length === 1 ? found[0]?.id : undefined;
   };
-  const second = wanAliases(runbookCase);
-  /**
-   * When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is
-   * unclear.
-   */
-  const isLanWanMerged = ({ members }: Pick<MemberList, "members">): boolean => {
-    const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
-    return ids.some((id) => second.has(id)) && ids.some((id) => !second.has(id));
-  };
+  const isOfBothPools = hasLanAndWanNames(runbookCase, caseIds);
   const reported = parts.flatMap(({ evidence, reporter }) => {
     const { pools: all } = poolsOf(evidence, []);
     const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
-    const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isLanWanMerged)).map((pool) => ({
+    const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isOfBothPools)).map((pool) => ({
       ...pool,
       agent: agentOf(pool.reporter === "" ? reporter : pool.reporter),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
@@ -218,6 +210,18 @@ function observeAgents(
     returns: parts.flatMap(({ evidence }) =>
       evidence.returns.map(({ name, by }) => t`${name} came back by ${by}`),
     ),
+  };
+}
+
+/** When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is unclear. */
+function hasLanAndWanNames(
+  runbookCase: RunbookCase,
+  caseIds: MemberIdLookup,
+): (list: Pick<MemberList, "members">) => boolean {
+  const aliases = wanAliases(runbookCase);
+  return ({ members }) => {
+    const ids = members.flatMap(({ name, ip }) => caseIds(name, ip) ?? []);
+    return ids.some((id) => aliases.has(id)) && ids.some((id) => !aliases.has(id));
   };
 }
 
