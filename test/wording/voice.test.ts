@@ -22,21 +22,17 @@ const FOLDERS = [
   "extension",
   "webview",
 ];
-const RULES = "engine/lint/rules";
 /** The manual for users. */
 const PAGES = [
   "README.md",
   "CHANGELOG.md",
-  "extension/overview.md",
-  "extension/docs/glossary.md",
   "SECURITY.md",
-  "extension/docs/compatibility.md",
-  "extension/docs/lint.md",
-  "extension/docs/observe.md",
-  "extension/docs/rings.md",
-  ...readdirSync(RULES, { encoding: "utf8" })
-    .filter((file) => file.endsWith(".md"))
-    .map((file) => `${RULES}/${file}`),
+  "extension/overview.md",
+  ...["extension/docs", "engine/lint/rules"].flatMap((folder) =>
+    readdirSync(folder)
+      .filter((file) => file.endsWith(".md"))
+      .map((file) => `${folder}/${file}`),
+  ),
 ];
 const MANIFEST = "package.nls.json";
 /** Log lines of agents and names in their sources, which stay as they are. */
