@@ -11,6 +11,17 @@ import type { MemberId, MemberState } from "../../view/view.ts";
 import { isGone } from "./stateRules.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { ApiOrigins } from "./apiOrigins.ts";
+import {
+  hasJoined,
+  isFounder,
+  isJumpedOver,
+  isNear,
+  NO_SIGNS,
+  withSilence,
+  type Announced,
+  type JoinSigns,
+  type Newcomer,
+} from "./newcomer.ts";
 
 /** The announcements that one event causes arrive within this time, ms. */
 const BURST_MS = 30_000;
@@ -43,56 +54,11 @@ interface Reading {
   untilMs: number;
 }
 
-/** A member that appeared while the pool was observed. */
-interface Newcomer {
-  readonly seenMs: number;
-  /** The time of the last answer that didn't list it yet. */
-  readonly unseenMs: number;
-  /** Which pool it joined; undefined until an answer has its Lamport `joinTime`. */
-  joined?: "here" | "elsewhere" | "unknown";
-  joinTime?: number;
-  /**
-   * When an answer first listed it without a join time, and the latest clock of such an answer from our pool.
-   */
-  silentMs?: number;
-  silentAt?: number;
-  /**
-   * The reporter of that first answer, and whether a second member or the newcomer itself has confirmed it.
-   */
-  silentTo?: string;
-  isSilent?: boolean;
-  /** Its join time directly follows our clock, as expected of a member that joins this pool. */
-  isNext?: boolean;
-  /** Our clock had long passed its join time: it is from elsewhere, or it joined a member that was behind. */
-  isLate?: boolean;
-  /** The ticks that belong to no member, before and after its join time. */
-  gaps?: { readonly before: number; readonly after: number };
-  /**
-   * The clock had just moved without a known member: it may have joined us unnoticed, and then another pool.
-   */
-  mayBeOurs?: boolean;
-}
-
-function isNear(one: Newcomer, other: Newcomer, withinMs: number): boolean {
-  return Math.abs(one.seenMs - other.seenMs) <= withinMs;
-}
-
-/** Whether it looks like the first member of a pool, which never joined anybody. */
-function isFounder({ joined, isSilent }: Newcomer): boolean {
-  return joined === undefined && isSilent === true;
-}
-
-/** Whether our clock jumped over its join time in one step. */
-function isJumpedOver({ gaps }: Newcomer, gapMin: number): boolean {
-  return gaps !== undefined && Math.min(gaps.before, gaps.after) >= gapMin;
-}
-
 /** Whether a member that appeared during a merge belongs to the other pool. Weaker signs count here too. */
 function isOfOtherPool(one: Newcomer, gapMin: number, nowMs: number): boolean {
-  const { joined, joinTime = 0, silentMs = nowMs, silentAt = 0 } = one;
-  if (joined === undefined) return nowMs - silentMs >= CALM_MS;
-  const wasMissed = joinTime < silentAt - 1;
-  return joined === "elsewhere" || one.isLate === true || wasMissed || isJumpedOver(one, gapMin);
+  if (one.state !== "announced") return nowMs - (one.silence?.sinceMs ?? nowMs) >= CALM_MS;
+  const wasMissed = one.joinTime < (one.silence?.clock ?? 0) - 1;
+  return one.joined === "elsewhere" || one.isLate || wasMissed || isJumpedOver(one, gapMin);
 }
 
 interface Announcement {
@@ -186,6 +152,7 @@ export class Origins {
     const { columns, count } = this.viewBuilder.table;
     for (; this.seen < count; this.seen += 1)
       this.newcomers.set(this.seen, {
+        state: "listed",
         seenMs: columns.firstSeenMs[this.seen] ?? nowMs,
         unseenMs: this.answeredAtMs,
       });
@@ -195,20 +162,30 @@ export class Origins {
     const sender = this.senderAt(reporter, known);
     for (const [id, newcomer] of this.newcomers) {
       const joinTime = known.get(this.viewBuilder.table.name(id));
-      if (joinTime === undefined || newcomer.joined === "elsewhere") continue;
+      if (joinTime === undefined || hasJoined(newcomer, "elsewhere")) continue;
       if (joinTime > 0) {
-        if (newcomer.joined === "here" && joinTime > (newcomer.joinTime ?? joinTime))
+        const { silence } = newcomer;
+        const one: Announced =
+          newcomer.state === "announced"
+            ? { ...newcomer, joinTime: Math.max(joinTime, newcomer.joinTime) }
+            : {
+                ...newcomer,
+                ...this.readSigns(joinTime, time, newcomer, joins),
+                state: "announced",
+                joinTime,
+                silence,
+              };
+        if (newcomer.state === "announced" && newcomer.joined === "here" && joinTime > newcomer.joinTime)
           this.announcedAgain(nowMs, id, joinTime);
-        newcomer.joined ??= this.joinedAt(joinTime, time, newcomer, joins);
-        newcomer.joinTime = Math.max(joinTime, newcomer.joinTime ?? 0);
-        const isOld = joinTime < time - LATEST && newcomer.isNext !== true;
-        if (sender.isForeign && (id === sender.id || isOld)) newcomer.joined = "elsewhere";
+        const isOld = joinTime < time - LATEST && !one.isNext;
+        const isForeign = sender.isForeign && (id === sender.id || isOld);
+        this.newcomers.set(id, isForeign ? { ...one, joined: "elsewhere" } : one);
       } else if (sender.knowsUs || id === sender.id) {
-        // The sender has no join time for it: not yet, or never if the member founded its pool.
-        newcomer.silentMs ??= nowMs;
-        newcomer.silentTo ??= reporter;
-        newcomer.isSilent ||= reporter !== newcomer.silentTo || id === sender.id;
-        if (sender.id === undefined) newcomer.silentAt = time;
+        const clock = sender.id === undefined ? time : undefined;
+        this.newcomers.set(
+          id,
+          withSilence(newcomer, { atMs: nowMs, reporter, isOwn: id === sender.id, clock }),
+        );
       }
     }
     const latest = this.readings.at(-1);
@@ -236,37 +213,30 @@ export class Origins {
   }
 
   /** Which pool a member with this `joinTime` joined, given that the clock now shows `time`. */
-  private joinedAt(
-    joinTime: number,
-    time: number,
-    newcomer: Newcomer,
-    joins: Joins,
-  ): NonNullable<Newcomer["joined"]> {
-    const { seenMs, unseenMs, silentMs } = newcomer;
-    if (Math.abs(seenMs - this.returnedAtMs) < RETURN_MS) return "unknown";
+  private readSigns(joinTime: number, time: number, newcomer: Newcomer, joins: Joins): JoinSigns {
+    const { seenMs, unseenMs, silence } = newcomer;
+    if (Math.abs(seenMs - this.returnedAtMs) < RETURN_MS) return NO_SIGNS;
     const calm = this.readings.filter((each) => Math.min(each.untilMs, unseenMs) - each.atMs >= CALM_MS);
     const early = this.clockAt(seenMs - LOST_MS) ?? (calm.length > 0 ? this.readings[0]?.clock : undefined);
-    if (joinTime < (early ?? 0)) return "elsewhere";
-    newcomer.isLate = joinTime < (calm.at(-1)?.clock ?? 0);
+    if (joinTime < (early ?? 0)) return { ...NO_SIGNS, joined: "elsewhere" };
+    const isLate = joinTime < (calm.at(-1)?.clock ?? 0);
     // An answer may have a join's clock before it lists the members. Such a reading doesn't count as earlier.
     const before = this.readings.filter(({ atMs, clock }) => atMs < seenMs && clock <= joinTime).at(-1);
-    if (before === undefined) return "unknown";
+    if (before === undefined) return { ...NO_SIGNS, isLate };
     const { clock: last, untilMs } = before;
     // Each join and leave moves the clock by one.
     const moves = 2 * joins.since(last) + 2;
-    newcomer.isNext = joinTime <= last + 1;
-    newcomer.gaps = { before: joins.hidden(last, joinTime), after: joins.hidden(joinTime, time) };
-    newcomer.mayBeOurs = joins.lacks(early ?? last, newcomer.isNext ? joinTime : last);
+    const isNext = joinTime <= last + 1;
+    const gaps = { before: joins.hidden(last, joinTime), after: joins.hidden(joinTime, time) };
+    const mayBeOurs = joins.lacks(early ?? last, isNext ? joinTime : last);
     // The other pool's clock was ahead and became ours, long after this member had joined there.
-    const restarts = (TICKS_PER_SECOND * Math.max(0, seenMs - untilMs)) / 1_000;
-    const hidden = 2 + restarts;
-    const isAhead = joins.hidden(last, joinTime) >= hidden;
-    if (isAhead && joins.hidden(joinTime, time) >= hidden) return "elsewhere";
-    if (silentMs !== undefined && joinTime > last && joinTime < time - moves) return "elsewhere";
-    if (isAhead && [...this.again.values()].some((inviter) => inviter.joinTime > joinTime))
-      return "elsewhere";
+    const gapMin = 2 + (TICKS_PER_SECOND * Math.max(0, seenMs - untilMs)) / 1_000;
+    const isInvitedLater = [...this.again.values()].some((inviter) => inviter.joinTime > joinTime);
+    const isAhead = gaps.before >= gapMin && (gaps.after >= gapMin || isInvitedLater);
+    const wasMissed = silence !== undefined && joinTime > last && joinTime < time - moves;
     const isNow = joinTime <= last + moves || joinTime >= time - moves;
-    return isNow ? "here" : "unknown";
+    const joined = isAhead || wasMissed ? "elsewhere" : isNow ? "here" : "unknown";
+    return { joined, isNext, isLate, gaps, mayBeOurs };
   }
 
   /**
@@ -306,11 +276,13 @@ export class Origins {
     const gapMin = isAtMerge(this.loopedAtMs, BURST_MS) ? Infinity : GAP;
     const arrivedInMerge = (each: Newcomer): boolean =>
       isAtMerge(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
-    const arrivals = [...this.newcomers.values()].filter(({ joined }) => joined === "here");
+    const arrivals = [...this.newcomers.values()].filter((each): each is Announced =>
+      hasJoined(each, "here"),
+    );
     // Some member ran the join and announced the later of the two clocks. If it wasn't ours, it is a
     // newcomer.
     const joiners = arrivals.filter(
-      (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && (each.gaps?.after ?? 0) < gapMin,
+      (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && each.gaps.after < gapMin,
     );
     const bridge = inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
     const inviter = inviters.length === 1 ? inviters[0] : undefined;
@@ -319,13 +291,12 @@ export class Origins {
       if (arrivedInMerge(newcomer)) return "elsewhere";
       if (!isAtMerge(newcomer.seenMs) && this.isBrought(newcomer, arrivals, nowMs)) return "brought";
       if (isBetween(newcomer.seenMs)) return "either";
-      return id === inviter ? "inviter" : newcomer.joined === "here" ? "here" : "unknown";
+      return id === inviter ? "inviter" : hasJoined(newcomer, "here") ? "here" : "unknown";
     };
     let isChanged = false;
-    for (const [id, newcomer] of this.newcomers) {
-      const isEvaluated = newcomer.joined !== undefined || newcomer.silentMs !== undefined;
-      if (isEvaluated) isChanged = this.viewBuilder.setOrigin(id, originOf(id, newcomer)) || isChanged;
-    }
+    for (const [id, newcomer] of this.newcomers)
+      if (newcomer.state !== "listed")
+        isChanged = this.viewBuilder.setOrigin(id, originOf(id, newcomer)) || isChanged;
     for (const id of inviters.filter((each) => !this.newcomers.has(each)))
       isChanged = this.viewBuilder.setOrigin(id, id === inviter ? "inviter" : "unknown") || isChanged;
     return isChanged;
@@ -335,39 +306,44 @@ export class Origins {
   private provesMerge(one: Newcomer): boolean {
     const fits = this.secondOf(one);
     if (fits === undefined) return false;
-    const withinMs = one.joined === "elsewhere" ? LOST_MS : MERGE_MS;
+    const withinMs = hasJoined(one, "elsewhere") ? LOST_MS : MERGE_MS;
     for (const other of this.newcomers.values())
       if (other !== one && isNear(one, other, withinMs) && fits(other)) return true;
     return false;
   }
 
   private secondOf(one: Newcomer): ((other: Newcomer) => boolean) | undefined {
-    if (one.joined === "elsewhere")
+    if (one.state === "announced" && one.joined === "elsewhere")
       // Join time 1 alone proves nothing: two new agents may have found each other just before they found us.
       return one.joinTime !== 1 || this.isInvited(one)
         ? () => true
-        : ({ joined, silentMs }) => (joined === undefined ? silentMs !== undefined : joined === "elsewhere");
+        : (other) => other.state === "silent" || hasJoined(other, "elsewhere");
     if (Math.abs(one.seenMs - this.loopedAtMs) <= BURST_MS) return undefined;
+    if (one.state !== "announced")
+      return isFounder(one) && !this.isInvited(one)
+        ? (other) => other.state === "announced" && other.gaps.before >= 2 * GAP
+        : undefined;
     // One of our members joined the founder of a pool, which another member had joined earlier.
-    if (one.isLate === true && this.isInvited(one)) return isFounder;
-    if (isJumpedOver(one, GAP))
-      return (other) => isFounder(other) || (other.joinTime !== one.joinTime && isJumpedOver(other, GAP));
-    return isFounder(one) && !this.isInvited(one) ? ({ gaps }) => (gaps?.before ?? 0) >= 2 * GAP : undefined;
+    if (one.isLate && this.isInvited(one)) return isFounder;
+    if (!isJumpedOver(one, GAP)) return undefined;
+    return (other) =>
+      other.state === "announced"
+        ? other.joinTime !== one.joinTime && isJumpedOver(other, GAP)
+        : isFounder(other);
   }
 
   /**
    * A member that didn't join this pool itself was pulled in: either by one of our members, which then
    * announced itself again, or by a newcomer that shared a pool with it.
    */
-  private isBrought(one: Newcomer, arrivals: readonly Newcomer[], nowMs: number): boolean {
-    const { joined, silentMs = Infinity, isSilent } = one;
+  private isBrought(one: Newcomer, arrivals: readonly Announced[], nowMs: number): boolean {
     const isPassive =
-      joined === undefined
-        ? nowMs - silentMs >= (isSilent === true ? MERGE_MS : LOST_MS)
-        : joined === "elsewhere";
+      one.state === "silent"
+        ? nowMs - one.silence.sinceMs >= (one.silence.isConfirmed ? MERGE_MS : LOST_MS)
+        : hasJoined(one, "elsewhere");
     if (!isPassive || this.isInvited(one)) return false;
     const joiners = arrivals.filter((each) => isNear(one, each, MERGE_MS));
-    return joiners.length > 0 && !joiners.some(({ mayBeOurs }) => mayBeOurs === true);
+    return joiners.length > 0 && !joiners.some(({ mayBeOurs }) => mayBeOurs);
   }
 
   private isInvited({ seenMs }: Newcomer): boolean {
