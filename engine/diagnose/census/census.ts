@@ -1,7 +1,7 @@
 /**
- * The census of a pool: the ways in which its members fall into groups. It shows what is there and judges nothing,
- * because only the user knows whether `blue-*` and `green-*` are meant to be one cluster. Its groups are also the
- * sides that firewall rules and runbooks offer.
+ * The census of a pool: the ways in which its members fall into groups. It shows what is there and judges
+ * nothing, because only the user knows whether `blue-*` and `green-*` are meant to be one cluster. Its groups
+ * are also the sides that firewall rules and runbooks offer.
  */
 import { addTo } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
@@ -11,7 +11,7 @@ import { selectorFor } from "./selector.ts";
 import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
 
 export interface Group<Member> {
-  /** Selects these members and no others as `--a` or `--b`: `dc1`, `prod-*`, `10.1.0.0/24`, or a list of such. */
+  /** Selects exactly these members as `--a` or `--b`: `dc1`, `prod-*`, `10.1.0.0/24`, or a list. */
   readonly selector: string;
   readonly members: readonly Member[];
   /** Whether the group could be a cluster by itself. */
@@ -71,9 +71,9 @@ function partition<Member extends CensusMember>(
 }
 
 /**
- * Partitions that agree become one, with the traits of both. Raft places only servers, so names that divide the servers
- * in the same way also place the clients. Origin is not extended like this: a member that joined after the merge may
- * belong to either side, whatever its name or address.
+ * Partitions that agree become one, with the traits of both. Raft places only servers, so names that divide
+ * the servers in the same way also place the clients. Origin is not extended like this: a member that joined
+ * after the merge may belong to either side, whatever its name or address.
  */
 function mergeAgreeing<Member>(partitions: readonly Partition<Member>[]): Partition<Member>[] {
   const merged: Partition<Member>[] = [];
@@ -132,7 +132,7 @@ function describe<Member extends CensusMember>(
 /** Servers that a cluster needs, where their tags don't say how many they expect. */
 const USUAL_SERVERS = 3;
 
-/** A whole group has a full set of servers, or in a ring its own ingesters. In plain Serf, any two members are a pool. */
+/** A whole group has a full set of servers, a ring's ingesters, or any two plain Serf agents. */
 function isWhole(group: readonly CensusMember[], all: readonly CensusMember[]): boolean {
   if (all.some(({ isServer }) => isServer)) {
     const servers = group.filter(({ isServer }) => isServer);

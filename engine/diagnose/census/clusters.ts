@@ -1,6 +1,7 @@
 /**
- * Finds the groups of a census that look like separate clusters, so that the user has to be asked. Being whole isn't
- * always enough for that: any two Serf agents could be a pool, but `web-*` and `db-*` are hardly two.
+ * Finds the groups of a census that look like separate clusters, so that the user has to be asked. Being
+ * whole isn't always enough for that: any two Serf agents could be a pool, but `web-*` and `db-*` are hardly
+ * two.
  */
 import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
 import { takeCensus, type Group, type Grouping } from "./census.ts";
@@ -70,7 +71,7 @@ function isPeerCluster(
   return isBy(grouping, "network") && areTwoSites(grouping);
 }
 
-/** Whether the names in each group have the same roles, as `shop-web`, `shop-db`, `mail-web` and `mail-db` do. */
+/** Whether each group has the same roles, as with `shop-web`, `shop-db`, `mail-web` and `mail-db`. */
 function haveSameRoles({ groups }: Grouping<CensusMember>): boolean {
   const [first = [], ...others] = groups.map(({ members }) =>
     members.flatMap(({ name }) => stemWords(name).slice(-1)),

@@ -7,8 +7,8 @@ const AGENT_ROLE = /^(?:consul|nomad|serf|agent|node|host|server|srv|svr|master|
 const RING_ROLE = /^(?:ingester|distributor|compactor|querier|query|ruler|store|index|read|write|backend)$/;
 
 /**
- * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the last word
- * (`blue1`), but clusters in an earlier one (`env1-web-2`).
+ * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the
+ * last word (`blue1`), but clusters in an earlier one (`env1-web-2`).
  */
 export function stemWords(name: string): string[] {
   const words = splitWords(hostOf(name));

@@ -8,8 +8,9 @@ import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 const TERMS_MAX = 4;
 
 /**
- * A selector that matches the group and nobody else in the pool. Networks come before name patterns unless only names
- * tell the groups apart, because firewall rules are about addresses. The last resort is to list the members.
+ * A selector that matches the group and nobody else in the pool. Networks come before name patterns unless
+ * only names tell the groups apart, because firewall rules are about addresses. The last resort is to list
+ * the members.
  */
 export function selectorFor(
   group: readonly CensusMember[],

@@ -9,7 +9,7 @@ export interface SidePair<Member> extends Pick<Grouping<Member>, "by" | "unplace
   readonly b: Group<Member>;
 }
 
-/** The most telling first. Two groups are one pair; of more groups, each is paired with all the others together. */
+/** The most telling first. Of more than two groups, each is paired with all the others together. */
 export function sidePairs<Member extends CensusMember>(
   members: readonly Member[],
   raft?: Parameters<typeof takeCensus>[1],
@@ -32,8 +32,9 @@ export function sideArguments({ a, b }: SidePair<unknown>): string {
 }
 
 /**
- * The pair that fits a merge: the members that its finding names are all on one side, which becomes side B. Sides that
- * couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups fit.
+ * The pair that fits a merge: the members that its finding names are all on one side, which becomes side B.
+ * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
+ * fit.
  */
 export function sidesOfMerge<Member>(
   pairs: readonly SidePair<Member>[],

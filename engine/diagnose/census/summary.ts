@@ -1,4 +1,4 @@
-/** Sums up the census of one pool for people: its most telling groups, and the question that they may raise. */
+/** Sums up a pool's census for people: its main groups, and the question that they may raise. */
 import { addTo } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
@@ -15,7 +15,7 @@ type Member = SeenMember & CensusMember;
 
 const SHOWN_MAX = 5;
 
-/** Members that have left aren't counted. Failed ones are, because they may be what remains of another pool. */
+/** Failed members count, because they may be what remains of another pool. Those that left don't. */
 export function summarizeCensus(
   pool: Pool,
   raft: readonly RaftConfiguration[],

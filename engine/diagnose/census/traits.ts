@@ -71,7 +71,7 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
   };
 }
 
-/** Names are compared by their first word, their last word and all words, of those that not all members have. */
+/** Names are compared by their first, their last and all of the words that not every member has. */
 function byName(members: readonly CensusMember[]): GroupKey[] {
   const stems = new Map(members.map((member) => [member, stemWords(member.name)]));
   const [first = [], ...others] = stems.values();

@@ -1,4 +1,4 @@
-/** Consul datacenters or Nomad regions that were federated while the pool was watched. That may be intended. */
+/** Datacenters or regions that were federated while the pool was watched. That may be intended. */
 import { msg } from "../../base/message.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
 import type { SeenMember } from "../evidence/evidence.ts";

@@ -1,4 +1,4 @@
-/** A LAN and a WAN pool have merged if one pool has a server as `node` and as `node.dc`, or a WAN pool has clients. */
+/** A LAN and a WAN pool merged: one pool has a server as `node` and `node.dc`, or a WAN pool has clients. */
 import { msg } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
@@ -56,7 +56,7 @@ interface Pair {
   readonly isSameId: boolean;
 }
 
-/** Names `x` and `x.dc` with one address and two ports, unless their node IDs show that they are two machines. */
+/** `x` and `x.dc` with one address and two ports, unless their node IDs differ. */
 function serversListedTwice({ members }: Pool): Pair[] {
   const servers = members.filter((one) => isServer(one) && one.state !== "left" && one.state !== "reaped");
   const byName = new Map(servers.map((server) => [server.name, server]));

@@ -1,4 +1,4 @@
-/** The most important error in the logs, in the catalog's words. It is the answer where nothing else is found. */
+/** The most important error in the logs, as the catalog explains it. */
 import { msg } from "../../base/message.ts";
 import type { Detector } from "../verdict/finding.ts";
 

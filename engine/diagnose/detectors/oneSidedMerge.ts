@@ -9,7 +9,7 @@ import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
-/** A living member is known everywhere within about a minute. An agent that lacks it for longer refuses it, ms. */
+/** An agent that doesn't list a living member after this time refuses it, ms. */
 const LAG_MS_MAX = { lan: 90_000, wan: 180_000 } as const;
 /** One refusal may be a single failed join. This many show that the other side keeps gossiping. */
 const REFUSALS_MIN = 3;
@@ -56,7 +56,7 @@ function* betweenReporters({ from, poolType }: Pool, { evidence }: Pools): Gener
   };
 }
 
-/** The shorter list may just be older. So it counts only if it is another agent's, or its log has refusals. */
+/** The shorter list may just be older. It counts if it is another agent's, or a log has refusals. */
 function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Generator<Detection> {
   const missing = missingFrom(smaller, larger);
   if (missing.length === 0 || [...missing, ...smaller.members].some(({ ip }) => ip === "")) return;

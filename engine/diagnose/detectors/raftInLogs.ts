@@ -1,4 +1,4 @@
-/** What a server's log shows of Raft: peers with a history of their own, a foreign leader, or a lost quorum. */
+/** What logs show of Raft: peers with their own history, a foreign leader, or a lost quorum. */
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
@@ -75,10 +75,11 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
   };
 }
 
-/** The side that lost when two Rafts became one: its log was overwritten, by a leader that it may not know. */
+/** The side that lost when two Rafts became one: an unknown leader overwrites its log. */
 function foreignLeader(log: AgentLog): Detection | undefined {
   const [differs] = factsOf(log, "raftLogDiffers");
-  const unknown = factsOf(log, "leaderUntracked").find((fact) => fact.leader !== "" && !hadGone(log, fact));
+  const leaders = [...grouped(factsOf(log, "leaderUntracked"), ({ leader }) => leader).values()];
+  const unknown = leaders.find(([fact]) => fact !== undefined && !hadGone(log, fact))?.[0];
   const first = unknown ?? differs;
   if (first === undefined) return undefined;
   return {
@@ -153,20 +154,20 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Detection> {
   }
 }
 
-/** Failures within this time of the loss of the leader belong to the same outage, ms. */
+/** Failures within about this time of the loss of the leader belong to the same outage, ms. */
 const OUTAGE_MS = 120_000;
 
 /** Several members failed and the leader was lost: an outage, or firewall rules through a shared Raft. */
 export const quorumLost: Detector = {
   *inLog(log) {
     const failures = factsOf(log, "memberFailed").filter(({ poolType }) => poolType !== "wan");
-    let checkedAtMs = -Infinity;
-    for (const { line, atMs } of factsOf(log, "quorumLost")) {
-      // An agent without a leader logs that many times a second.
-      if (atMs === undefined || Math.abs(atMs - checkedAtMs) < OUTAGE_MS / 2) continue;
-      checkedAtMs = atMs;
-      const failed = failures.filter((failure) => Math.abs((failure.atMs ?? Infinity) - atMs) <= OUTAGE_MS);
-      if (new Set(failed.map(({ name }) => name)).size < 3) continue;
+    const periodOf = ({ atMs = NaN }: LogFact): number => Math.floor(atMs / OUTAGE_MS);
+    const byPeriod = grouped(failures, (failure) => String(periodOf(failure)));
+    // An agent without a leader logs that many times a second.
+    const losses = new Map(factsOf(log, "quorumLost").reverse().map((fact) => [periodOf(fact), fact]));
+    for (const [period, { line, atMs }] of losses) {
+      const failed = [period - 1, period, period + 1].flatMap((near) => byPeriod.get(String(near)) ?? []);
+      if (atMs === undefined || new Set(failed.map(({ name }) => name)).size < 3) continue;
       yield {
         id: `quorum/${log.from}`,
         kind: "quorumLost",

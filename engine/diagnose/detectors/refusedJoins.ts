@@ -1,4 +1,4 @@
-/** A join that was refused merged nothing, but an agent of one pool has the address of another in its join list. */
+/** A refused join merges nothing, but shows that an agent has another pool in its join list. */
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";

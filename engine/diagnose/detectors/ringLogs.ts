@@ -1,4 +1,4 @@
-/** Merged pools of Loki, Tempo, Mimir and Alertmanager, by what their logs say of joins and of other members. */
+/** Merged pools of Loki, Tempo, Mimir and Alertmanager, by their logs. */
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring.ts";
@@ -125,7 +125,7 @@ function seedIp(address: string): string {
   return ip.ok && !/^(?:127\.|::1$)/.test(ip.value) ? ip.value : "";
 }
 
-/** A member joined two lanes, a name of another product, or an address that another product has joined too. */
+/** A member joined two lanes, another product's name, or an address that another product joined too. */
 function* joinedOtherPool({ evidence, lanes }: Pools): Generator<Detection> {
   const joinedBy = new Map<string, Start>();
   for (const start of evidence.logs.flatMap(readStarts)) {
@@ -160,7 +160,7 @@ function* joinedOtherPool({ evidence, lanes }: Pools): Generator<Detection> {
 }
 
 function joined(sides: readonly string[], starts: readonly Start[], sentence: Message): Detection {
-  // A name may stand for many members, so the count of reached members doesn't prove that each address answered.
+  // A name may stand for many members, so the count doesn't prove that each address answered.
   const hasNames = starts.some(({ join }) => join.addresses.some((address) => seedIp(address) === ""));
   return {
     ...merge("pools", ...sides),

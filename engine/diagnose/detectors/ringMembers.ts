@@ -1,6 +1,6 @@
 /**
- * Merged pools of Loki, Tempo, Mimir and Alertmanager, by their members and their stores. Heartbeats under the
- * keys of two products are proof. Names or keys alone are only signs.
+ * Merged pools of Loki, Tempo, Mimir and Alertmanager, by their members and their stores. Heartbeats under
+ * the keys of two products are proof. Names or keys alone are only signs.
  */
 import { listed, msg } from "../../base/message.ts";
 import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "../../view/ring.ts";
@@ -64,7 +64,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   });
 }
 
-/** In pasted text this is the census's question. A watcher can't be asked, and a ring has no clock to show more. */
+/** In pasted text this is the census's question, but a watcher can't be asked. */
 function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
   const sides = [...grouped(present, ({ name }) => environmentOf(name))]
     .filter(([, members]) => members.length > 1)
@@ -129,7 +129,7 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
   };
 }
 
-/** A store keeps the other side's keys after a separation, so pasted keys count only where names leave it open. */
+/** A store keeps foreign keys after a separation, so pasted keys count only where names leave it open. */
 function* keysOfTwoProducts(
   { from, system, keys, strays }: SeenStore,
   pools: readonly Pool[],

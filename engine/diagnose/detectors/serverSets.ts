@@ -1,6 +1,6 @@
 /**
- * Two server sets in one Consul datacenter or one Nomad region. Until the Raft configurations of both show that
- * they are separate, the sets may share one Raft.
+ * Two server sets in one Consul datacenter or one Nomad region. Until the Raft configurations of both show
+ * that they are separate, the sets may share one Raft.
  */
 import { subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
@@ -58,7 +58,7 @@ export const serverSets: Detector = {
   },
 };
 
-/** A server with `bootstrap` elected itself and so began a Raft of its own, unless it restarted with old data. */
+/** A server with `bootstrap` began a Raft of its own, unless it restarted with old data. */
 function twoBootstraps({ servers }: RaftGroup): Sign | undefined {
   const bootstraps = servers.filter(({ agent }) => agent.isBootstrap);
   if (bootstraps.length < 2) return undefined;
@@ -89,7 +89,7 @@ function twoRafts({ servers }: RaftGroup, _: Pool, { evidence }: Pools): Sign | 
   return undefined;
 }
 
-/** Servers and clients that arrive together were a pool before. Servers alone may just replace the old ones. */
+/** Servers that arrive with clients were a pool before. Servers alone may be replacements. */
 function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   const wave = largestWave(pool, pool.present);
   if (wave === undefined || !wave.earlier.some((member) => servers.includes(member))) return undefined;
@@ -195,9 +195,9 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
 }
 
 /**
- * The census shows two sets, each as large as its servers expect. One may be about to replace the other, so that
- * is only a question, unless each set has its own subnet and clients. A watcher can't be asked: there, unrelated
- * names or two subnets are enough.
+ * The census shows two sets, each as large as its servers expect. One may be about to replace the other, so
+ * that is only a question, unless each set has its own subnet and clients. A watcher can't be asked: there,
+ * unrelated names or two subnets are enough.
  */
 function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   const clients = pool.isWatched ? [] : pool.present.filter(isClient);

@@ -1,4 +1,4 @@
-/** Members that advertise one address, or one that others can't reach. They seem to fail and return all the time. */
+/** Members that advertise one address, or one that others can't reach. */
 import { msg } from "../../base/message.ts";
 import { hostOf } from "../../view/ring.ts";
 import { isPresent, type SeenMember } from "../evidence/evidence.ts";

@@ -20,7 +20,7 @@ export interface SeenMember {
   readonly port: number;
   readonly state: MemberState;
   readonly agent: AgentFacts;
-  /** How much of `agent` is known: all (`tags`), role, datacenter and build (`type`, from a table), or `nothing`. */
+  /** What is known of `agent`: all its `tags`, only a table's `type`, datacenter and build, or `nothing`. */
   readonly known: "tags" | "type" | "nothing";
   /** ms since 1970 when the observer first saw it; undefined in pasted text. */
   readonly firstSeenMs: number | undefined;
@@ -50,13 +50,13 @@ export interface MemberList {
   readonly isPartial: boolean;
   /** Rows without a header or a command: the lists of several agents may follow each other in it. */
   readonly isLoose: boolean;
-  /** Consul's catalog: nodes that the leader wrote there, and others that somebody registered. */
+  /** Consul's catalog, which also has nodes that were registered by hand. */
   readonly isCatalog?: boolean;
-  /** Known to be of Loki, Tempo, Mimir or Alertmanager: the members of the pool, or only the instances of one ring. */
+  /** Set for Loki, Tempo, Mimir and Alertmanager: the pool's members, or only one ring's instances. */
   readonly ring?: "members" | "instances";
   /** The pool's only datacenter when watching began; "" if unknown, or if there were several. */
   readonly beganAs: string;
-  /** When each pause in watching ended, ms since 1970. Members first seen then may have joined one by one during it. */
+  /** When each pause in watching ended, ms since 1970. Members may have joined one by one during it. */
   readonly resumedAtMs?: readonly number[];
   readonly members: readonly SeenMember[];
   readonly coverage: Coverage;

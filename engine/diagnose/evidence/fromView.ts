@@ -1,4 +1,4 @@
-/** Makes evidence of a watched pool: its rows as one list, and asked members of which only one lists the other. */
+/** The evidence in a watched pool: its rows as one list, and reporters that don't list each other. */
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { ORIGINS } from "../../view/columns.ts";
 import { isRingView, ringRoles, systemOf } from "../../view/ring.ts";
@@ -104,7 +104,7 @@ function beganAs(members: readonly SeenMember[]): string {
 /** Since when each asked member's answers have lacked another one that is there, ms since 1970. */
 export type Gaps = ReadonlyMap<string, number>;
 
-/** Pairs of asked members of which one lists the other, but not the other way round; and the gaps, for the next time. */
+/** Pairs of reporters of which only one lists the other, and the gaps to pass in next time. */
 export function oneSided(
   view: ViewRows,
   reporters: readonly Reporter[],

@@ -1,5 +1,6 @@
 /** Who joined and left according to a log, and which members joined together. */
 import { parseIp, subnetOf } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import type { AgentLog, LogFact } from "./logFact.ts";
 
 export type FactOf<Kind extends LogFact["kind"]> = LogFact & { readonly kind: Kind };
@@ -11,13 +12,14 @@ export const BURST_MS = 2_000;
 /** For this long, an agent that starts may still be looking for its own pool, ms. */
 export const STARTING_MS = 15_000;
 const BURST_MAX = 200;
+const RECENT_JOINS = 10;
 
 export function factsOf<Kind extends LogFact["kind"]>({ facts }: AgentLog, ...kinds: Kind[]): FactOf<Kind>[] {
   return facts.filter((fact): fact is FactOf<Kind> => (kinds as string[]).includes(fact.kind));
 }
 
 /** Joins, failures and leaves in the agent's own LAN pool or region. */
-export function memberEvents(log: AgentLog): MemberEvent[] {
+export const memberEvents = memoize((log: AgentLog): readonly MemberEvent[] => {
   const events = factsOf(log, "memberJoined", "memberFailed", "memberLeft").filter(
     ({ poolType }) => poolType !== "wan",
   );
@@ -26,7 +28,7 @@ export function memberEvents(log: AgentLog): MemberEvent[] {
   // Consul before 1.7 doesn't log the pool type, but WAN names have a dot.
   const undotted = events.filter(({ name }) => !name.includes("."));
   return log.product === "consul" && undotted.length > 0 ? undotted : events;
-}
+});
 
 /** The region in a Nomad server's name, or the datacenter in a WAN name. */
 export function lastLabel(name: string): string {
@@ -35,10 +37,10 @@ export function lastLabel(name: string): string {
 
 /** The event at this index, and those that follow it within `BURST_MS`. */
 export function burstFrom(events: readonly MemberEvent[], index: number): MemberEvent[] {
-  const next = events.slice(index, index + BURST_MAX);
-  const endMs = (next[0]?.atMs ?? -Infinity) + BURST_MS;
-  const end = next.findIndex(({ atMs = Infinity }, at) => at > 0 && atMs > endMs);
-  return end < 0 ? next : next.slice(0, end);
+  const endMs = (events[index]?.atMs ?? -Infinity) + BURST_MS;
+  let end = index + 1;
+  while (end < index + BURST_MAX && (events[end]?.atMs ?? Infinity) <= endMs) end += 1;
+  return events.slice(index, end);
 }
 
 /** Members that joined together, when the agent was already in a pool. */
@@ -54,7 +56,7 @@ export interface MassJoin {
  * The first burst of at least two new members from new networks. An agent that starts logs its own join, and
  * the first burst after that is its own pool.
  */
-export function findMassJoin(log: AgentLog): MassJoin | undefined {
+export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
   const subnetByName = new Map<string, string>();
   const subnetSizes = new Map<string, number>();
   const isKnownNetwork = ({ ip }: MemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
@@ -65,17 +67,20 @@ export function findMassJoin(log: AgentLog): MassJoin | undefined {
   const indexOf = (fact?: LogFact): number => (fact && order.get(fact)) ?? Infinity;
   const [self] = events;
   let isAlone = true;
+  let nextJoin = 0;
   for (let index = 0; index < events.length;) {
     const together = burstFrom(events, index);
     // A join that this agent starts when it is already in a pool begins a new burst.
     const firstOther = isAlone ? together.find(({ name }) => name !== self?.name) : together[0];
-    const nextJoin = joins.find((join) => indexOf(join) > indexOf(firstOther));
-    const burst = together.filter((event) => indexOf(event) < indexOf(nextJoin));
+    while (nextJoin < joins.length && indexOf(joins[nextJoin]) < indexOf(firstOther ?? together[0])) nextJoin += 1;
+    const burst = together.filter((event) => firstOther === undefined || indexOf(event) < indexOf(joins[nextJoin]));
     index += burst.length;
     const joined = burst.filter(({ kind }) => kind === "memberJoined");
     if (joined.some(({ name }) => name === self?.name)) isAlone = true;
     const atMs = joined[0]?.atMs ?? 0;
-    const recentJoins = joins.filter((join) => atMs - (join.atMs ?? -Infinity) <= BURST_MS);
+    const recentJoins = joins
+      .slice(Math.max(0, nextJoin - RECENT_JOINS), nextJoin)
+      .filter((join) => atMs - (join.atMs ?? -Infinity) <= BURST_MS);
     const isJoinedByHand =
       joined.some(isKnownNetwork) &&
       atMs - (self?.atMs ?? Infinity) > STARTING_MS &&
@@ -94,7 +99,7 @@ export function findMassJoin(log: AgentLog): MassJoin | undefined {
     if (joined.some(({ name }) => name !== self?.name)) isAlone = false;
   }
   return undefined;
-}
+});
 
 /** The join with which this agent reached one of the newcomers. */
 export function joinThatReached(

@@ -39,8 +39,8 @@ export function stateBetween(
 }
 
 /**
- * Whether firewall rules between the sides leave every Raft its quorum: all peers of each configuration are on
- * one side, and each side with servers has a configuration. An unread row may be a peer of the other side.
+ * Whether firewall rules between the sides leave every Raft its quorum: all peers of each configuration are
+ * on one side, and each side with servers has a configuration. An unread row may be a peer of the other side.
  */
 export function isSafeToIsolate(
   sides: readonly (readonly SeenMember[])[],

@@ -1,4 +1,4 @@
-/** The only place that gives an all-clear. The absence of findings isn't one: each condition here has to be proved. */
+/** The only place that gives an all-clear. It needs proof: the absence of findings isn't enough. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import type { Paste } from "../input/paste.ts";
 import { counterparts } from "./comparison.ts";
@@ -33,7 +33,7 @@ export interface Case extends Pools {
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   // The members of each pool are one cluster, or the user has said that they belong together.
   openQuestions,
-  // Every line that may name a member, a join or a Raft peer was understood, and no list is known to lack members.
+  // Every line that may name a member, a join or a peer was understood, and no list lacks members.
   unreadLines,
   incompleteLists,
   // The lists agree with each other, with Raft and with the lanes.
@@ -71,13 +71,9 @@ function headline(given: Case): Message {
     return evidence.raft.length === 0
       ? msg`${answer} A log doesn't show who is in the pool.`
       : msg`${answer} Raft's peers don't show who else is in the pool.`;
-  const hasUnrelatedLists = [...grouped(pools.filter(isComplete), ({ kind }) => kind).values()].some(
-    ([first, ...others]) =>
-      first?.isCatalog !== true &&
-      others.length > 0 &&
-      [first, ...others].every(
-        (pool) => pool?.present[0]?.ip !== "" && pool && counterparts(pool, given).length === 0,
-      ),
+  const lists = pools.filter((pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "");
+  const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
+    (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
   );
   const separate =
     lanes.filter(({ allBut }) => allBut === undefined).length > 1

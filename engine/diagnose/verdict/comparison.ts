@@ -4,7 +4,7 @@ import { isNamedAtStart } from "../../view/ring.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { Pool, Pools } from "./pools.ts";
 
-/** Each list is compared with so many of the largest lists that share a member with it, so time stays linear. */
+/** Each list is compared with at most this many others, the largest first, so time stays linear. */
 const PARTNERS_MAX = 6;
 /** Lists that were read within this time show one moment, ms. */
 const MOMENT_MS = 60_000;

@@ -22,7 +22,7 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
   readonly text: string;
 }
 
-/** Merged pools, another problem, a proved all-clear, or none of these. Exit codes, texts and JSON all follow it. */
+/** Merged pools, another problem, a proved all-clear, or none of these. */
 export type Verdict = "mix" | "problem" | "apart" | "unknown";
 
 export interface Diagnosis {
@@ -32,7 +32,7 @@ export interface Diagnosis {
   /** The most certain first. */
   readonly findings: readonly Finding[];
   readonly censuses: readonly PoolCensus[];
-  /** The two pools that merged, as `--lane`, `--a` and `--b` take them; undefined if the texts don't show which. */
+  /** The two pools that merged, as `--lane`, `--a` and `--b` take them, if the texts show them. */
   readonly sides: readonly [a: string, b: string] | undefined;
   readonly warnings: readonly LoggedWarning[];
   readonly notes: readonly Note[];
@@ -46,7 +46,7 @@ export interface Diagnosis {
   readonly cutOff: readonly string[];
 }
 
-/** Judges all texts together. Each of `lanes` is a group that the user declares to be one pool. Never throws. */
+/** Judges all texts together. Each lane is a group that the user declares to be one pool. */
 export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = []): Diagnosis {
   return diagnoseRead(
     texts.map(({ text, ...named }) => ({ ...named, ...readPaste(text, named.name) })),
@@ -88,7 +88,7 @@ function verdictOf(findings: readonly Finding[], { allClear }: Proof): Verdict {
   return findings.some(isMerge) ? "mix" : findings.length > 0 ? "problem" : "unknown";
 }
 
-/** The sides of the first merge: the two declared lanes, or else the groups of the census that fit its finding. */
+/** The sides of the first merge: the two declared lanes, or the census's groups that fit it. */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = findings.find(isMerge);
   const members = pools.flatMap(({ present }) => present);

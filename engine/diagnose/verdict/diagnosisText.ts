@@ -85,7 +85,7 @@ export function findingTitle({
   return msg`${words[kind] ?? kind} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
-/** `files` are the words that gave the texts on the command line; with them, the next commands are ready to paste. */
+/** `files` are the command line's arguments. With them, the next commands are ready to paste. */
 export function diagnosisText(diagnosis: Diagnosis, files: readonly string[] = [], terminal = PIPE): string {
   return `${lines(diagnosis, terminalMarks(terminal), files).join("\n")}\n`;
 }
@@ -94,7 +94,7 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
   return `# ${t`Diagnosis of pasted output`}\n\n${lines(diagnosis, MARKDOWN, []).join("\n")}\n`;
 }
 
-/** The findings and the open question, with which `explain` begins as `diagnose` does; "" if there are none. */
+/** The findings or the open question, so that `explain` begins as `diagnose` does. May be "". */
 export function firstAnswerText(diagnosis: Diagnosis, terminal?: Terminal): string {
   const marks = terminal === undefined ? MARKDOWN : terminalMarks(terminal);
   const findings = diagnosis.findings.flatMap((finding) =>
@@ -198,7 +198,7 @@ function warningLines({ warnings, findings }: Diagnosis, marks: Marks): string[]
   return section(t`In the log`, [...texts, ...rest], marks);
 }
 
-/** What was read, and where the rest is. Such lines aren't repeated: they may hold anything, such as a password. */
+/** What was read. Unread lines are only numbered, because they may hold a password. */
 function readLines({ read, unread, unreadCount }: Diagnosis, marks: Marks): string[] {
   const { lines: count, lists, raftConfigurations, logs } = read;
   const found = [

@@ -1,4 +1,4 @@
-/** Runs every detector on the evidence. Detectors don't know each other: `precedence.ts` resolves overlaps. */
+/** Runs every detector on the evidence. `precedence.ts` resolves their overlaps. */
 import { distinct } from "../../base/message.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { federation } from "../detectors/federation.ts";

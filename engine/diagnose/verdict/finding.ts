@@ -54,9 +54,9 @@ export interface Finding {
 type Optional = "checks" | "members" | "sinceMs";
 
 /**
- * A finding as its detector reports it. Its step and checks are those for Consul or Serf: `firstStep.ts` adapts
- * them to other programs. Empty lines of evidence are dropped. Without `sinceMs`, it began when the first of
- * its members was seen.
+ * A finding as its detector reports it. Its step and checks are those for Consul or Serf: `firstStep.ts`
+ * adapts them to other programs. Empty lines of evidence are dropped. Without `sinceMs`, it began when the
+ * first of its members was seen.
  */
 export type Detection = Omit<Finding, Optional> & Partial<Pick<Finding, Optional>>;
 

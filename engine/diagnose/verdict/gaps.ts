@@ -1,4 +1,4 @@
-/** What the texts lack for an all-clear: lines that weren't understood, and lists that are incomplete or disagree. */
+/** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
 import { listed, msg } from "../../base/message.ts";
 import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
@@ -42,7 +42,7 @@ function damagedLines(parts: readonly { readonly coverage: Coverage }[]): TextLi
   return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.cut]);
 }
 
-/** An address with a port of gossip or Raft, or any address in a log or in a line about members, joins or Raft. */
+/** Beside a list, an address counts only with a port of gossip or Raft, or with one of these words. */
 const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7946|9094)\b)/g;
 const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;
 const POOL_WORDS = /join|raft|peer|voter|leader|member|alive|failed/i;

@@ -1,7 +1,7 @@
 /** What only the user can say: whether groups of members belong together. */
-import { either, listed, msg } from "../../base/message.ts";
+import { either, msg } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { ipOf, isPeer } from "../evidence/raft.ts";
+import { isPeer } from "../evidence/raft.ts";
 import type { Case, Gap, ReadText } from "./allClear.ts";
 import { areInOneLane, isInLane, peerPlace, type Placed } from "./lane.ts";
 import { grouped, isServer, type Pool } from "./pools.ts";
@@ -58,18 +58,9 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
           ask: { ...askFor(pool.program).raft, where: msg`on every server` },
         };
     }
-  const listedIps = new Set(pools.flatMap(({ members }) => members.map(({ ip }) => ip)));
-  for (const { from, peers } of pools.some(({ isPartial }) => isPartial) ? evidence.raft : []) {
-    const unlisted = peers.filter(({ address, voter }) => voter && !listedIps.has(ipOf(address)));
-    if (unlisted.length > 0 && unlisted.length < peers.length)
-      yield {
-        what: msg`${from}: Raft counts on ${listed(unlisted.map(({ address }) => address))}, but the member list was filtered.`,
-        ask: { ...askFor("consul").members, where: msg`without a filter` },
-      };
-  }
 }
 
-/** A cluster has up to seven servers, an odd number, and one more during a replacement. Alertmanager has two or three. */
+/** A cluster has an odd number of servers up to seven, and one more during a replacement. */
 function areTooMany({ program }: Pool, count: number, expect: number): boolean {
   if (program === "alertmanager") return count > 3;
   return count === 6 || count > 7 || (expect > 1 && count >= 2 * expect);

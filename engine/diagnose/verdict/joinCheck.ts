@@ -1,6 +1,6 @@
 /**
- * What a join would do, from the member lists of both sides: two clusters become one, nothing, or what was meant. Where the
- * lists don't show it, the answer is "unknown", never "fine".
+ * What a join would do, from the member lists of both sides: two clusters become one, nothing, or what was
+ * meant. Where the lists don't show it, the answer is "unknown", never "fine".
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -13,13 +13,13 @@ export interface JoinSide {
   /** As the user wrote it. */
   readonly place: string;
   readonly list: MemberList;
-  /** The member that answered; undefined if its address is not in its own list, as behind a port that is forwarded. */
+  /** The member that answered; undefined if its address isn't in its list, as behind a forwarded port. */
   readonly self: SeenMember | undefined;
   readonly isRing: boolean;
   readonly isEncrypted: boolean | undefined;
   /** memberlist's label, "" for none. */
   readonly label: string;
-  /** Name of the server that leads; undefined if there is none, or nobody told. */
+  /** Name of the leader; undefined if there is none, or it isn't known. */
   readonly leader: string | undefined;
   /** Whether the server that answered has ever been led: its Raft log has entries. Gossip doesn't tell. */
   readonly hasRaftData: boolean | undefined;
@@ -27,7 +27,7 @@ export interface JoinSide {
 
 export interface JoinAnswer {
   readonly verdict: "oneCluster" | "meant" | "twoClusters" | "unknown";
-  /** What the join would do; `refused` by the agents themselves, as long as their settings stay as they are. */
+  /** What the join would do. `refused` holds only while the agents keep their settings. */
   readonly effect: "nothing" | "adds" | "federates" | "merges" | "refused" | "unknown";
   /** The whole answer in one or two sentences. */
   readonly sentence: Message;
@@ -52,7 +52,7 @@ function withPool(side: JoinSide): Side {
   return { ...side, pool, self: side.self ?? (pool.present.length === 1 ? only : undefined) };
 }
 
-/** Both lists name the same machine: a node id decides, because sites may use the same names and private addresses. */
+/** Whether both lists name one machine. Node IDs decide, since sites may reuse names and addresses. */
 function isSame(a: SeenMember, b: SeenMember): boolean {
   const [x, y] = [a.agent.nodeId, b.agent.nodeId];
   return a.name === b.name && a.ip === b.ip && a.port === b.port && (x === "" || y === "" || x === y);
@@ -140,7 +140,7 @@ function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KIN
   return isRing ? "ring" : product === "consul" ? poolType : product;
 }
 
-/** Datacenters of Consul, or regions of Nomad, that share a pool on purpose. Each name must belong to one side only. */
+/** Datacenters or regions that share a pool on purpose. Each name must belong to one side only. */
 function federation(a: Side, b: Side): JoinAnswer | undefined {
   const { poolType, product } = a.pool;
   if (poolType !== "wan" || product === "serf") return undefined;
@@ -184,7 +184,7 @@ function clusters(a: Side, b: Side): JoinAnswer {
       sentence: isServer
         ? msg`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
         : msg`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
-      // A pool keeps failed members for days. An agent that answers at such an address connects that pool with its new one.
+      // A pool keeps failed members for days, and merges with any agent that answers at such an address.
       advice: msg`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
     };
   }

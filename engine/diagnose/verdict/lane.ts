@@ -1,4 +1,4 @@
-/** A lane: the members that the user declares to be one pool, by address ranges, by datacenter or by their names. */
+/** A lane: the members that the user declares to be one pool, by range, datacenter or name. */
 import { cidrContains, parseCidr, parseIp, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";

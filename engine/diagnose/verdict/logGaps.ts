@@ -1,8 +1,10 @@
 /**
- * What logs leave open. A log names a member only when it joins or leaves, so it shows the whole pool only from the
- * agent's start on. These rules ask what the text accounts for, so whatever a reader missed fails them.
+ * What logs leave open. A log names a member only when it joins or leaves, so it shows the whole pool only
+ * from the agent's start on. These rules ask what the text accounts for, so whatever a reader missed fails
+ * them.
  */
 import { subnetOf } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
@@ -103,8 +105,8 @@ function singleEvents(events: readonly MemberEvent[]): MemberEvent[] {
   );
 }
 
-/** The members of a rolling restart or replacement: those that joined one by one, and as many that left that way. */
-function rolledMembers(log: AgentLog): ReadonlySet<string> {
+/** The members of a rolling restart: those that joined one by one, and as many that left that way. */
+const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
   const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
   const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
@@ -119,7 +121,7 @@ function rolledMembers(log: AgentLog): ReadonlySet<string> {
     (event) => !isNew(event),
   );
   return new Set([...joined, ...gone.slice(0, joined.filter(isNew).length)].map(({ name }) => name));
-}
+});
 
 /** Every member that the text names must have joined in it, or be part of a rolling restart. */
 function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | undefined {
@@ -171,7 +173,7 @@ function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | und
   );
 }
 
-/** Whether the log has the agent's start, the addresses of its first join, and a comparable time for each event. */
+/** Whether the log has the agent's start, its first join's addresses, and a time for each event. */
 function showsWholeStart(log: AgentLog): boolean {
   const [firstJoin] = factsOf(log, "joinStarted", "joinSucceeded");
   // A line without a date counts from 1970.

@@ -47,7 +47,7 @@ export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   }
 }
 
-/** Something that lies outside the texts. Unlike a gap, it doesn't rule out an all-clear about these texts. */
+/** Something outside the texts. Unlike a gap, it doesn't rule out an all-clear about them. */
 export interface Unknown {
   readonly what: Message;
   /** How to find out. */

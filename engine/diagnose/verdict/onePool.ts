@@ -16,7 +16,7 @@ export type OnePoolFinding = Pick<
   "kind" | "certainty" | "sentence" | "evidence" | "toBeCertain" | "firstStep"
 >;
 
-/** Undefined unless each lists the other as alive. If one list is out of date, the next reading shows the finding. */
+/** Undefined unless each lists the other as alive. An outdated list only delays the finding. */
 export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined {
   const evidence = [listing(a, b), listing(b, a)].filter((line) => line !== undefined);
   if (evidence.length < 2) return undefined;

@@ -19,7 +19,7 @@ export interface PoolCensus extends CensusView {
   readonly caution: Message;
 }
 
-/** A list whose members are all in a larger list of its kind adds nothing. */
+/** Lists of the same members count once. */
 export function takeCensuses(all: Pools): PoolCensus[] {
   const { pools, lanes, evidence } = all;
   const counted = new Set<string>();
@@ -29,13 +29,7 @@ export function takeCensuses(all: Pools): PoolCensus[] {
     return counted.size > before;
   };
   const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
-  const fromLists = lists.filter(
-    (pool) =>
-      addsMembers(pool.members.map((member) => `${pool.kind} ${memberKey(member)}`)) ||
-      // Members of two counted lists may be together only in this one.
-      (pool.members.length > 1 &&
-        addsMembers([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`])),
-  );
+  const fromLists = lists.filter((pool) => addsMembers([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]));
   addsMembers(pools.flatMap(({ members }) => members.map(({ ip }) => ip)));
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
     addsMembers(members.map(({ ip, name }) => ip || name)),

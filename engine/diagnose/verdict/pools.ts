@@ -1,4 +1,4 @@
-/** Member lists with what every detector needs: the kind of list, its program, and which members take part. */
+/** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { addTo } from "../../base/collections.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
@@ -145,7 +145,7 @@ export function isLanSelf(member: SeenMember): boolean {
   return member.agent.product === "consul" && member.agent.role === "server" && !isWanSelf(member);
 }
 
-/** A WAN pool has no clients, and a LAN pool never has WAN names only. Otherwise the command or the port decides. */
+/** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */
 function poolTypeOf({ poolType }: MemberList, present: readonly SeenMember[]): PoolType {
   const wanSelves = present.filter(isWanSelf).length;
   const others = present.filter(({ agent }) => agent.product === "consul").length - wanSelves;
@@ -184,8 +184,8 @@ export function grouped<Member>(
 }
 
 /**
- * The datacenter that owns the pool: the one that it began with, else that of the agent whose list this is, else that of
- * most members.
+ * The datacenter that owns the pool: the one that it began with, else that of the agent whose list this is,
+ * else that of most members.
  */
 export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): string {
   if (groups.has(pool.beganAs)) return pool.beganAs;

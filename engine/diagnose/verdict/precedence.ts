@@ -4,7 +4,7 @@ import { compareCertainty, FINDING_KINDS, type Certainty, type Finding } from ".
 
 type Kinds = readonly Finding["kind"][];
 
-/** A finding of a kind in `winner` that is at least that certain hides one in `loser` that is at most that certain. */
+/** A `winner` that is at least that certain hides a `loser` that is at most that certain. */
 const PRECEDENCE: readonly { winner: [Kinds, Certainty]; loser: [Kinds, Certainty] }[] = [
   // A surer finding says the same. Merged pools never hide a merged Raft, whose first step is more careful.
   { winner: [["pools", "raft"], "certain"], loser: [["pools"], "likely"] },

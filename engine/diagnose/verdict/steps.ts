@@ -1,4 +1,4 @@
-/** Commands that tell more, and first safe steps, as findings name them. Source: test/netns, on real agents. */
+/** The checks and first steps that findings name. Source: test/netns, on real agents. */
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
@@ -12,15 +12,18 @@ export function listPeers(kind: PoolKind): string {
 }
 
 /**
- * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft that is
- * the other side's data. The time in the name keeps a second run from replacing the first, better snapshot.
+ * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft
+ * that is the other side's data. The time in the name keeps a second run from replacing the first, better
+ * snapshot.
  */
 function saveSnapshot(kind: PoolKind): string {
   // Stays English: it is a command.
   return `${kind === "nomad" ? "nomad operator" : "consul"} snapshot save -stale saved-$(date +%s).snap`;
 }
 
-/** A write that changes nothing. After servers were added, Raft takes no snapshot until something is written. */
+/**
+ * A write that changes nothing. After servers were added, Raft takes no snapshot until something is written.
+ */
 export const NOMAD_WRITE = "nomad system reconcile summaries";
 
 /** What to type to learn what a text lacks. */
@@ -61,7 +64,7 @@ export const ASK = {
 
 type Asks = Readonly<Record<"members" | "raft" | "log", Ask>>;
 
-/** The commands that show a program's members, its Raft and its log. What it lacks is shown by its members. */
+/** The commands that show a program's members, Raft and log. The first stands in for those it lacks. */
 export function askFor(program: Program): Asks {
   if (program === "consul") return { members: ASK.consulMembers, raft: ASK.consulRaft, log: ASK.consulLog };
   if (program === "nomad") return { members: ASK.nomadMembers, raft: ASK.nomadRaft, log: ASK.nomadLog };

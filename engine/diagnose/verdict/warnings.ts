@@ -6,7 +6,7 @@ import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { isHarmless, type MessageGroup } from "../input/messageGroups.ts";
 import { fillIn } from "./fillIn.ts";
 
-/** Messages and causes that every start or election brings, and the facts that show that the trouble is over. */
+/** Messages and causes that any start or election brings, and the facts that show that it is over. */
 const ENDED_BY: readonly (readonly [ids: RegExp, facts: readonly LogFact["kind"][]])[] = [
   [
     /^(?:raft-(?:heartbeat-timeout|election-timeout|vote-rejected|no-peers|newer-term|quorum-lost|previous-log|log-rejected)|leader-untracked|sync-failed|no-leader|not-leader|leader-not-found)$/,

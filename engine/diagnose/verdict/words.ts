@@ -26,7 +26,7 @@ export function capital(sentence: string): string {
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
 
-/** What a lane or a side could be called by to match these members: datacenters, ranges, and patterns of names. */
+/** The datacenters, ranges and name patterns that would match these members. */
 export function wouldMatch(members: readonly Placed[]): Message {
   const { places, ranges, names } = callable(members);
   return joinMessages([
@@ -36,7 +36,7 @@ export function wouldMatch(members: readonly Placed[]): Message {
   ]);
 }
 
-/** The lanes that these members most probably are: their datacenters, else the families of their names, else their networks. */
+/** Likely lanes for these members: their datacenters, else their name patterns, else their networks. */
 export function lanesHere(members: readonly Placed[]): readonly string[] {
   const { places, ranges, names } = callable(members);
   const kinds = [places, names, ranges];

@@ -34,7 +34,9 @@ export interface JoinSigns {
   readonly isLate: boolean;
   /** The ticks that belong to no member, before and after it. */
   readonly gaps: { readonly before: number; readonly after: number };
-  /** The clock had just moved without a known member: it may have joined us unnoticed, and then another pool. */
+  /**
+   * The clock had just moved without a known member: it may have joined us unnoticed, and then another pool.
+   */
   readonly mayBeOurs: boolean;
 }
 
@@ -57,7 +59,9 @@ export type Newcomer =
   | (Appearance & { readonly state: "silent"; readonly silence: Silence })
   | Announced;
 
-/** The newcomer after an answer without its join time. `clock` is undefined if a newcomer gave that answer. */
+/**
+ * The newcomer after an answer without its join time. `clock` is undefined if a newcomer gave that answer.
+ */
 export function withSilence(
   newcomer: Newcomer,
   answer: {
