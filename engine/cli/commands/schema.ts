@@ -97,7 +97,7 @@ const foundLive = record(
   ["sides"],
 );
 const censusFields = {
-  by: about("what tells the groups apart, such as name or network", texts),
+  by: about("how the groups differ, such as by name or network", texts),
   groups: list(
     record({
       selector: about("selects the group as --lane, --a or --b; empty for all other members", text),
