@@ -106,17 +106,29 @@ function hadGone({ facts }: AgentLog, { leader, line }: FactOf<"leaderUntracked"
   return last !== undefined && last.kind !== "memberJoined" && last.kind !== "serverSeen";
 }
 
-/** The only voter of a Raft can't lose an election, so a leader that it follows is of another Raft. */
+/**
+ * A leader had to follow another one without having lost its quorum. Within one Raft, that happens only after a
+ * pause, and never to the only voter.
+ */
 function overruled(log: AgentLog): Detection | undefined {
-  const facts = factsOf(log, "raftWon", "raftPeerAdded", "quorumLost", "raftFollows");
+  const facts = factsOf(log, "raftWon", "quorumLost", "raftFollows");
   for (const [index, won] of facts.entries()) {
     const next = facts[index + 1];
-    if (won.kind !== "raftWon" || won.votes !== 1 || next?.kind !== "raftFollows" || next.leader === "")
-      continue;
+    if (won.kind !== "raftWon" || next?.kind !== "raftFollows" || next.leader === "") continue;
+    const hasPeers =
+      won.votes > 1 || factsOf(log, "raftPeerAdded").some(({ line }) => line > won.line && line < next.line);
+    // After a pause, the new leader is a server that was there at the election.
+    const wasThere = factsOf(log, "memberJoined").some(
+      ({ ip, line }) => ip === ipOf(next.leader) && line < won.line,
+    );
+    if (hasPeers && wasThere) continue;
     return {
       ...mergedRaft(log, next),
       ...merge("raft", `leader/${log.from}`),
-      sentence: msg`A server that was a Raft cluster by itself had to follow another leader, ${next.leader}: two server sets merged.`,
+      certainty: hasPeers ? "possible" : "likely",
+      sentence: hasPeers
+        ? msg`A leader had to follow another one, ${next.leader}: two server sets merged, or this server was paused for a while.`
+        : msg`A server that was a Raft cluster by itself had to follow another leader, ${next.leader}: two server sets merged.`,
       evidence: [
         msg`${log.from}, line ${won.line}: elected with ${won.votes}{one vote|# votes}`,
         msg`line ${next.line}: follows ${next.leader}, and had not lost its quorum`,
@@ -164,7 +176,11 @@ export const quorumLost: Detector = {
     const periodOf = ({ atMs = NaN }: LogFact): number => Math.floor(atMs / OUTAGE_MS);
     const byPeriod = grouped(failures, (failure) => String(periodOf(failure)));
     // An agent without a leader logs that many times a second.
-    const losses = new Map(factsOf(log, "quorumLost").reverse().map((fact) => [periodOf(fact), fact]));
+    const losses = new Map(
+      factsOf(log, "quorumLost")
+        .reverse()
+        .map((fact) => [periodOf(fact), fact]),
+    );
     for (const [period, { line, atMs }] of losses) {
       const failed = [period - 1, period, period + 1].flatMap((near) => byPeriod.get(String(near)) ?? []);
       if (atMs === undefined || new Set(failed.map(({ name }) => name)).size < 3) continue;

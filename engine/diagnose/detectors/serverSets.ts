@@ -200,18 +200,19 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
  * unrelated names or two subnets are enough.
  */
 function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
-  const clients = pool.isWatched ? [] : pool.present.filter(isClient);
-  const found = findClusters([...servers, ...clients].map(censusMember));
-  const sets = found?.clusters.map(({ members }) => members) ?? [];
+  const found = findClusters(servers.map(censusMember));
   if (found?.clusters.every(({ isWhole }) => isWhole) !== true) return undefined;
-  const hasTags = servers.every(({ agent }) => agent.expect > 0);
-  const isOneSubnet = (set: readonly SeenMember[]): boolean =>
-    new Set(set.map(({ ip }) => subnetOf(ip))).size === 1;
-  const areTwoSubnets = found.by.includes("network") && sets.length === 2 && sets.every(isOneSubnet);
+  const sets = found.clusters.map(({ members }) => members);
+  const subnets = [...new Set(sets.flat().map(({ ip }) => subnetOf(ip)))];
+  const areTwoSubnets =
+    servers.every(({ agent }) => agent.expect > 0) && found.by.includes("network") && subnets.length === 2;
+  const hasClients = (subnet: string): boolean =>
+    pool.product === "nomad" ||
+    pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
   const isSuspect = pool.isWatched
     ? (found.by.includes("name") && !areGenerations(sets)) ||
-      (hasTags && areTwoSubnets && !sets.some((set) => set.every(joinedHere)))
-    : hasTags && areTwoSubnets && (pool.product === "nomad" || sets.every((set) => set.some(isClient)));
+      (areTwoSubnets && !sets.some((set) => set.every(joinedHere)))
+    : areTwoSubnets && subnets.every(hasClients);
   if (!isSuspect) return undefined;
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {

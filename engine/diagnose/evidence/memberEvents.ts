@@ -72,8 +72,11 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
     const together = burstFrom(events, index);
     // A join that this agent starts when it is already in a pool begins a new burst.
     const firstOther = isAlone ? together.find(({ name }) => name !== self?.name) : together[0];
-    while (nextJoin < joins.length && indexOf(joins[nextJoin]) < indexOf(firstOther ?? together[0])) nextJoin += 1;
-    const burst = together.filter((event) => firstOther === undefined || indexOf(event) < indexOf(joins[nextJoin]));
+    while (nextJoin < joins.length && indexOf(joins[nextJoin]) < indexOf(firstOther ?? together[0]))
+      nextJoin += 1;
+    const burst = together.filter(
+      (event) => firstOther === undefined || indexOf(event) < indexOf(joins[nextJoin]),
+    );
     index += burst.length;
     const joined = burst.filter(({ kind }) => kind === "memberJoined");
     if (joined.some(({ name }) => name === self?.name)) isAlone = true;

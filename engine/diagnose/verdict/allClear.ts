@@ -71,7 +71,9 @@ function headline(given: Case): Message {
     return evidence.raft.length === 0
       ? msg`${answer} A log doesn't show who is in the pool.`
       : msg`${answer} Raft's peers don't show who else is in the pool.`;
-  const lists = pools.filter((pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "");
+  const lists = pools.filter(
+    (pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "",
+  );
   const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
     (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
   );

@@ -51,6 +51,9 @@ export function areTwoViews(one: Pool, other: Pool): boolean {
 
 /** The present members of `larger` that `smaller` lacks. Empty unless `larger` has all of `smaller`. */
 export function missingFrom(smaller: Pool, larger: Pool): SeenMember[] {
-  const isSubset = smaller.present.every(({ name, ip }) => membersByName(larger).get(name)?.ip === ip);
-  return isSubset ? larger.present.filter(({ name }) => !membersByName(smaller).has(name)) : [];
+  const [inSmaller, inLarger] = [membersByName(smaller), membersByName(larger)];
+  const missing = larger.present.filter(({ name }) => !inSmaller.has(name));
+  return missing.length > 0 && smaller.present.every(({ name, ip }) => inLarger.get(name)?.ip === ip)
+    ? missing
+    : [];
 }

@@ -7,7 +7,7 @@ import { ipOf } from "../evidence/raft.ts";
 import type { Case, Gap, ReadText } from "./allClear.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "./lane.ts";
-import { grouped, isClient, isComplete, mainProgram, type Pool } from "./pools.ts";
+import { grouped, isClient, isComplete, isServer, mainProgram, type Pool } from "./pools.ts";
 import { ASK, askFor, type Ask } from "./steps.ts";
 import { namesOf } from "./words.ts";
 
@@ -123,8 +123,12 @@ export function* incompleteLists(given: Case): Generator<Gap> {
   }
 }
 
-function lacksServers({ poolType, isPartial, isLoose, members }: Pool): boolean {
-  return poolType === "lan" && !isPartial && !isLoose && members.length > 0 && members.every(isClient);
+/** A table whose column of roles wasn't understood shows no servers either. */
+function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
+  const isWhole = kind === "members consul lan" && !isPartial && !isLoose;
+  return (
+    isWhole && members.every((member) => isClient(member) || (member.known === "type" && !isServer(member)))
+  );
 }
 
 /** Differences between lists of one pool that aren't findings, because the lists may be of two times. */

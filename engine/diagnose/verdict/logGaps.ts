@@ -173,12 +173,14 @@ function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | und
   );
 }
 
+const YEAR_MS = 366 * 86_400_000;
+
 /** Whether the log has the agent's start, its first join's addresses, and a time for each event. */
 function showsWholeStart(log: AgentLog): boolean {
   const [firstJoin] = factsOf(log, "joinStarted", "joinSucceeded");
   // A line without a date counts from 1970.
   const hasDate = new Set(
-    memberEvents(log).map(({ atMs }) => (atMs === undefined ? undefined : atMs > Date.UTC(1971))),
+    memberEvents(log).map(({ atMs }) => (atMs === undefined ? undefined : atMs > YEAR_MS)),
   );
   return log.hasStart && firstJoin?.kind !== "joinSucceeded" && hasDate.size < 2 && !hasDate.has(undefined);
 }

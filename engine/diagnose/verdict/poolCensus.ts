@@ -29,12 +29,19 @@ export function takeCensuses(all: Pools): PoolCensus[] {
     return counted.size > before;
   };
   const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
-  const fromLists = lists.filter((pool) => addsMembers([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]));
-  addsMembers(pools.flatMap(({ members }) => members.map(({ ip }) => ip)));
+  const fromLists = lists.filter((pool) =>
+    addsMembers([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]),
+  );
+  // Raft or a log may show servers that a list has without their role.
+  addsMembers(
+    pools.flatMap(({ members }) =>
+      members.filter(({ agent }) => agent.product === "serf" || agent.role !== "unknown").map(({ ip }) => ip),
+    ),
+  );
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
     addsMembers(members.map(({ ip, name }) => ip || name)),
   );
-  return [...fromLists.map(withServersByName), ...others].map((pool) => {
+  return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
     const census = summarizeCensus(pool, evidence.raft, lanes);
     return { ...census, pool, caution: cautionFor(pool, census.question?.sides ?? [], evidence.raft) };
   });
@@ -49,10 +56,10 @@ function cautionFor(pool: Pool, sides: readonly string[], raft: readonly RaftCon
   return msg`One Raft cluster has servers of both groups. ${pool.product === "nomad" ? FIRST.saveNomadRaft : FIRST.saveRaft}`;
 }
 
-/** A catalog doesn't say which nodes are servers, so only their names can. */
-function withServersByName(pool: Pool): Pool {
+/** A catalog doesn't say which nodes are servers, but their names may. Only a server's tags have `expect`. */
+function withLikelyServers(pool: Pool): Pool {
   const asServer = (member: SeenMember): SeenMember =>
-    member.agent.role === "unknown" && /srv|server|master/i.test(member.name)
+    member.agent.role === "unknown" && (member.agent.expect > 0 || /srv|server|master/i.test(member.name))
       ? { ...member, agent: { ...member.agent, role: "server" } }
       : member;
   return pool.product === "consul" ? toPool({ ...pool, members: pool.members.map(asServer) }) : pool;

@@ -89,7 +89,9 @@ it("the order of two lists changes nothing", () => {
     return [verdict, ...findings.map(({ id, certainty, step }) => `${id} ${certainty} ${step}`).sort()];
   };
   fc.assert(
-    fc.property(list, list, (one, other) => void expect(answer(one, other)).toEqual(answer(other, one))),
+    fc.property(list, list, (one, other) => {
+      expect(answer(one, other)).toEqual(answer(other, one));
+    }),
     SEEDED,
   );
 });

@@ -124,9 +124,11 @@ describe("a leader that has to follow another one", () => {
       ({ kind, certainty }) => `${kind} ${certainty}`,
     );
 
-  it("was taken into another Raft if it was the only voter, and may just have been paused if not", () => {
+  it("was taken into another Raft unless the new leader was there at its election", () => {
     expect(told(won(1), overruled)).toEqual(["raft likely"]);
-    expect(told(won(2), overruled)).toEqual([]);
+    expect(told(won(2), overruled)).toEqual(["raft possible"]);
+    const peer = "2026-12-01T10:00:00.000Z [INFO]  agent.server.serf.lan: serf: EventMemberJoin: u2 10.2.0.1";
+    expect(told(peer, won(2), overruled)).toEqual([]);
   });
 
   it("is an ordinary follower after a restart, or when its own quorum had gone", () => {

@@ -1,0 +1,66 @@
+/** The census of a watched pool, as `observe`, the dashboard and MCP show it. */
+import { expect, it } from "vitest";
+import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
+import type { SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
+import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
+import { worded } from "../../../support/worded.ts";
+import { client, evidence, list, member, server } from "../verdict/lists.ts";
+
+const WATCHED = { seenMs: 0 };
+
+function servers(name: string, first: number): SeenMember[] {
+  return [1, 2, 3].map((n) => server(`${name}-${n}`, `10.1.0.${first + n}`, "dc1", WATCHED));
+}
+
+function sidesOf(members: readonly SeenMember[]): readonly string[] | undefined {
+  return summarizeCensus(toPool(list(members)), []).question?.sides;
+}
+
+function findingsOf(members: readonly SeenMember[]): string[] {
+  return findMerges(evidence([members])).map(({ kind, certainty }) => `${kind} ${certainty}`);
+}
+
+it("describes one cluster in one line, without the members that have left", () => {
+  const gone = client("node-9", "10.9.0.9", "dc1", { state: "left" });
+  const census = summarizeCensus(toPool(list([...servers("consul", 10), gone])), []);
+  expect(worded(census)).toEqual({
+    by: [],
+    groups: [{ selector: "", label: "all", members: 3, description: "3 servers; dc1; 10.1.0.0/24; 1.8.7" }],
+  });
+});
+
+it.each([
+  ["blue", "green", []],
+  ["mail", "wiki", ["raft possible"]],
+  ["prod", "qa", ["raft likely"]],
+])("asks about the servers %s-* and %s-*, and reports %j to a watcher", (one, other, findings) => {
+  const members = [...servers(one, 10), ...servers(other, 20)];
+  expect(sidesOf(members)).toEqual([`${one}-*`, `${other}-*`]);
+  expect(findingsOf(members)).toEqual(findings);
+});
+
+it("finds two server sets among clients of many names", () => {
+  const clients = Array.from("abcdefghijklmnop", (letter, n) =>
+    client(`${letter}pp-1`, `10.1.0.${100 + n}`, "dc1"),
+  );
+  expect(sidesOf([...servers("blue", 10), ...servers("green", 20), ...clients])).toEqual([
+    "blue-*",
+    "green-*",
+  ]);
+});
+
+it("takes the roles of a Serf pool for one cluster, and the same roles twice for two", () => {
+  const named = (names: string): SeenMember[] =>
+    names.split(" ").map((name, n) => member(name, `10.1.0.${n + 1}`));
+  expect(sidesOf(named("web-1 web-2 db-1 db-2"))).toBeUndefined();
+  expect(sidesOf(named("shop-web shop-db mail-web mail-db"))).toEqual(["mail-*", "shop-*"]);
+});
+
+it("asks nothing about the datacenters of a WAN pool", () => {
+  const wan = ["dc1", "dc2"].flatMap((dc, site) =>
+    [1, 2, 3].map((n) => server(`s${n}.${dc}`, `10.${site}.0.${n}`, dc)),
+  );
+  const { by, question } = summarizeCensus(toPool(list(wan)), []);
+  expect([by[0], question]).toEqual(["datacenter", undefined]);
+});
