@@ -15,6 +15,8 @@ import { Workbench } from "./workbench.ts";
 
 /** The longest that one step may take on a busy machine. */
 const STEP_MS_MAX = 240_000;
+/** On a busy machine, a live member may be listed as failed until it refutes that. Nothing is run meanwhile. */
+const ALARM_MS_MAX = 30_000;
 /** Commands are repeated after this time if the page then names another agent. */
 const REPEAT_MS = 30_000;
 
@@ -87,12 +89,12 @@ export class Operator {
     await this.workbench.screenshot(`${this.name}-observed`);
   }
 
-  /** Follows the runbook to its end. Throws on an alarm, and if a command fails or a step doesn't end. */
+  /** Follows the runbook to its end. Throws on a lasting alarm, and if a command fails or a step doesn't end. */
   async finishRunbook(): Promise<void> {
     const page = await this.workbench.webview(".runbook");
     await this.workbench.run("Notifications: Clear All Notifications");
     const ran = new Map<string, { readonly where: string; readonly atMs: number }>();
-    let [title, deadline] = ["", 0];
+    let [title, deadline, calmAtMs] = ["", 0, Date.now()];
     for (let step = await readStep(page); step !== undefined; step = await readStep(page)) {
       if (step.title !== title) {
         [title, deadline] = [step.title, Date.now() + STEP_MS_MAX];
@@ -101,8 +103,13 @@ export class Operator {
         await this.workbench.screenshot(`${this.name}-step-${/\d+/.exec(title)?.[0] ?? ""}`);
         continue;
       }
-      if (step.alarm !== "" || Date.now() > deadline) {
+      if (step.alarm === "") calmAtMs = Date.now();
+      if (Date.now() > Math.min(deadline, calmAtMs + ALARM_MS_MAX)) {
         throw new Error(`${step.text}\n${(await page.locator(".runbook-main").textContent()) ?? ""}`);
+      }
+      if (step.alarm !== "") {
+        await pause(1_000);
+        continue;
       }
       const key = (commands: CommandsOnPage): string => `${title} ${commands.title}`;
       const commands = step.commands.find((each) => {
@@ -111,6 +118,7 @@ export class Operator {
       });
       if (commands === undefined) await this.pressButton(page, step);
       else if (await this.run(page, commands)) ran.set(key(commands), { ...commands, atMs: Date.now() });
+      calmAtMs = Date.now();
       await pause(1_000);
     }
   }
