@@ -65,7 +65,7 @@ export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from
 export type { KeyringAnswer } from "./view/keyring.ts";
 
 export type * from "./view/cluster.ts";
-export { faultText } from "./view/cluster.ts";
+export { faultText, USUAL_TURNS } from "./view/cluster.ts";
 export { isRingView } from "./view/ring.ts";
 
 export * from "./view/view.ts";

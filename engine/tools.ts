@@ -26,6 +26,7 @@ export { HOUSEKEEPING } from "./lint/config/ruleNames.ts";
 export { checkConfigVersion } from "./lint/config/config.ts";
 export { RULES } from "./lint/rules/index.ts";
 export { parseYaml } from "./lint/parse/yaml.ts";
+export { describeCheck } from "./observe/check/poolCheck.ts";
 export { expositionText } from "./observe/metrics/exposition.ts";
 export { poolFamilies } from "./observe/metrics/poolFamilies.ts";
 export { IncidentReport } from "./observe/recording/incidentReport.ts";

@@ -8,6 +8,7 @@ import type { Dashboards } from "./dashboard/dashboards.ts";
 import { registerDiagnose } from "./diagnose.ts";
 import { registerLintCommands } from "./linting/lintCommands.ts";
 import { registerJoin } from "./observe/joinFlow.ts";
+import { registerCheckHealth } from "./pools/checkHealth.ts";
 import { registerMemberCommands } from "./pools/memberCommands.ts";
 import { registerFindMember, registerPing } from "./pools/members.ts";
 import { registerGossipKeys, registerPoolCommands, registerPoolMetrics } from "./pools/poolCommands.ts";
@@ -28,6 +29,7 @@ export function addCommands(services: Services, dashboards: Dashboards, tree: Po
   const { sessions } = services;
   registerMemberCommands(services, dashboards, tree);
   registerPoolCommands(services, tree);
+  registerCheckHealth(services);
   registerPoolMetrics(sessions);
   registerGossipKeys();
   registerJoin(sessions);

@@ -6,6 +6,7 @@ export const COMMANDS = {
   editPool: "lanekeeper.pool.edit",
   removePool: "lanekeeper.pool.remove",
   checkPool: "lanekeeper.pool.preflight",
+  checkHealth: "lanekeeper.pool.checkHealth",
   checkJoin: "lanekeeper.join.check",
   joinPool: "lanekeeper.pool.join",
   detachPool: "lanekeeper.pool.detach",

@@ -89,7 +89,7 @@ export interface SidesRequest {
   readonly b: readonly number[];
 }
 
-const POOL_COMMANDS = ["observe", "detach", "setKey", "saveReport", "compare"] as const;
+const POOL_COMMANDS = ["observe", "detach", "setKey", "saveReport", "compare", "checkHealth"] as const;
 export type PoolCommand = (typeof POOL_COMMANDS)[number];
 const MEMBER_COMMANDS = ["ping", "pingFrom"] as const;
 export type MemberCommand = (typeof MEMBER_COMMANDS)[number];

@@ -119,6 +119,12 @@ export interface PreflightReport {
 /** From the extension to the worker. */
 export type WorkerCommand =
   | { readonly kind: "preflight"; readonly request: AttachRequest }
+  /** An active check of the pool's health, with the members' last known addresses; answered by `checked`. */
+  | {
+      readonly kind: "check";
+      readonly request: AttachRequest;
+      readonly lastSeen: ReadonlyMap<string, Address>;
+    }
   | { readonly kind: "attach"; readonly request: AttachRequest }
   /** Reads the pool as a guest, without joining; answered by `joinPlan` or `problem`. */
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
@@ -142,6 +148,7 @@ export type WorkerReply =
   /** The thread is ready for commands. */
   | { readonly kind: "ready" }
   | { readonly kind: "preflight"; readonly report: PreflightReport }
+  | { readonly kind: "checked"; readonly text: string }
   | { readonly kind: "joinPlan"; readonly plan: JoinPlan }
   | { readonly kind: "snapshot"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }

@@ -1,6 +1,7 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
 import { formatAddress } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
+import { hideSecrets } from "../base/hideSecrets.ts";
 import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
@@ -13,6 +14,8 @@ import {
   preflightReport,
   type MemberPlan,
 } from "../io/network/attach.ts";
+import { checkPool } from "../io/network/checkPool.ts";
+import { checkReportText } from "../observe/check/reportText.ts";
 import { NO_KEYRING } from "../view/keyring.ts";
 import { openParentPort } from "./parentPort.ts";
 
@@ -50,6 +53,8 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
   switch (command.kind) {
     case "preflight":
       return preflight(command.request);
+    case "check":
+      return check(command);
     case "attach":
       return attach(command.request);
     case "planJoin":
@@ -90,6 +95,15 @@ async function preflight(request: AttachRequest): Promise<void> {
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   reply({ kind: "preflight", report: preflightReport(attached.value.snapshot()) });
   await attached.value.detach();
+}
+
+async function check({ request, lastSeen }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
+  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen });
+  if (!report.ok) return reply({ kind: "problem", problem: report.error });
+  reply({
+    kind: "checked",
+    text: hideSecrets(checkReportText(report.value, { colours: false, width: 100 })),
+  });
 }
 
 async function attach(request: AttachRequest): Promise<void> {

@@ -37,6 +37,7 @@ const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   observe: COMMANDS.observePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
+  checkHealth: COMMANDS.checkHealth,
   saveReport: RECORDING_COMMANDS.report,
   compare: COMMANDS.lintAgainstPool,
 };

@@ -126,6 +126,7 @@ export class PoolSession {
     switch (reply.kind) {
       case "ready":
       case "preflight":
+      case "checked":
       case "joinPlan":
       case "detached":
         return;

@@ -11,6 +11,7 @@ import {
   type PoolEvent,
   type PoolProblem,
   type PreflightReport,
+  type WorkerCommand,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { messageOf, type Log } from "../log.ts";
@@ -139,6 +140,30 @@ export class Sessions implements vscode.Disposable {
       );
       cancel.onCancellationRequested(() => void worker.kill());
       worker.send({ kind: "preflight", request });
+    });
+  }
+
+  /** Runs an active check of the pool's health in a thread of its own, and returns the report as text. */
+  async check(
+    pool: KnownPool,
+    lastSeen: Extract<WorkerCommand, { kind: "check" }>["lastSeen"],
+    cancel: vscode.CancellationToken,
+  ): Promise<string> {
+    requireNetwork();
+    const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
+    return new Promise((resolve, reject) => {
+      const worker = startPoolWorker(
+        this.workerPath,
+        (reply) => {
+          if (reply.kind === "checked") resolve(reply.text);
+          else if (reply.kind !== "problem") return;
+          else reject(new Error(t`${reply.problem.message} ${reply.problem.advice}`));
+          void worker.end();
+        },
+        (reason) => reject(new Error(reason ?? t`The check was canceled.`)),
+      );
+      cancel.onCancellationRequested(() => void worker.kill());
+      worker.send({ kind: "check", request, lastSeen });
     });
   }
 

@@ -3,6 +3,7 @@ import type * as vscode from "vscode";
 import {
   faultText,
   parseDatacenters,
+  USUAL_TURNS,
   type ClusterSpec,
   type Fault,
   type FaultRequest,
@@ -145,7 +146,11 @@ async function askKind({ status }: TestCluster, who: string): Promise<Fault | un
   const datacenters = [...new Set((status?.agents ?? []).map(({ datacenter }) => datacenter))];
   const isDatacenter = datacenters.includes(who);
   const others = isDatacenter ? datacenters.filter((name) => name !== who) : ["all"];
-  const items = faultsOf(who, others, isDatacenter).map((fault) => ({
+  const agents = status?.agents ?? [];
+  const home = isDatacenter ? who : agents.find(({ name }) => name === who)?.datacenter;
+  const pool = agents.filter(({ datacenter }) => datacenter === home).map(({ name }) => name);
+  const troubles = isDatacenter ? poolTroubles(pool) : memberTroubles(who, pool);
+  const items = [...faultsOf(who, others, isDatacenter), ...troubles].map((fault) => ({
     label: textOf(faultText(fault)),
     fault,
   }));
@@ -162,12 +167,37 @@ function faultsOf(who: string, others: readonly string[], isDatacenter: boolean)
   return [
     { kind: "kill", targets },
     { kind: "pause", targets },
-    { kind: "slow", targets, stoppedMs: 3_000, runningMs: 500 },
+    { kind: "slow", targets, ...USUAL_TURNS.slow },
     { kind: "clockSlow", targets, rate: 0.25 },
     { kind: "leave", targets },
     ...(others.length === 0 ? [] : betweenFaults(both)),
     { kind: "wrongKey", targets },
     ...(isDatacenter ? [{ kind: "rogueJoin", targets } as const] : []),
+  ];
+}
+
+/** The everyday troubles of one member. The link that is cut leads to the next member of its pool. */
+function memberTroubles(who: string, pool: readonly string[]): Fault[] {
+  const targets = [who];
+  const next = pool[(pool.indexOf(who) + 1) % pool.length] ?? who;
+  return [
+    { kind: "blockUdp", targets },
+    { kind: "blockTcp", targets },
+    { kind: "dropLarge", targets, bytesMax: 400 },
+    ...(next === who ? [] : [{ kind: "partition", from: targets, to: [next], isOneWay: false } as const]),
+    { kind: "flap", targets, ...USUAL_TURNS.flap },
+    { kind: "wrongAddress", targets },
+    { kind: "duplicateName", targets },
+  ];
+}
+
+/** A pool that is split in two halves, or whose halves never joined. */
+function poolTroubles(pool: readonly string[]): Fault[] {
+  if (pool.length < 2) return [];
+  const middle = Math.ceil(pool.length / 2);
+  return [
+    { kind: "partition", from: pool.slice(0, middle), to: pool.slice(middle), isOneWay: false },
+    { kind: "separate", targets: pool.slice(middle) },
   ];
 }
 

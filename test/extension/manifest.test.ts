@@ -177,6 +177,7 @@ it("sends nothing from an untrusted or a virtual workspace", () => {
     "pool.observe",
     "pool.join",
     "pool.preflight",
+    "pool.checkHealth",
     "member.ping",
     "member.pingFrom",
     "firewall.verify",

@@ -65,6 +65,15 @@
     {:else}
       <Later><Findings {view} /></Later>
     {/if}
+    {#if ["shadow", "member", "cluster"].includes(view.info.attach)}
+      <p class="remedy">
+        <Button
+          label={t`Check Pool Health…`}
+          title={t`Finds cut links, splits and dropped large packets with extra pings. Asks before it sends.`}
+          onclick={() => dashboard.send("poolCommand", { command: "checkHealth" })}
+        />
+      </p>
+    {/if}
     {#each meant as { finding, sides } (finding)}
       <p use:passFocus>
         <span class="quiet">

@@ -37,6 +37,15 @@ export class PoolWords {
     return this.place === undefined ? joined(wordsOf(API, this.access), this.poolType) : this.gossip(view);
   }
 
+  /** For `check-pool`, which takes the address as an argument. */
+  checking(view: PoolView): string {
+    const { cidr } = this.access;
+    return joined(
+      this.gossip(view).replace("--from ", ""),
+      `--cidr ${cidr.length > 0 ? cidr.join(",") : "RANGES"}`,
+    );
+  }
+
   /** For commands that need a gossip address. */
   gossip(view: PoolView): string {
     const { place, access } = this;

@@ -70,6 +70,14 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
         `unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`,
       );
     },
+    poolCommand: ({ command }) =>
+      command === "checkHealth"
+        ? referToTerminal(`check-pool ${words.checking(pool.snapshot())}`)
+        : refuse(
+            command === "saveReport"
+              ? "Only VS Code saves a report. Copy the incident summary instead."
+              : "This page shows only the pool that the command was started for.",
+          ),
     ...STATIC_HANDLERS,
   };
 }
@@ -80,12 +88,6 @@ const STATIC_HANDLERS = {
   openCompatibility: () => refuse("Tested versions are listed in extension/docs/compatibility.md."),
   showLog: () => refuse("Errors appear in the terminal where this command runs."),
   copy: () => refuse("The browser copies by itself."),
-  poolCommand: ({ command }) =>
-    refuse(
-      command === "saveReport"
-        ? "Only VS Code saves a report. Copy the incident summary instead."
-        : "This page shows only the pool that the command was started for.",
-    ),
   memberCommand: () => refuse("Only VS Code can ask a single member."),
   injectFault: cluster,
   undoFault: cluster,

@@ -1,28 +1,8 @@
 /** What the built command prints fits the published schema. */
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { OUTPUT_SCHEMA, type Schema } from "../../../../engine/cli/commands/schema.ts";
-import { LOOPBACK } from "../../../support/agents/loopback.ts";
-
-/** Lists where a value does not fit a schema. Knows only the keywords that our schemas use. */
-function misfits(value: unknown, schema: Schema, at = "$"): string[] {
-  const { type, const: only, enum: allowed, properties = {}, required = [], items = {} } = schema;
-  const kind = value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
-  const kinds = Number.isInteger(value) ? [kind, "integer"] : [kind];
-  const wanted = type === undefined ? kinds : [type].flat();
-  if (!kinds.some((each) => wanted.includes(each))) return [`${at} is ${kind}, not ${wanted.join(" or ")}`];
-  if (only !== undefined && value !== only) return [`${at} is not ${only}`];
-  if (allowed?.includes(String(value)) === false) return [`${at} is none of ${allowed.join(", ")}`];
-  if (Array.isArray(value)) return value.flatMap((item, index) => misfits(item, items, `${at}[${index}]`));
-  if (kind !== "object") return [];
-  const fields = value as Readonly<Record<string, unknown>>;
-  return [
-    ...required.filter((name) => !(name in fields)).map((name) => `${at}.${name} is missing`),
-    ...Object.entries(properties)
-      .filter(([name]) => name in fields)
-      .flatMap(([name, inner]) => misfits(fields[name], inner, `${at}.${name}`)),
-  ];
-}
+import { OUTPUT_SCHEMA } from "../../../../engine/cli/commands/schema.ts";
+import { misfits } from "../../../support/misfits.ts";
 
 function printed(words: readonly string[], input = ""): unknown {
   const { stdout } = spawnSync("node", ["dist/lanekeeper.mjs", ...words], { encoding: "utf8", input });
@@ -34,7 +14,6 @@ const MEMBERS =
 const EXAMPLES: Readonly<Record<string, () => unknown>> = {
   lint: () => printed(["lint", "test/support/vscode/demo", "--format", "json"]),
   diagnose: () => printed(["diagnose", "-", "--output", "json"], `${MEMBERS}what is this\n`),
-  checkPool: () => printed(["check-pool", `${LOOPBACK}.0.1:7946`, "--format", "json"]),
   checkJoin: () => printed(["check-join", "127.0.0.1:1", "127.0.0.1:1", "--format", "json"]),
   explain: () =>
     printed(["explain", "-", "--output", "json"], "memberlist: Suspect a has failed, no acks received\nwhat"),

@@ -1,0 +1,48 @@
+/** A person cuts one link of a test cluster by a click, and finds it with the button on the overview. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { skip } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { canBoot, Workbench } from "../support/vscode/workbench.ts";
+
+const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
+
+it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { timeout: 400_000 }, async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "lk-check-"));
+  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
+  const workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
+  onTestFinished(async () => {
+    await workbench.close();
+    rmSync(folder, { recursive: true });
+  });
+  const { page } = workbench;
+  await workbench.showViews();
+  await page.locator(".welcome-view-content").getByRole("button", { name: "Start a Test Cluster" }).click();
+  await workbench.row("Two datacenters, 2×(3+12), WAN").click();
+  const dashboard = await workbench.webview(".foot");
+
+  await workbench.run("Lanekeeper: Inject Fault…");
+  const input = workbench.quickInput.locator("input.input").first();
+  await input.fill("dc1-client-7");
+  await workbench.row("dc1-client-7").first().waitFor();
+  await workbench.answer();
+  await workbench.row("kill dc1-client-7").first().waitFor();
+  await input.fill("dc1-client-8");
+  await workbench.row("partition dc1-client-7 | dc1-client-8").first().click();
+  await workbench.row("until you clear it").first().click();
+  await workbench.row("Active faults").first().waitFor();
+
+  await dashboard.getByRole("button", { name: "Check Pool Health…" }).click();
+  const dialog = page.locator(".monaco-dialog-box");
+  expect(await dialog.innerText()).toContain("at most 50 requests a second");
+  await workbench.screenshot("check-health-question");
+  await dialog.getByRole("button", { name: "Send Pings" }).click();
+  await page.getByRole("tab", { name: /Health of/ }).waitFor({ timeout: 120_000 });
+  const report = await (await workbench.webview("pre code")).locator("pre code").innerText();
+  await workbench.screenshot("check-health-report");
+  expect(report).toMatch(/The link between dc1-client-7 .* and dc1-client-8/);
+  expect(report).toContain("Checked 15 of 15 members");
+  expect(workbench.violations).toEqual([]);
+});

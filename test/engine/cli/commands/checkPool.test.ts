@@ -1,0 +1,87 @@
+/** The built `lanekeeper check-pool` against test clusters on loopback: what it prints, and its exit codes. */
+import { execFile } from "node:child_process";
+import { afterAll, expect, it } from "vitest";
+import { OUTPUT_SCHEMA } from "../../../../engine/cli/commands/schema.ts";
+import {
+  startLocalCluster,
+  type LocalCluster,
+} from "../../../../engine/simulate/testCluster/localCluster.ts";
+import type { Fault } from "../../../../engine/view/cluster.ts";
+import { eventually } from "../../../support/agents/agents.ts";
+import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { misfits } from "../../../support/misfits.ts";
+import { specOf } from "../../simulate/testCluster/clusters.ts";
+
+const clusters: LocalCluster[] = [];
+afterAll(() => clusters.forEach((cluster) => cluster.end()));
+let started = 0;
+
+/** Starts five members in a range of their own. Returns the address of the first, and the range. */
+async function startPool(fault?: Fault): Promise<[address: string, range: string]> {
+  started += 1;
+  const addressRange = `${LOOPBACK}.${16 * started}.0/20`;
+  const datacenters = [{ name: "dc1", servers: 0, clients: 5 }];
+  const local = await startLocalCluster(specOf({ runs: "sockets", addressRange, datacenters }), {});
+  if (!local.ok) throw new Error(local.error);
+  clusters.push(local.value);
+  if (fault !== undefined) local.value.cluster.inject({ fault });
+  return [local.value.cluster.agents[0]?.status.address ?? "", addressRange];
+}
+
+function checkPool(...words: string[]): Promise<{ code: number | null; out: string; err: string }> {
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, ["dist/lanekeeper.mjs", "check-pool", ...words], (_, out, err) =>
+      resolve({ code: child.exitCode, out, err }),
+    );
+  });
+}
+
+it.concurrent(
+  "says first what it sends, and exits with 0 for a healthy pool",
+  { timeout: 150_000 },
+  async () => {
+    const [address, range] = await startPool();
+    // On a busy machine, members answer late, and the check rightly can't tell.
+    const { code, out, err } = await eventually(
+      "a check that can tell",
+      async () => {
+        const checked = await checkPool(address, "--cidr", range);
+        return checked.code !== 2 && checked;
+      },
+      110_000,
+    );
+    expect(err).toMatch(/at most 50 requests a second[^]*within a minute/);
+    expect(err).toContain(range);
+    expect(out).toMatch(/^Healthy[^]*Tried 20 of 20 pairs/);
+    expect(code).toBe(0);
+  },
+);
+
+it.concurrent("without --cidr, asks only the given member, names the range, and exits with 2", async () => {
+  const [address] = await startPool();
+  const { code, out } = await checkPool(address);
+  expect(out).toMatch(/^Can't tell[^]*Checked 1 of 5 members/);
+  expect(out).toContain(address.replace(/\d+:\d+$/, "0/24"));
+  expect(code).toBe(2);
+});
+
+const targets = ["dc1-client-3"];
+
+it.concurrent.each<[Fault, string]>([
+  [{ kind: "blockUdp", targets }, "udpBlocked"],
+  [{ kind: "blockTcp", targets }, "tcpBlocked"],
+  [{ kind: "dropLarge", targets, bytesMax: 400 }, "largePacketsDropped"],
+])("exits with 1 for %j, and prints JSON that fits the schema", { timeout: 120_000 }, async (fault, kind) => {
+  const [address, range] = await startPool(fault);
+  const { code, out } = await checkPool(address, "--cidr", range, "--format", "json");
+  const report: unknown = JSON.parse(out);
+  expect(report).toMatchObject({ verdict: "problem", findings: [{ kind, members: targets }] });
+  expect(misfits(report, OUTPUT_SCHEMA.$defs.checkPool)).toEqual([]);
+  expect(code).toBe(1);
+});
+
+it.concurrent("exits with 2 when nothing listens at the address", async () => {
+  const { code, out } = await checkPool(`${LOOPBACK}.250.1:7946`);
+  expect(out).toMatch(/^Can't tell[^]*Nothing listens/);
+  expect(code).toBe(2);
+});
