@@ -35,7 +35,7 @@ export class Operator {
         if (section.startsWith("To run: ")) await this.runOnHosts(section);
         if (section.startsWith("Save what this prints")) await this.collectOutput(section);
       }
-      const next = /(?:^ {4}|: +|Then +)(lanekeeper unmix (?:plan|next) .*)$/m.exec(stdout)?.[1];
+      const next = /(?:^ {4}|: +|(?:Then|If not) +)(lanekeeper unmix (?:plan|next) .*)$/m.exec(stdout)?.[1];
       if (next === undefined) throw new Error(`no next command:\n${this.transcript()}`);
       command = next;
     }

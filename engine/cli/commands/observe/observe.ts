@@ -15,6 +15,7 @@ import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { isMerge } from "../../../diagnose/verdict/finding.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
+import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
@@ -228,12 +229,17 @@ async function follow(
 function planCommand(view: PoolView, { words }: Watch): string {
   const merge = view.findings.find(isMerge);
   const choice = likelySides(view);
-  const [a, b] = (merge ? [choice?.a.selector, choice?.b.selector] : view.census?.question?.sides) ?? [];
+  const asked = merge === undefined ? view.census?.question?.sides : undefined;
+  // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
+  const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
+  const [a, b] = asked ?? (merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : []);
   if (a === undefined || b === undefined) return "";
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? ` --kind ${merge.kind}` : "";
   const source = words?.reading(view) ?? "--from HOST:PORT";
   const plan = `lanekeeper unmix plan ${source} --a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}${kind} -o unmix`;
-  return escapeControlChars(merge === undefined ? `  If not    ${plan}` : `  Then      ${plan}`);
+  const label =
+    merge !== undefined ? "Then     " : asked !== undefined ? "If not   " : "If these are two pools:";
+  return escapeControlChars(`  ${label} ${plan}`);
 }
 
 /** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
