@@ -122,10 +122,14 @@ const TRUNCATED_KINDS_MIN = 3;
 /** Among thousands of lines, a few share the greatest length by chance. */
 const TRUNCATED_SHARE_MIN = 0.01;
 
+/** The kinds are looked for in this many of the longest lines. */
+const TRUNCATED_SAMPLE = 30;
+
 function markTruncated(lines: readonly Line[], longest: readonly Line[]): readonly Line[] {
-  const logged = new Set(longest.filter(({ text }) => isDated(text)));
-  const kinds = [...logged].map(({ text }) => text.replace(/\w+/g, (word) => (/\d/.test(word) ? "0" : word)));
-  if (new Set(kinds).size < TRUNCATED_KINDS_MIN || logged.size < TRUNCATED_SHARE_MIN * lines.length)
-    return lines;
-  return lines.map((line) => (logged.has(line) ? { ...line, isTruncated: true } : line));
+  if (longest.length < TRUNCATED_SHARE_MIN * lines.length) return lines;
+  const sample = longest.slice(0, TRUNCATED_SAMPLE).filter(({ text }) => isDated(text));
+  const kinds = new Set(sample.map(({ text }) => text.replace(/\b[a-z_]*\d\w*/gi, "0")));
+  if (kinds.size < TRUNCATED_KINDS_MIN) return lines;
+  const width = longest[0]?.width;
+  return lines.map((line) => (line.width === width && isDated(line.text) ? { ...line, isTruncated: true } : line));
 }
