@@ -10,7 +10,7 @@ import { decoderFor, encodingOf, type Encoding } from "./decodeText.ts";
 export const TEXT_BYTES_MAX = 8 * 1024 ** 3;
 const TOO_LARGE = `it has more than ${TEXT_BYTES_MAX / 1024 ** 3} GB. Give the part from the time of the merge`;
 /** The encoding is recognized by this many bytes, so the first part has as many. */
-const PART_BYTES = 1_048_576;
+const FIRST_PART_BYTES = 1_048_576;
 
 export type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -23,9 +23,9 @@ export function openText(file: string): Bytes {
   const { size } = found;
   if (size > TEXT_BYTES_MAX) throw new UnreadableText(TOO_LARGE);
   // Loading Node's file streams takes longer than reading a list.
-  return found.isFile() && size < PART_BYTES
+  return found.isFile() && size < FIRST_PART_BYTES
     ? [readFileSync(file)]
-    : createReadStream(file, { highWaterMark: PART_BYTES });
+    : createReadStream(file);
 }
 
 export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
@@ -79,9 +79,9 @@ export async function readText(name: string, bytes: Bytes): Promise<Paste> {
   return paste.end();
 }
 
-/** The bytes in large parts, unpacked if gzip packed them. */
+/** The bytes with a large first part, unpacked if gzip packed them. */
 export async function* plainBytes(bytes: Bytes): AsyncGenerator<Uint8Array> {
-  const parts = inParts(bytes);
+  const parts = withLargeFirstPart(bytes);
   const first = await parts.next();
   if (first.done === true) return;
   const all = (async function* () {
@@ -90,7 +90,7 @@ export async function* plainBytes(bytes: Bytes): AsyncGenerator<Uint8Array> {
   })();
   const isPacked = first.value[0] === 0x1f && first.value[1] === 0x8b;
   let left = TEXT_BYTES_MAX;
-  for await (const part of isPacked ? inParts(unpacked(all)) : all) {
+  for await (const part of isPacked ? withLargeFirstPart(unpacked(all)) : all) {
     left -= part.length;
     if (left < 0) throw new UnreadableText(TOO_LARGE);
     yield part;
@@ -98,7 +98,7 @@ export async function* plainBytes(bytes: Bytes): AsyncGenerator<Uint8Array> {
 }
 
 async function* unpacked(bytes: Bytes): AsyncGenerator<Uint8Array> {
-  const gunzip = createGunzip({ chunkSize: PART_BYTES / 4 });
+  const gunzip = createGunzip({ chunkSize: 65_536 });
   pipeline(bytes, gunzip, () => undefined);
   try {
     for await (const part of gunzip) yield part as Uint8Array;
@@ -109,15 +109,17 @@ async function* unpacked(bytes: Bytes): AsyncGenerator<Uint8Array> {
   }
 }
 
-async function* inParts(bytes: Bytes): AsyncGenerator<Uint8Array> {
-  let held: Uint8Array[] = [];
+/** Later parts stay small: large ones cost the garbage collector more. */
+async function* withLargeFirstPart(bytes: Bytes): AsyncGenerator<Uint8Array> {
+  const held: Uint8Array[] = [];
   let size = 0;
   for await (const part of bytes) {
-    held.push(part);
-    size += part.length;
-    if (size < PART_BYTES) continue;
-    yield held.length === 1 ? part : Buffer.concat(held);
-    [held, size] = [[], 0];
+    if (size >= FIRST_PART_BYTES) yield part;
+    else {
+      held.push(part);
+      size += part.length;
+      if (size >= FIRST_PART_BYTES) yield Buffer.concat(held.splice(0));
+    }
   }
-  if (size > 0) yield Buffer.concat(held);
+  if (size > 0 && held.length > 0) yield Buffer.concat(held);
 }
