@@ -4,8 +4,8 @@ import type { BareFact } from "../catalog/entry.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { Block } from "./block.ts";
-import type { Cursor } from "./line.ts";
-import { timeIn, type LogLine } from "./logLine.ts";
+import type { Cursor, LogLine } from "./line.ts";
+import { timeIn } from "./logLine.ts";
 import type { Reading } from "./logMessage.ts";
 
 /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */

@@ -14,8 +14,8 @@ import {
 import { AgentLogs } from "./agentLogs.ts";
 import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
 import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
-import type { Cursor } from "./line.ts";
-import { timeIn, type LogLine } from "./logLine.ts";
+import type { Cursor, LogLine } from "./line.ts";
+import { timeIn } from "./logLine.ts";
 import type { Reading } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
 import type { Output } from "./outputs.ts";

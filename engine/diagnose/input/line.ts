@@ -1,8 +1,9 @@
 /** The line that goes through the stages of `paste.ts`. No stage changes the lines that it gets. */
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { copyText } from "../../base/collections.ts";
+import type { PoolType } from "../../view/view.ts";
 import type { TextLine } from "../evidence/evidence.ts";
-import type { LogLine } from "./logLine.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
 
 export interface Line {
   readonly text: string;
@@ -17,6 +18,24 @@ export interface Line {
   readonly prefix?: string;
   /** Its log messages, once it is classified. An export may have a whole log in one line. */
   readonly messages: readonly LogLine[];
+}
+
+/** One log message, out of its envelope. */
+export interface LogLine {
+  /** Host or container that the envelope names, "" without one. */
+  readonly host: string;
+  /** A text that has the time in it, for `timeIn`: few messages need theirs. */
+  readonly time: string;
+  /** Nomad's loggers for clients, workers and HTTP don't tell it from Consul. */
+  readonly product: AgentLog["product"];
+  /** From the logger's name, such as `…serf.lan`. */
+  readonly poolType: PoolType | undefined;
+  /** Such as `INFO` or `WARN`; "" where the line has none. */
+  readonly level: string;
+  /** Such as `agent.server.memberlist.lan`; "" where the line has none. */
+  readonly logger: string;
+  /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
+  readonly text: string;
 }
 
 const NO_MESSAGES: readonly LogLine[] = [];

@@ -7,30 +7,12 @@
  */
 import { asList, asText, field, type JsonRecord } from "../../base/foreignJson.ts";
 import { isoMs } from "../../base/time.ts";
-import type { PoolType } from "../../view/view.ts";
 import { findEntry } from "../catalog/lookup.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isPlainMessage, openEnvelope } from "./envelope.ts";
 import { findHostColumn, type Opened } from "./exports.ts";
-import type { Line } from "./line.ts";
+import type { Line, LogLine } from "./line.ts";
 import { GO_TIME, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "./tokens.ts";
-
-export interface LogLine {
-  /** Host or container that the envelope names, "" without one. */
-  readonly host: string;
-  /** A text that has the time in it, for `timeIn`: few messages need theirs. */
-  readonly time: string;
-  /** Nomad's loggers for clients, workers and HTTP don't tell it from Consul. */
-  readonly product: AgentLog["product"];
-  /** From the logger's name, such as `…serf.lan`. */
-  readonly poolType: PoolType | undefined;
-  /** Such as `INFO` or `WARN`; "" where the line has none. */
-  readonly level: string;
-  /** Such as `agent.server.memberlist.lan`; "" where the line has none. */
-  readonly logger: string;
-  /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
-  readonly text: string;
-}
 
 /** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
 export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {

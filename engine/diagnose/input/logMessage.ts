@@ -4,8 +4,8 @@ import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
 import { factOf, findCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
 import { openContinuation } from "./envelope.ts";
-import type { Line } from "./line.ts";
-import { readUnknownFormat, timeIn, type LogLine } from "./logLine.ts";
+import type { Line, LogLine } from "./line.ts";
+import { readUnknownFormat, timeIn } from "./logLine.ts";
 import { HEAD_CHARS, IPV4 } from "./tokens.ts";
 
 export interface Reading extends Meaning {

@@ -4,8 +4,8 @@ import { detached } from "../../base/json.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match, Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
-import type { Cursor } from "./line.ts";
-import { timeIn, type LogLine } from "./logLine.ts";
+import type { Cursor, LogLine } from "./line.ts";
+import { timeIn } from "./logLine.ts";
 import { splitMessage } from "./logMessage.ts";
 
 /** One message, without its secrets. */

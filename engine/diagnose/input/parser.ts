@@ -5,8 +5,8 @@ import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from
 import { isEnvelopeOnly, openEnvelope } from "./envelope.ts";
 import { EvidenceBuilder } from "./evidenceBuilder.ts";
 import { isJsonPart } from "./exports.ts";
-import { Cursor, newLine, type Line } from "./line.ts";
-import { readBareLine, type LogLine } from "./logLine.ts";
+import { Cursor, newLine, type Line, type LogLine } from "./line.ts";
+import { readBareLine } from "./logLine.ts";
 import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logMessage.ts";
 import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
 import type { Output } from "./outputs.ts";
