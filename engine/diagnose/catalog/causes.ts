@@ -1,5 +1,4 @@
 /** Reasons inside lines: what the other side or the network reported. */
-import { FIRST } from "../verdict/steps.ts";
 import { FIND_SENDER, type Cause } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
@@ -9,7 +8,8 @@ export const CAUSES: readonly Cause[] = [
     example: "serf: EventMemberJoin: web-3 0.0.0.0",
     means:
       "{member} announces an address at which other members can't reach it, so it fails again and again.",
-    todo: FIRST.ownAddress.pattern,
+    // The first step that `diagnose` names for it; `fillIn` puts it in.
+    todo: "{ownAddress}",
     source: "memberlist state.go, aliveNode",
   },
   {

@@ -131,5 +131,7 @@ function markTruncated(lines: readonly Line[], longest: readonly Line[]): readon
   const kinds = new Set(sample.map(({ text }) => text.replace(/\b[a-z_]*\d\w*/gi, "0")));
   if (kinds.size < TRUNCATED_KINDS_MIN) return lines;
   const width = longest[0]?.width;
-  return lines.map((line) => (line.width === width && isDated(line.text) ? { ...line, isTruncated: true } : line));
+  return lines.map((line) =>
+    line.width === width && isDated(line.text) ? { ...line, isTruncated: true } : line,
+  );
 }

@@ -28,6 +28,7 @@ export function fillIn<Of extends CatalogEntry | Cause>(
 ): Filled<Of> {
   const valueOf = (name: string): Message => {
     if (name === "saveRaft") return FIRST[/^nomad\b/.test(logger) ? "saveNomadRaft" : "saveRaft"];
+    if (name === "ownAddress") return FIRST.ownAddress;
     const found = names[name]?.trim() ?? "";
     return name.startsWith("url") ? addressInUrl(found) : found;
   };

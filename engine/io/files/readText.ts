@@ -23,9 +23,7 @@ export function openText(file: string): Bytes {
   const { size } = found;
   if (size > TEXT_BYTES_MAX) throw new UnreadableText(TOO_LARGE);
   // Loading Node's file streams takes longer than reading a list.
-  return found.isFile() && size < FIRST_PART_BYTES
-    ? [readFileSync(file)]
-    : createReadStream(file);
+  return found.isFile() && size < FIRST_PART_BYTES ? [readFileSync(file)] : createReadStream(file);
 }
 
 export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
