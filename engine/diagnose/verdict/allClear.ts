@@ -1,33 +1,11 @@
 /** The only place that gives an all-clear. It needs proof: the absence of findings isn't enough. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
-import type { Paste } from "../input/paste.ts";
 import { counterparts } from "./comparison.ts";
 import type { Finding } from "./finding.ts";
-import { incompleteLists, unexplainedDifferences, unreadLines } from "./gaps.ts";
+import { incompleteLists, unexplainedDifferences, unreadLines, type Case, type Gap } from "./gaps.ts";
 import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
 import { gapsInLogs, unexplainedWarnings } from "./logGaps.ts";
-import type { PoolCensus } from "./poolCensus.ts";
-import { grouped, isComplete, type Pools } from "./pools.ts";
-import type { Ask } from "./steps.ts";
-
-/** Why there is no all-clear, and the command that may settle it. */
-export interface Gap {
-  readonly what: Message;
-  readonly ask: Ask;
-}
-
-/** A text that was read, with its name for people, such as the file's. */
-export interface ReadText extends Paste {
-  readonly name: string;
-  /** What stands for it on a command line, if that isn't its name. */
-  readonly argument?: string;
-}
-
-/** Everything that an all-clear is about. */
-export interface Case extends Pools {
-  readonly texts: readonly ReadText[];
-  readonly censuses: readonly PoolCensus[];
-}
+import { grouped, isComplete } from "./pools.ts";
 
 /** Each condition yields what keeps it from being proved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [

@@ -6,7 +6,8 @@ import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evi
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { joinSummaries } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
-import { proveAllClear, type Gap, type Proof, type ReadText } from "./allClear.ts";
+import { proveAllClear, type Proof } from "./allClear.ts";
+import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
 import { isMerge, type Finding } from "./finding.ts";
 import { findMergesIn } from "./findMerges.ts";

@@ -1,15 +1,35 @@
 /** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
-import { listed, msg } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
-import type { Case, Gap, ReadText } from "./allClear.ts";
+import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "./lane.ts";
-import { grouped, isClient, isComplete, isServer, mainProgram, type Pool } from "./pools.ts";
+import type { PoolCensus } from "./poolCensus.ts";
+import { grouped, isClient, isComplete, isServer, mainProgram, type Pool, type Pools } from "./pools.ts";
 import { ASK, askFor, type Ask } from "./steps.ts";
 import { namesOf } from "./words.ts";
+
+/** Why there is no all-clear, and the command that may settle it. */
+export interface Gap {
+  readonly what: Message;
+  readonly ask: Ask;
+}
+
+/** A text that was read, with its name for people, such as the file's. */
+export interface ReadText extends Paste {
+  readonly name: string;
+  /** What stands for it on a command line, if that isn't its name. */
+  readonly argument?: string;
+}
+
+/** Everything that an all-clear is about. */
+export interface Case extends Pools {
+  readonly texts: readonly ReadText[];
+  readonly censuses: readonly PoolCensus[];
+}
 
 export function* unreadLines(given: Case): Generator<Gap> {
   const { evidence, lanes, texts } = given;

@@ -2,7 +2,7 @@
 import { either, msg } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { isPeer } from "../evidence/raft.ts";
-import type { Case, Gap, ReadText } from "./allClear.ts";
+import type { Case, Gap, ReadText } from "./gaps.ts";
 import { areInOneLane, isInLane, peerPlace, type Placed } from "./lane.ts";
 import { grouped, isServer, type Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";

@@ -19,7 +19,7 @@ import {
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
-import type { Case, Gap } from "./allClear.ts";
+import type { Case, Gap } from "./gaps.ts";
 import { areInOneLane } from "./lane.ts";
 import { grouped, mainProgram, programOfLog } from "./pools.ts";
 import { askFor } from "./steps.ts";
