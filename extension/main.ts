@@ -7,7 +7,7 @@ import { Dashboards } from "./dashboard/dashboards.ts";
 import { registerExplain } from "./explain.ts";
 import { registerLinting } from "./linting/registerLinting.ts";
 import { registerCommands } from "./log.ts";
-import { registerNotices } from "./notices.ts";
+import { registerNotices } from "./mergeNotifications.ts";
 import { registerLastSession } from "./pools/sessions.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";

@@ -10,7 +10,7 @@ import { PAGE_TITLES, statusText } from "../webview/words.ts";
 import { COMMANDS, RECORDING_COMMANDS, STATUS_MENU } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
 import { onCommand } from "./log.ts";
-import { barAlarm, type BarAlarm } from "./mergeNotices.ts";
+import { barAlarm, type BarAlarm } from "./mergeAlarm.ts";
 import type { PoolStatuses } from "./pools/poolStatuses.ts";
 import { detachPool, type Sessions } from "./pools/sessions.ts";
 import { pickOne } from "./quickInput.ts";

@@ -1,4 +1,4 @@
-/** Makes foreign text safe to show: names, tags and log lines come from the network. */
+/** Makes untrusted text safe to show: names, tags and log lines come from the network. */
 
 /**
  * Control characters, line separators, characters that are invisible or change the writing direction, lone

@@ -1,4 +1,6 @@
-/** Reads foreign JSON field by field. A value of an unexpected type counts as absent, and nothing throws. */
+/**
+ * Reads untrusted JSON field by field. A value of an unexpected type counts as absent, and nothing throws.
+ */
 import { fail, ok, type Result } from "./result.ts";
 import { t } from "./message.ts";
 

@@ -1,4 +1,4 @@
-/** Escapes foreign text for Markdown: a name or a log line must not become a link, an image or HTML. */
+/** Escapes untrusted text for Markdown: a name or a log line must not become a link, an image or HTML. */
 import { textOf, type Message } from "./message.ts";
 import { escapeControlChars } from "./controlChars.ts";
 

@@ -1,5 +1,5 @@
 /**
- * The pool that a command is about: the row's, the one in front, the only one, or the one that the user
+ * Chooses the pool for a command: the clicked row's, the focused one, the only one, or the one that the user
  * picks.
  */
 import type * as vscode from "vscode";

@@ -1,4 +1,4 @@
-/** One recording, written or shown, with its thread. No VS Code here. */
+/** Writes or plays one recording, in a worker thread. No VS Code here. */
 import {
   unreachable,
   type Playback,

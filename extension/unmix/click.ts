@@ -1,6 +1,6 @@
 /**
- * What a command is about, and the two sides that follow from it, without guessing the side of any member. No
- * VS Code here.
+ * Derives the pool and the two sides from what the user clicked, without guessing any member's side. No VS
+ * Code here.
  */
 import {
   datacenterSides,

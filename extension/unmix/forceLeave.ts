@@ -1,6 +1,6 @@
 /**
- * Force-Leave Commands…*: one line for one failed member, a script for more, or the reason why it can't work
- * yet.
+ * The command *Force-Leave Commands…*: one line for one failed member, a script for more, or the reason why
+ * it can't work yet.
  */
 import * as vscode from "vscode";
 import { forceLeaveObstacle, rosterOfView, splitMembers } from "../../engine/index.ts";

@@ -1,4 +1,7 @@
-/** The pool and the two sides that a command is about. Asks only what the click leaves open. */
+/**
+ * Asks for the pool and the two sides of a firewall or runbook command, unless the user's click already shows
+ * them.
+ */
 import type * as vscode from "vscode";
 import {
   assign,

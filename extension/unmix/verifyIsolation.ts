@@ -1,6 +1,6 @@
 /**
- * Verify Isolation…*: says what it would send, sends it only if the user agrees, and shows the result as
- * Markdown.
+ * The command *Verify Isolation…*: says what it would send, sends it only if the user agrees, and shows the
+ * result as Markdown.
  */
 import * as vscode from "vscode";
 import type { IsolationPlan, RoundResult, Split } from "../../engine/index.ts";

@@ -1,4 +1,7 @@
-/** Reads what `engine/cli/commands/dashboard/poolPages.ts` writes. */
+/**
+ * Parses the JSON, with its typed arrays, that `engine/cli/commands/dashboard/poolPages.ts` sends to a
+ * browser.
+ */
 
 const KINDS = { Uint8Array, Uint16Array, Uint32Array, Float32Array, Float64Array } as const;
 

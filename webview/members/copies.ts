@@ -1,4 +1,4 @@
-/** Members as text for other tools. Pure. */
+/** Formats members as text to copy into other tools. Pure. */
 import { memberRow, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import { jsonText, escapeControlChars } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";

@@ -1,4 +1,6 @@
-/** What a message is and says, in a few words, and whose messages are shown. Names in it are foreign text. */
+/**
+ * Describes a gossip message in a few words, and says whose messages are shown. Names in it are untrusted.
+ */
 import type { Attach } from "../../engine/view/view.ts";
 import type { Json, JsonObject, WireMessage, WirePart } from "../../engine/view/wireMessages.ts";
 import { t } from "../l10n.ts";

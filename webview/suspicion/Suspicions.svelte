@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** Rows accuse columns. A full row hints at a sick accuser, a full column at a dead member, a block at a cut. */
+  /** The suspicion matrix. A full row suggests an unhealthy reporter, a full column a dead member, a block a partition. */
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, durationText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";

@@ -1,4 +1,4 @@
-/** Where each row of the swimlanes stands, and how it is painted. */
+/** Lays out and paints the rows of the timeline. */
 import type { MemberState } from "../../engine/view/view.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { prepareCanvas, type Brush } from "../controls/canvas.ts";

@@ -1,4 +1,7 @@
-/** The words by which a command reaches a pool: file names and places that the user gave, never what is in the files. */
+/**
+ * Builds the arguments with which a printed command reaches a pool: the addresses and file names that the
+ * user gave, never the files' content.
+ */
 import { splitLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sides.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";

@@ -1,4 +1,4 @@
-/** What the catalog says about one kind of log line, and about one cause inside of lines. */
+/** The types of the catalog's entries: a kind of log line, and a cause inside a line. */
 import type { LogFact } from "../evidence/logFact.ts";
 
 /** The values of a pattern's named groups. */

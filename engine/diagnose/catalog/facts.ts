@@ -1,4 +1,4 @@
-/** Facts that several entries of the catalog make in the same way. */
+/** Helpers that several catalog entries share to extract facts from a log line. */
 import type { PoolType } from "../../view/view.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import type { BareFact, Names } from "./entry.ts";

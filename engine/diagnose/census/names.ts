@@ -1,4 +1,6 @@
-/** What the name of a member says about its cluster. Names are habits, so they never prove anything. */
+/**
+ * Derives hints about a member's cluster from its name. Names are only conventions, so they prove nothing.
+ */
 import { hostOf } from "../../view/ring.ts";
 
 /** Words that name a product or a role, which both sides have. */

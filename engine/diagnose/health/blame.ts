@@ -1,4 +1,4 @@
-/** Tells the member that is at fault from those that only complain, and a pattern from chance. */
+/** Distinguishes a faulty member from those that only report it, and a pattern from coincidence. */
 import type { Probe } from "./signals.ts";
 import { groupBy, sendersOf, targetsOf, type Complaint } from "./tally.ts";
 

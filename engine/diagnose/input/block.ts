@@ -1,4 +1,6 @@
-/** What a reader of the parser returns for a line, and what it gets to know about the lines before. */
+/**
+ * The interface between the parser and its readers: the result for a line, and the context of earlier lines.
+ */
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence/evidence.ts";
 import type { PoolType, RaftPeer } from "../../view/view.ts";

@@ -1,4 +1,7 @@
-/** Whom an agent rejoins when it starts, as its data folder says, and whether they belong together. */
+/**
+ * Reports the members that an agent will rejoin at startup, according to its data folder, and whether they
+ * belong together.
+ */
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { isInLane, withOthers, type Lane } from "./lane.ts";

@@ -1,4 +1,4 @@
-/** A user who names two pools expects two. If the named members list each other, they are in one pool. */
+/** Reports a merge if the user named two pools, but their members list each other. */
 import { msg, type Message } from "../../base/message.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
 import { memberRow, type FindingRow, type PoolView } from "../../view/view.ts";

@@ -1,4 +1,4 @@
-/** Names, counts and addresses in sentences. */
+/** Formats names, counts and addresses for the sentences of findings. */
 import { formatAddress, subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, series, term, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";

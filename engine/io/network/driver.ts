@@ -1,7 +1,7 @@
 /**
- * Runs a machine on real sockets and one timer, without knowing its protocol. A machine has one UDP socket
- * per address family, and if it listens, a TCP server at the same address and port. Stream errors become
- * inputs.
+ * Runs a protocol state machine on real sockets and one timer, without knowing its protocol. A machine has
+ * one UDP socket per address family, and if it listens, a TCP server at the same address and port. Stream
+ * errors become inputs.
  */
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
 import { createConnection, createServer, isIP, type Server, type Socket as Stream } from "node:net";

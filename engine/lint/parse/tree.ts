@@ -110,7 +110,7 @@ export function nodeAt(node: ConfigNode | undefined, ...names: readonly string[]
   return names.reduce((inner, name) => entryOf(inner, name)?.value, node);
 }
 
-/** The deepest nesting that `foundBelow` searches, enough for plays, stacks and generators. */
+/** The deepest nesting that `findBelow` searches, enough for plays, stacks and generators. */
 const DEPTH_MAX = 12;
 
 /**

@@ -1,4 +1,4 @@
-/** The report of a check as plain text, for the terminal and the editor. */
+/** The report of a pool's health check as plain text, for the terminal and the editor. */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped } from "../../base/terminal.ts";

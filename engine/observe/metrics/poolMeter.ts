@@ -1,6 +1,6 @@
 /**
- * Counts events, flaps and round trips of a watched pool, from its views, deltas and events.
- * Memory is bounded: a failed name is remembered for a minute, and at most `FAILED_KEPT_MAX` are.
+ * Counts events, flaps and round-trip times of an observed pool, from its views, deltas and events. Memory is
+ * bounded: a failed name is remembered for a minute, and at most `FAILED_KEPT_MAX` are.
  */
 import { unreachable } from "../../base/assert.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";

@@ -1,4 +1,4 @@
-/** The parts that a policy is made of. */
+/** The types of a firewall policy, independent of any format. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { Widening } from "./cidrs.ts";

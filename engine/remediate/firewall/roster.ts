@@ -1,4 +1,4 @@
-/** What a cut needs to know about a pool, whether read from a live view, from pasted lists or from agent configs. */
+/** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
 import { t } from "../../base/message.ts";
 import {
   NO_EVIDENCE,

@@ -1,4 +1,4 @@
-/** Decides which member belongs to which side of a cut, without guessing. */
+/** Assigns each member to one of the two sides, without guessing. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
 import { sidesByOrigin } from "../../diagnose/evidence/evidence.ts";
 import type { RosterMember } from "./roster.ts";

@@ -1,7 +1,8 @@
 /**
- * The nine cuts that look right but do not hold, and what a verification tells about each. A ping is UDP and needs both
- * directions, so it can neither show nor exclude some of them. For those, the text names a check that can.
- * Source: test/netns on real agents: serfTraps (scenarios P2, P3), serfVerify and serfHoles (P4).
+ * Nine kinds of firewall rules that look right but don't isolate, and what a verification shows for each. A
+ * ping is UDP and needs both directions, so it can neither show nor exclude some of them. For those, the text
+ * names a check that can. Source: test/netns on real agents: serfTraps (scenarios P2, P3), serfVerify and
+ * serfHoles (P4).
  */
 import { msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";

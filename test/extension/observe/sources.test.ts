@@ -7,7 +7,9 @@ import {
   readSource,
   ownRanges,
   sourceChoices,
+  workspaceSeeds,
 } from "../../../extension/observe/sources.ts";
+import type { FleetSummary } from "../../../engine/index.ts";
 
 it.each([
   ["10.1.0.4:8301", ["gossip", "consulHttp", "serfRpc"]],
@@ -80,4 +82,21 @@ it("allows, without a question, only the network of an address that was typed", 
   expect(ownRanges("fd00:1::4")).toEqual(["fd00:1::/64"]);
   expect(ownRanges("consul.example")).toEqual([]);
   expect(sourceChoices("10.1.7.4:8301")[0]?.detail).toContain("within 10.1.7.0/24");
+});
+
+it("takes seeds that are addresses, each once, and leaves templates and clouds alone", () => {
+  const seed = (text: string): object => ({ text, path: "dc1/agent.hcl", line: 5 });
+  const texts = [
+    "10.1.0.4",
+    "10.1.0.4:8301",
+    "[fd00::1]:8302",
+    "provider=aws tag_key=x",
+    "{{ GetPrivateIP }}",
+  ];
+  const lane = { name: "dc1", product: "consul", seeds: texts.map(seed) };
+  expect(workspaceSeeds({ lanes: [lane] } as unknown as FleetSummary)).toEqual([
+    { address: "10.1.0.4:8301", lane: "dc1", location: "dc1/agent.hcl:5" },
+    { address: "[fd00::1]:8302", lane: "dc1", location: "dc1/agent.hcl:5" },
+  ]);
+  expect(workspaceSeeds(undefined)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { bandBetween } from "../../../webview/controls/canvas.ts";
-import { cellAt, gridBlocks, idsWithin, layoutGrid } from "../../../webview/overview/stateGrid.ts";
+import { cellAt, gridBlocks, idsWithin, layoutGrid, indexAt } from "../../../webview/overview/stateGrid.ts";
 import { samplePool } from "../samplePool.ts";
 
 const layout = layoutGrid(gridBlocks(samplePool(500)), 360);
@@ -42,4 +42,13 @@ it("treats a tiny movement as a click, and makes the same frame from any corner"
   ];
   expect(bandBetween(a, b)).toEqual({ left: 10, top: 20, right: 30, bottom: 40 });
   expect(bandBetween(b, a)).toEqual(bandBetween(a, b));
+});
+
+it.each([5, 500, 10_000])("finds each of %i cells under its own middle", (count) => {
+  const layout = layoutGrid(gridBlocks(samplePool(count)), 700);
+  expect(layout.order).toHaveLength(count);
+  for (let index = 0; index < count; index += Math.ceil(count / 50)) {
+    const { x, y } = cellAt(layout, index);
+    expect(indexAt(layout, x + layout.cellPx / 2, y + layout.cellPx / 2)).toBe(index);
+  }
 });

@@ -2,7 +2,13 @@ import { expect, it } from "vitest";
 import { parseFilter } from "../../../engine/view/filter.ts";
 import { stateCode, type PoolView } from "../../../engine/view/view.ts";
 import { gridBlocks } from "../../../webview/overview/stateGrid.ts";
-import { bridgeSentence, bridgesOf, hullGroups, statesOf } from "../../../webview/topology/bridges.ts";
+import {
+  bridgeSentence,
+  bridgesOf,
+  hullGroups,
+  statesOf,
+  drawTopology,
+} from "../../../webview/topology/bridges.ts";
 import { samplePool } from "../samplePool.ts";
 
 const view = samplePool(500);
@@ -67,4 +73,16 @@ it("filters members by a datacenter that is written in quotes, as a hull's name 
   expect(filter.problems).toEqual([]);
   expect(filter.matches(view, 499)).toBe(true);
   expect(filter.matches(view, 0)).toBe(false);
+});
+
+it("draws two datacenters and the edge between their borders", () => {
+  const { hulls, lines } = drawTopology(samplePool(500));
+  expect(hulls.map(({ datacenter, members, isForeign }) => [datacenter, members, isForeign])).toEqual([
+    ["dc1", 496, false],
+    ["dc2", 4, true],
+  ]);
+  const [line] = lines;
+  const [from, to] = hulls;
+  expect(line?.x1).toBeCloseTo((from?.x ?? 0) + (from?.radius ?? 0));
+  expect(line?.x2).toBeCloseTo((to?.x ?? 0) - (to?.radius ?? 0));
 });

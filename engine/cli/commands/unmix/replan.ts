@@ -1,5 +1,6 @@
 /**
- * Gossip doesn't show Raft, so a runbook may turn out to be of the wrong kind. This leads to the right one.
+ * Helps to restart a runbook that turns out to be of the wrong kind, which can happen because gossip doesn't
+ * show Raft.
  */
 import { formatCidr } from "../../../base/address.ts";
 import { t } from "../../../base/message.ts";

@@ -1,7 +1,4 @@
-/**
- * What the runbook's commands end with: the open step, its files and document, and the command that continues
- * it.
- */
+/** Prints the end of each runbook command: the open step, its files, and the command that continues it. */
 import path from "node:path";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";

@@ -1,4 +1,4 @@
-/** memberlist hears of a member and admits or refuses it. Source: memberlist state.go, aliveNode. */
+/** Log lines of memberlist admitting or refusing a member. Source: memberlist state.go, aliveNode. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
 import { refusedHere } from "../facts.ts";
 

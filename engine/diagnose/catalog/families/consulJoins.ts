@@ -1,4 +1,4 @@
-/** A Consul agent joins, and servers hear of each other over LAN and WAN. */
+/** Log lines of Consul agents joining, and of servers finding each other over LAN and WAN. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
 import { poolTypeNamed, splitAddresses } from "../facts.ts";
 

@@ -1,4 +1,4 @@
-/** A Consul leader updates its catalog after gossip brings news of members. */
+/** Log lines of a Consul leader updating its catalog after membership changes. */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
 import { expectDiffers } from "../facts.ts";
 

@@ -1,4 +1,4 @@
-/** memberlist reads packets on its UDP port. */
+/** Log lines of memberlist reading packets on its UDP port. */
 import { FIND_SENDER, type CatalogEntry } from "../entry.ts";
 import { refusedHere } from "../facts.ts";
 

@@ -1,4 +1,7 @@
-/** memberlist probes a member, and what follows from the answer. Source: SWIM §3.1, §4.2; memberlist state.go. */
+/**
+ * Log lines of memberlist's probes, and of the suspicions that follow. Source: SWIM §3.1, §4.2; memberlist
+ * state.go.
+ */
 import { NOTHING, type CatalogEntry } from "../entry.ts";
 import { ringMember } from "../facts.ts";
 

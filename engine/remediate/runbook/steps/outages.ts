@@ -1,4 +1,4 @@
-/** Warnings of who loses service by a step. */
+/** The warnings about which side loses service during a step. */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { otherSide } from "../case.ts";
 import type { Journal } from "../journal.ts";

@@ -1,4 +1,7 @@
-/** A member that misses most packets accuses others, but with Lifeguard no healthy member declares them failed. */
+/**
+ * Scenario: a member that misses most packets suspects others, but with Lifeguard no healthy member declares
+ * them failed.
+ */
 import { msg, t } from "../../../base/message.ts";
 import type { ClusterScenario } from "./scenario.ts";
 

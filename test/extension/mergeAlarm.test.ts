@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
-import { barAlarm, isSameMerge, urgentMerges } from "../../extension/mergeNotices.ts";
+import { barAlarm, isSameMerge, urgentMerges } from "../../extension/mergeAlarm.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
 
 const view = samplePool(500);

@@ -6,7 +6,7 @@ import { edgeOfFinding, isIsolationNext, isTest, type FindingRow, type PoolView 
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { isSameMerge, urgentMerges } from "./mergeNotices.ts";
+import { isSameMerge, urgentMerges } from "./mergeAlarm.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import type { Clicked } from "./unmix/click.ts";
