@@ -22,7 +22,7 @@ export function adviceFor({ match, causes, first }: MessageGroup): {
   return { entry: entry && { ...entry, todo: todo ?? entry.todo }, causes: filled };
 }
 
-export function fillIn<Of extends CatalogEntry | Cause>(
+function fillIn<Of extends CatalogEntry | Cause>(
   { of, names }: Match<Of>,
   { product, logger }: LogMessage,
 ): Filled<Of> {

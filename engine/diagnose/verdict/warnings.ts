@@ -1,10 +1,9 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
-import { joinMessages } from "../../base/message.ts";
-import type { CatalogEntry, Cause } from "../catalog/entry.ts";
+import { distinct, joinMessages } from "../../base/message.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { isHarmless, type MessageGroup } from "../input/messageGroups.ts";
-import { fillIn } from "./fillIn.ts";
+import { adviceFor } from "./fillIn.ts";
 
 /** Messages and causes that any start or election brings, and the facts that show that it is over. */
 const ENDED_BY: readonly (readonly [ids: RegExp, facts: readonly LogFact["kind"][]])[] = [
@@ -39,9 +38,8 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
     .flatMap((group) => {
       const [severity, first] = [severityOf(group), group.lines[0]];
       if (severity === undefined || first === undefined) return [];
-      const parts = [...(group.match ? [group.match] : []), ...group.causes].map((match) =>
-        fillIn<CatalogEntry | Cause>(match, group.first),
-      );
+      const { entry, causes } = adviceFor(group);
+      const parts = entry === undefined ? causes : [entry, ...causes];
       return {
         id: group.match?.of.id ?? "",
         severity: severity !== "notice" && isOver(group, facts) ? "notice" : severity,
@@ -49,10 +47,7 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
         first,
         count: group.count,
         means: joinMessages(parts.map(({ means }) => means)),
-        // The advice for a cause is more exact than that for its message.
-        todo: joinMessages(
-          parts.slice(hasLastingCause(group) ? -group.causes.length : 0).map(({ todo }) => todo),
-        ),
+        todo: joinMessages(distinct(parts.map(({ todo }) => todo))),
       } as const;
     })
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
