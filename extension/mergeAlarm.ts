@@ -26,7 +26,8 @@ export interface BarAlarm {
 }
 
 /**
- * `merged: dc1+dc2`, or else `no answer: dc1 LAN`; undefined if neither is so. `statuses`: the worst first.
+ * `merged: dc1+dc2`, or else `no answer: dc1 LAN`, or else `UDP blocked: web-3`; undefined if all is well.
+ * `statuses`: the worst first.
  */
 export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolean): BarAlarm | undefined {
   const merged = statuses.filter(({ merge }) => areMergesShown && merge !== undefined && !merge.isOver);
@@ -43,8 +44,11 @@ export function barAlarm(statuses: readonly PoolStatus[], areMergesShown: boolea
     return { text, pools, isMerge: certainty !== "possible" };
   }
   const silent = statuses.filter(({ isSilent }) => isSilent);
-  if (silent.length === 0) return undefined;
-  return { text: t`no answer: ${named(silent.map(({ name }) => name))}`, pools: silent, isMerge: false };
+  if (silent.length > 0)
+    return { text: t`no answer: ${named(silent.map(({ name }) => name))}`, pools: silent, isMerge: false };
+  const sick = statuses.filter(({ health }) => health !== undefined);
+  if (sick.length === 0) return undefined;
+  return { text: named(sick.map(({ health = "" }) => health)), pools: sick, isMerge: false };
 }
 
 /** The most names that the status bar has room for. */

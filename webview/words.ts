@@ -2,6 +2,7 @@
  * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts, times and
  * pool status.
  */
+import { isAboutHealth } from "../engine/view/health.ts";
 import { edgeOfFinding } from "../engine/view/remediation.ts";
 import type { PoolMerge, PoolStatus } from "../engine/view/poolStatus.ts";
 import { isRingView } from "../engine/view/ring.ts";
@@ -57,9 +58,9 @@ export function countText(count: number, noun: Noun): string {
 }
 
 /** `merged with dc2 · no answer for 6 min`; "" if there is nothing to say but the numbers. */
-export function statusText({ merge, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
+export function statusText({ merge, health, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
   const silence = answeredAtMs === 0 ? t`no answer` : t`no answer for ${durationText(nowMs - answeredAtMs)}`;
-  const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : [];
+  const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : health === undefined ? [] : [health];
   return [...(merge === undefined ? [] : [mergeText(merge)]), ...answers].join(" · ");
 }
 
@@ -82,7 +83,7 @@ function mergeText({ certainty, isOver, sides }: PoolMerge): string {
  * command line.
  */
 export function toBeCertainText(view: PoolView, finding: FindingRow): string {
-  if (finding.toBeCertain === "") return "";
+  if (finding.toBeCertain === "" || isAboutHealth(finding)) return t`${finding.toBeCertain}`;
   const edge = finding.kind === "pools" ? edgeOfFinding(view, finding) : undefined;
   if (view.info.kind === "serf" && edge !== undefined && edge.from !== edge.to)
     return t`Serf allows several datacenters in one pool. If ${edge.from} and ${edge.to} are meant to be separate, they are merged.`;

@@ -11,6 +11,7 @@ import { capital } from "../diagnose/verdict/words.ts";
 import { isPartialView } from "../view/remediation.ts";
 import type { CensusView } from "../view/census.ts";
 import type { PoolEvent } from "../view/event.ts";
+import { isAboutHealth } from "../view/health.ts";
 import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";
@@ -29,6 +30,7 @@ const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as co
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
 
 type PrintedFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
+  readonly evidence?: readonly Message[];
   readonly toBeCertain?: Message;
   readonly needsLanes?: true;
 };
@@ -122,6 +124,12 @@ export function findingLines(findings: readonly PrintedFinding[], terminal = PIP
 
 function stepsOf(finding: PrintedFinding): (readonly [name: string, text: string])[] {
   const [step, check] = [textOf(finding.firstStep), textOf(finding.toBeCertain ?? "")];
+  if (isAboutHealth(finding))
+    return [
+      ...(finding.evidence ?? []).map((line, at) => [at === 0 ? "Evidence" : "", textOf(line)] as const),
+      ["Do first", step],
+      ...(check === "" ? [] : [["Confirm", check] as const]),
+    ];
   // `observe` has no `--lane`, and only their owners know whether such members belong together.
   if (mayBeOnePool(finding))
     return [
@@ -209,11 +217,12 @@ export function eventText(
     escapeControlChars(event.by),
     escapeControlChars(textOf(event.detail)),
   ];
+  const byRole = by === "" ? "" : event.isAccusation === true ? "accuser" : "reporter";
   if (output === "json")
     return jsonText({
       version: 1,
       ...(pool === "" ? {} : { pool: escapeControlChars(pool) }),
-      event: { time, kind, member, by, incarnation: knownIncarnation(event), detail },
+      event: { time, kind, member, by, byRole, incarnation: knownIncarnation(event), detail },
       ...(finding === undefined ? {} : { finding }),
     });
   const where = pool === "" ? "" : `${escapeControlChars(pool)}  `;
@@ -221,7 +230,7 @@ export function eventText(
   // Without a member or a witness, the detail is a whole sentence.
   if (member === "" || by === "")
     return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
-  return `${time}  ${where}${kind}  ${member}  by ${by}${detail === "" ? "" : ` (${detail})`}`;
+  return `${time}  ${where}${kind}  ${member}  ${byRole === "accuser" ? "accused" : "reported"} by ${by}${detail === "" ? "" : ` (${detail})`}`;
 }
 
 function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {

@@ -6,6 +6,8 @@ import { stateOf, type MemberState, type PoolView } from "./view.ts";
 /**
  * `userEvent`: a user event of Serf. Only members see it, and not who sent it.
  * `poolSilent`: none of the asked members answers any more, until `poolAnswers`.
+ * `memberCorrected`: the member is shown as alive again, although it has neither refuted nor rejoined.
+ * `healthFound`, `healthEnded`: a finding about the pool's health begins or ends.
  */
 export const EVENT_KINDS = [
   "memberJoined",
@@ -23,6 +25,9 @@ export const EVENT_KINDS = [
   "problem",
   "fault",
   "note",
+  "memberCorrected",
+  "healthFound",
+  "healthEnded",
 ] as const;
 
 /** Something that happened in a pool, for timelines, logs and `observe` without `--once`. */
@@ -34,10 +39,12 @@ export interface PoolEvent {
   readonly member: string;
   /** Who reported it: a member's name, or an address that was asked. */
   readonly by: string;
+  /** Set if `by` is the member that suspected it or declared it failed, and not one that passed this on. */
+  readonly isAccusation?: true;
   readonly incarnation: number;
   /** Further details, for people to read. */
   readonly detail: Message;
-  /** With `mixFound`, the id of the finding in the view; a recording leaves it out. */
+  /** With `mixFound` and `healthFound`, the id of the finding in the view; a recording leaves it out. */
   readonly finding?: string;
   /** With `fault`: the fault's number, which the event that ends it repeats. */
   readonly fault?: number;
@@ -159,6 +166,7 @@ export function stateAfter({ kind }: PoolEvent): MemberState | undefined {
   switch (kind) {
     case "memberJoined":
     case "memberRefuted":
+    case "memberCorrected":
       return "alive";
     case "memberSuspected":
       return "suspect";
@@ -173,6 +181,8 @@ export function stateAfter({ kind }: PoolEvent): MemberState | undefined {
     case "memberUpdated":
     case "userEvent":
     case "mixFound":
+    case "healthFound":
+    case "healthEnded":
     case "poolSilent":
     case "poolAnswers":
     case "problem":
@@ -182,4 +192,9 @@ export function stateAfter({ kind }: PoolEvent): MemberState | undefined {
     default:
       return unreachable(kind);
   }
+}
+
+/** Whether the event's detail is the sentence of a finding, which names its members itself. */
+export function isAboutFinding({ kind }: PoolEvent): boolean {
+  return kind === "mixFound" || kind === "healthFound" || kind === "healthEnded";
 }

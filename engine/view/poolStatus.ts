@@ -2,12 +2,14 @@
  * The status of a pool at a glance. The status bar, trees, tabs and pages all show this one status, so that
  * they can't contradict each other.
  */
-import { textOf } from "../base/message.ts";
+import { series, t, textOf } from "../base/message.ts";
+import { HEALTH_TITLES, isAboutHealth } from "./health.ts";
 import { edgeOfFinding, isPartialView } from "./remediation.ts";
 import { compareNames } from "./nameOrder.ts";
 import {
   countStates,
   isMerge,
+  memberName,
   stateOf,
   type FindingRow,
   type MemberId,
@@ -26,6 +28,8 @@ export interface PoolStatus {
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   readonly merge: PoolMerge | undefined;
+  /** The first health finding that is at least likely, in a few words: `UDP blocked: web-3`. */
+  readonly health?: string | undefined;
   /** No reporter answers anymore, or none ever did, so the view is outdated. */
   readonly isSilent: boolean;
   /** Members that answer report each other as failed: the network between them is partitioned. */
@@ -101,6 +105,7 @@ export function poolStatus(
     isTest: isTest(view),
     isEncrypted: view.info.encrypted,
     merge: mergeOf(view),
+    health: healthOf(view),
     isSilent: isFailing || isSilent(view, answeredAtMs, nowMs),
     isSplit: isSplit(view, nowMs),
     answeredAtMs,
@@ -160,6 +165,14 @@ function urgencyOf({ merge, isSilent, failed, suspect, findings }: PoolStatus): 
   if (isSilent) return 3;
   if (merge !== undefined) return 4;
   return findings > 0 ? 5 : failed + suspect > 0 ? 6 : 7;
+}
+
+function healthOf(view: PoolView): string | undefined {
+  const finding = view.findings.filter(isAboutHealth).find(({ certainty }) => certainty !== "possible");
+  if (finding === undefined) return undefined;
+  const names = finding.members.map((id) => memberName(view, id));
+  const title = HEALTH_TITLES[finding.kind];
+  return names.length === 0 ? textOf(title) : t`${title}: ${series(names, 2)}`;
 }
 
 function mergeOf(view: PoolView): PoolMerge | undefined {

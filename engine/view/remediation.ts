@@ -3,6 +3,7 @@
  * `remediate/runbook/runbookView.ts`), the join lines behind a merge, and which remedies are safe to offer.
  * All texts are printable, including foreign names.
  */
+import { isAboutHealth } from "./health.ts";
 import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
@@ -349,7 +350,7 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
 const GONE: readonly MemberState[] = ["failed", "left", "reaped"];
 
 /** The edge that a finding is about: an unexpected one that shares a member with the finding. */
-export function edgeOfFinding({ edges }: PoolView, { members }: FindingRow): EdgeRow | undefined {
-  const concerned = new Set(members);
+export function edgeOfFinding({ edges }: PoolView, finding: FindingRow): EdgeRow | undefined {
+  const concerned = new Set(isAboutHealth(finding) ? [] : finding.members);
   return edges.find((edge) => !edge.expected && edge.members.some((id) => concerned.has(id)));
 }

@@ -12,6 +12,7 @@ import {
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, countText, datacenterText, toBeCertainText } from "../../webview/words.ts";
 import type { TreeRow } from "./treeRow.ts";
+import { isAboutHealth } from "../../engine/view/health.ts";
 import { toPublicKind } from "../../engine/view/publicNames.ts";
 
 /** At most this many findings are listed; the dashboard has all of them. */
@@ -24,7 +25,7 @@ export function findingItem(poolId: string, view: PoolView, finding: FindingRow)
     id: `${poolId}/finding/${encodeURIComponent(finding.id)}`,
     label: textOf(sentence),
     description: sure,
-    icon: certainty === "certain" ? "merge" : "finding",
+    icon: certainty === "certain" && !isAboutHealth(finding) ? "merge" : "finding",
     contextValue: `finding.${toPublicKind(kind)}`,
     poolId,
     page: "overview",

@@ -10,7 +10,7 @@
   import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import SuspicionBar from "../suspicion/SuspicionBar.svelte";
-  import { eventWords } from "../timeline/swimlanes.ts";
+  import { eventWords, sourceText } from "../timeline/swimlanes.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
 
@@ -134,7 +134,7 @@
           />
           <span class="latest-words">
             {eventWords(event)}{#if event.by !== ""}<span class="quiet">
-                , {t`reported by ${event.by}`}
+                , {sourceText(event)}
               </span>{/if}
           </span>
         </li>

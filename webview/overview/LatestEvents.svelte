@@ -1,11 +1,12 @@
 <script lang="ts">
   /** What happened last, in a few lines; the Timeline has the rest. */
+  import { isAboutFinding } from "../../engine/view/event.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { eventWords } from "../timeline/swimlanes.ts";
+  import { eventWords, sourceText } from "../timeline/swimlanes.ts";
 
   let { view }: { view: PoolView } = $props();
 
@@ -27,8 +28,8 @@
       {#each latest as event, index (latest.length - index)}
         <li>
           <span class="quiet">{clockText(event.atMs)}</span>
-          <span class="latest-words" title={event.by === "" ? undefined : t`reported by ${event.by}`}>
-            {event.member === "" || event.kind === "mixFound" ? "" : `${event.member} `}{eventWords(event)}
+          <span class="latest-words" title={event.by === "" ? undefined : sourceText(event)}>
+            {event.member === "" || isAboutFinding(event) ? "" : `${event.member} `}{eventWords(event)}
           </span>
         </li>
       {/each}

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Shown while there is no runbook: the findings, and buttons for what can be done about each. */
+  import { isAboutHealth } from "../../engine/view/health.ts";
   import { isIsolationNext } from "../../engine/view/remediation.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import { memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
@@ -15,7 +16,7 @@
 
   const bridges = $derived(bridgesOf(view).filter(({ edge }) => !edge.expected));
   const others = $derived(
-    view.findings.filter(({ id }) => !bridges.some(({ finding }) => finding?.id === id)),
+    view.findings.filter((each) => !isAboutHealth(each) && !bridges.some(({ finding }) => finding?.id === each.id)),
   );
 
   const FAILED_MAX = 5;

@@ -180,6 +180,11 @@ export function memberIds(
   return ids;
 }
 
+/** Where an event comes from: the member that accused, or the one that was asked. */
+export function sourceText({ by, isAccusation }: PoolEvent): string {
+  return isAccusation === true ? t`accused by ${by}` : t`reported by ${by}`;
+}
+
 /** An event in words, such as `suspected`, with its details. */
 export function eventWords({ kind, detail, sequel }: PoolEvent): string {
   const more = detail === "" ? "" : `, ${textOf(detail)}`;
@@ -190,6 +195,8 @@ export function eventWords({ kind, detail, sequel }: PoolEvent): string {
       return sequel === "confirms" ? t`suspicion confirmed` : t`suspected` + more;
     case "memberRefuted":
       return t`refuted the suspicion` + more;
+    case "memberCorrected":
+      return t`is alive` + more;
     case "memberFailed":
       return t`failed` + more;
     case "memberLeaving":
@@ -210,6 +217,8 @@ export function eventWords({ kind, detail, sequel }: PoolEvent): string {
       return t`problem` + more;
     case "poolSilent":
     case "poolAnswers":
+    case "healthFound":
+    case "healthEnded":
     case "note":
       return textOf(detail);
   }

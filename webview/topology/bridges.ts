@@ -1,4 +1,5 @@
 /** Edges between datacenters, with the members that cross, and the finding that says how certain it is. Pure. */
+import { isAboutHealth } from "../../engine/view/health.ts";
 import { sortedByName } from "../../engine/view/nameOrder.ts";
 import { isOver } from "../../engine/view/poolStatus.ts";
 import { isIsolationNext, mergeStart } from "../../engine/view/remediation.ts";
@@ -142,7 +143,7 @@ export function statesOf(
 /** The most certain finding about one of the crossing members. */
 function findingOf({ findings }: PoolView, { members }: EdgeRow): FindingRow | undefined {
   const crossing = new Set(members);
-  return findings.find((finding) => finding.members.some((id) => crossing.has(id)));
+  return findings.find((finding) => !isAboutHealth(finding) && finding.members.some((id) => crossing.has(id)));
 }
 
 // Positions of datacenters and the edges between them in the drawing. The same input gives the same picture.

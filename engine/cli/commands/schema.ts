@@ -59,6 +59,9 @@ const eventKind = about(
   "memberJoined, memberFailed and others; poolSilent when no member answers, until poolAnswers",
   text,
 );
+const byRole = about("whether `by` accused the member, or only reported the event", {
+  enum: ["accuser", "reporter", ""],
+});
 const state = { enum: ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] };
 const member = record(
   {
@@ -167,8 +170,8 @@ export const OUTPUT_SCHEMA = {
         {
           version,
           pool: about("only if several are observed", text),
-          event: record({ time, kind: eventKind, member: text, by: text, incarnation, detail: text }),
-          finding: about("of a mixFound", foundLive),
+          event: record({ time, kind: eventKind, member: text, by: text, byRole, incarnation, detail: text }),
+          finding: about("of a mixFound or healthFound", foundLive),
         },
         ["pool", "finding"],
       ),

@@ -160,7 +160,11 @@ export function tcpBlocked(tally: Tally): Found[] {
   });
   const tryIt = (member: string): Message =>
     msg`Try to connect to ${tally.address(member)} from another member's host.`;
-  const silent = answeringOnly(tally, "udp", "tcp", 1);
+  // A member that restarts refuses connections for a moment, each time.
+  const isSteady = (member: string): boolean =>
+    (!tally.isDoubted(member) && tally.ownProbes(member).at(-1)?.outcome !== "refused") ||
+    missedHere(tally, member, "tcp") >= 4;
+  const silent = answeringOnly(tally, "udp", "tcp", 1).filter(isSteady);
   if (isMostOfPool(tally, silent, "tcp")) {
     const sentence = msg`TCP doesn't get through from this machine to ${tally.names(silent)}.`;
     return [thisMachine(silent, sentence, msg`Pings over UDP are answered.`)];
@@ -168,8 +172,8 @@ export function tcpBlocked(tally: Tally): Found[] {
   const fromHere = silent.map((member) =>
     noTcp(
       member,
-      msg`It answers pings, but the last ${missedHere(tally, member, "tcp")} connections from this machine
-        failed. Other members accept them.`,
+      msg`It answers pings, but the last ${missedHere(tally, member, "tcp")} attempts to connect from this
+        machine failed. Other members accept them.`,
       msg`Only the path from this machine may be blocked. ${tryIt(member)}`,
     ),
   );
@@ -212,7 +216,11 @@ export function unreachableFromHere(tally: Tally): Found[] {
     if (probes.length < 3 || !probes.every(isUnanswered)) return false;
     if (tally.peerProbes(member).some(isAnswered)) return true;
     const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
-    return isAlive && probes.length >= UNNOTICED_MISSES && tally.ownProbes(member, "tcp").length >= 2;
+    const decisive = probes[UNNOTICED_MISSES - 1];
+    if (!isAlive || decisive === undefined || tally.ownProbes(member, "tcp").length < 2) return false;
+    // Only a list that was read after that shows that the pool still has no doubts.
+    const all = tally.all("probe");
+    return all.slice(all.indexOf(decisive)).some((probe) => probe.over === "tcp" && isAnswered(probe));
   });
   if (members.length === 0) return [];
   const sentence = msg`This machine can't reach ${tally.described(members)}, but the pool can.`;

@@ -1,5 +1,5 @@
 /** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
-import { msg } from "../../base/message.ts";
+import { msg, term } from "../../base/message.ts";
 import type { Found } from "./cause.ts";
 import { THIS_MACHINE, type Listing } from "./signals.ts";
 import { groupBy, isAnswered, isUnanswered, type Tally } from "./tally.ts";
@@ -60,7 +60,7 @@ export function notJoined(tally: Tally): Found[] {
   const { hint } = expected;
   const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
   const { kind } = tally.pool;
-  const join = { consul: "consul join", nomad: "nomad server join", serf: "serf join" };
+  const join = { consul: term("consul join"), nomad: term("nomad server join"), serf: term("serf join") };
   const hasRaft = kind === "consul" || kind === "nomad";
   return [
     {

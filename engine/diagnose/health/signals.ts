@@ -9,7 +9,12 @@ import type { FindingRow, MemberState, PoolKind, PoolType } from "../../view/vie
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
 
-export interface Probe {
+interface Dated {
+  /** ms on any one clock; absent if unknown. */
+  readonly atMs?: number | undefined;
+}
+
+export interface Probe extends Dated {
   readonly kind: "probe";
   /** `THIS_MACHINE`, the helper of an indirect ping, or the agent that logged the result. */
   readonly from: string;
@@ -32,7 +37,7 @@ export interface Listing {
   readonly failed: readonly string[];
 }
 
-export type Signal =
+export type Signal = Dated & (
   | Probe
   | Listing
   /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
@@ -48,7 +53,7 @@ export type Signal =
   /** Connections came from this address, which no member advertises. */
   | { readonly kind: "unlistedSource"; readonly ip: string }
   /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */
-  | { readonly kind: "onePool"; readonly hint?: Message };
+  | { readonly kind: "onePool"; readonly hint?: Message });
 
 export interface HealthMember {
   readonly name: string;

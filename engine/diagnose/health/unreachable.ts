@@ -1,6 +1,7 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
+import type { Signal } from "./signals.ts";
 import { groupBy, isUnanswered, targetsOf, type Tally } from "./tally.ts";
 
 /** Addresses that usually work only on their own host. */
@@ -12,7 +13,7 @@ const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
 ];
 
 export function unreachableAddress(tally: Tally): Found[] {
-  const local = tally.pool.members.filter(({ name }) => isHostLocal(tally, name)).map(({ name }) => name);
+  const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, pattern));
   const others = tally.subjects.filter((name) => !local.includes(name) && isRunningUnreached(tally, name));
   return [
     ...(local.length > 0 ? [hostLocalAddress(tally, local)] : []),
@@ -25,20 +26,21 @@ function hostLocalNetwork(tally: Tally, member: string): (typeof HOST_LOCAL)[num
   return HOST_LOCAL.find(([pattern]) => pattern.test(ip));
 }
 
-/** A pool that runs on one host may use such addresses, so most reachable members must have other ones. */
-function isHostLocal(tally: Tally, member: string): boolean {
-  const [pattern] = hostLocalNetwork(tally, member) ?? [];
-  if (pattern === undefined || tally.explained.has(member) || isReached(tally, member)) return false;
-  if (!tally.isDoubted(member) && !tally.peerProbes(member).some(isUnanswered)) return false;
-  const healthy = tally.pool.members.filter(({ name, ip }) => ip !== "" && !tally.isDoubted(name));
-  const outside = healthy.filter(({ ip }) => !pattern.test(ip)).length;
-  return healthy.length === 0 ? isTimingOutAlive(tally, member) : 2 * outside > healthy.length;
+/** A pool that runs on one host may use such addresses, so most healthy members must have other ones. */
+function unreachedIn(tally: Tally, network: RegExp): string[] {
+  const { members } = tally.pool;
+  const unreached = members
+    .filter(({ name, ip }) => network.test(ip) && !tally.explained.has(name) && !tally.about(name).some(isContact))
+    .map(({ name }) => name)
+    .filter((name) => tally.isDoubted(name) || tally.peerProbes(name).some(isUnanswered));
+  if (unreached.length === 0) return [];
+  const healthy = members.filter(({ name, ip }) => ip !== "" && !tally.isDoubted(name));
+  if (healthy.length === 0) return unreached.filter((name) => isTimingOutAlive(tally, name));
+  return 2 * healthy.filter(({ ip }) => !network.test(ip)).length > healthy.length ? unreached : [];
 }
 
-function isReached(tally: Tally, member: string): boolean {
-  return tally
-    .about(member)
-    .some((signal) => signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal)));
+function isContact(signal: Signal): boolean {
+  return signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal));
 }
 
 /** The member came back by itself, although connections to it time out. */
@@ -52,29 +54,43 @@ function reachedOverTcpBy(tally: Tally, member: string): string[] {
   return targetsOf(tally.all("tcpOnly").filter(({ from }) => from === member));
 }
 
+/** A request that fails this soon, ms, after a sign of life was sent to a running member. */
+const STILL_RUNNING_MS = 15_000;
+
 function isRunningUnreached(tally: Tally, member: string): boolean {
-  const signals = tally.about(member);
-  const aliveAt = signals.findIndex(({ kind }) => kind === "returned" || kind === "refuted");
-  if (aliveAt < 0 || isReached(tally, member)) return false;
+  const all = tally.about(member);
   // A host that refuses connections is reachable, and its agent is down.
-  if (signals.some((signal) => signal.kind === "probe" && signal.outcome === "refused")) return false;
-  const since = signals.slice(aliveAt);
-  if (tally.ownProbes(member).length > 0) {
-    const isDoubtedAgain = since.some(({ kind }) => kind === "failed" || kind === "suspected");
-    const missed = since.filter(({ kind }) => kind === "probe").length;
-    return isDoubtedAgain && missed >= 3 && tally.othersAnswering([member], "udp") > 0;
+  const signals = all.slice(all.map((each) => isContact(each) || isRefusal(each)).lastIndexOf(true) + 1);
+  if (tally.ownProbes(member).length === 0) {
+    const failures = tally.count("failed", member);
+    if (signals.length < all.length || !signals.some(isSignOfLife)) return false;
+    const isDialingOut = reachedOverTcpBy(tally, member).length >= 2;
+    return (failures > 0 && isDialingOut) || (failures >= 3 && isTimingOutAlive(tally, member));
   }
-  const failures = tally.count("failed", member);
-  return (
-    (failures > 0 && reachedOverTcpBy(tally, member).length >= 2) ||
-    (failures >= 3 && isTimingOutAlive(tally, member))
-  );
+  // A member that loses packets has answered some of them.
+  const signsNeeded = signals.length < all.length ? 2 : 1;
+  const missedSigns = signals.filter((sign, at) => {
+    if (!isSignOfLife(sign)) return false;
+    const since = signals.slice(at);
+    const missed = since.filter(({ kind }) => kind === "probe");
+    const isPrompt = (missed[0]?.atMs ?? 0) - (sign.atMs ?? 0) <= STILL_RUNNING_MS;
+    return isPrompt && missed.length >= 3 && since.some(({ kind }) => kind === "failed" || kind === "suspected");
+  });
+  return missedSigns.length >= signsNeeded && tally.othersAnswering([member], "udp") > 0;
+}
+
+function isSignOfLife({ kind }: Signal): boolean {
+  return kind === "returned" || kind === "refuted";
+}
+
+function isRefusal(signal: Signal): boolean {
+  return signal.kind === "probe" && signal.outcome === "refused";
 }
 
 function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
   return {
     kind: "unreachableAddress",
-    certainty: "likely",
+    certainty: members.some((member) => tally.count("returned", member) > 0) ? "likely" : "possible",
     members,
     sentence: msg`${tally.described(members)} ${members.length}{advertises an address|advertise addresses}
       that other hosts can't reach.`,
@@ -93,7 +109,7 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
 function deadAddress(tally: Tally, member: string): Found {
   const [name, address, port] = [tally.names([member]), tally.address(member), tally.port(member)];
   const sources = [...new Set(tally.all("unlistedSource").map(({ ip }) => ip))];
-  const probes = tally.ownProbes(member).length;
+  const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
   const isWan = tally.pool.poolType === "wan";
   return {
@@ -105,14 +121,14 @@ function deadAddress(tally: Tally, member: string): Found {
       : msg`${name} is running, but can't be reached at the address that it advertises, ${address}.`,
     evidence: [
       ...doubtsAbout(tally, member),
-      ...(probes > 0 ? [msg`It answered none of ${probes} requests from this machine.`] : []),
+      ...(probes > 0 ? [msg`${probes} requests from this machine got no answer.`] : []),
       ...(peers.length > 0 ? [msg`Its own connections to ${tally.names(peers)} work.`] : []),
       ...(sources.length > 0
         ? [msg`Connections came from ${listed(sources)}, which no member advertises.`]
         : []),
     ],
     toBeCertain: msg`A wrong advertise address and a firewall that drops all inbound traffic look the same.
-      If the address belongs to the host of ${name}, it is the firewall.`,
+      If the address belongs to the host of ${name}, it is the firewall, unless the agent keeps crashing.`,
     firstStep: isWan
       ? msg`Open ${port} for TCP and UDP to ${name} from all servers. If it is open, correct the WAN
           advertise address of ${name}.`

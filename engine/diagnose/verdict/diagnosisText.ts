@@ -14,6 +14,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import type { CensusView } from "../../view/census.ts";
+import { HEALTH_TITLES } from "../../view/health.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -81,7 +82,7 @@ export function findingTitle({
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.pools };
+  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, ...HEALTH_TITLES, onePool: KIND_WORDS.pools };
   return msg`${words[kind] ?? kind} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 

@@ -186,6 +186,7 @@ export class MemberPool extends FedPool implements PoolSource {
         kind: "memberSuspected",
         member: node,
         by: from,
+        isAccusation: true,
         incarnation,
         detail: "confirms",
         sequel: "confirms",

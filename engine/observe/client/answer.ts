@@ -5,7 +5,7 @@ import { parseHostPort } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import type { StreamEnd, StreamId } from "../../base/machine.ts";
 import type { Result } from "../../base/result.ts";
-import type { Instant } from "../../base/time.ts";
+import { NEVER, type Instant } from "../../base/time.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import {
   stateCode,
@@ -46,6 +46,10 @@ export class ListedStates {
 
   state(id: MemberId): MemberState {
     return stateOf(this.states[id]);
+  }
+
+  incarnation(id: MemberId): number {
+    return this.incarnations[id] ?? 0;
   }
 
   /** A copy that is trimmed to a table of `count` members. */
@@ -136,6 +140,9 @@ const HEAD_BYTES = 16;
 export class Reading {
   /** The first bytes of the answer, used to recognize other services. */
   head: Uint8Array = new Uint8Array(0);
+  /** When the connection counts as overdue; `NEVER` once it is open, or was reported as overdue. */
+  openDueAt: Instant = NEVER;
+  isOpen = false;
   private receivedBytes = 0;
   private readonly opener: StreamOpener;
 

@@ -68,6 +68,13 @@ export type GuestEvent =
       readonly coordinate: VivaldiCoordinate | undefined;
     }
   | { readonly kind: "unanswered"; readonly address: string; readonly problem: PoolProblem }
+  /** A member didn't answer a request in time. A ping that was `silent` is `late` if its ack still comes. */
+  | {
+      readonly kind: "missed";
+      readonly name: string;
+      readonly over: "udp" | "tcp";
+      readonly outcome: "late" | "silent" | "refused";
+    }
   | PoolProblemsChanged
   /** A packet that answers none of our requests: the sender takes us for a member, or is flooding us. */
   | { readonly kind: "unasked"; readonly from: string }
@@ -100,14 +107,16 @@ const MISFITS_MAX = 2;
 const KEY_REFUSALS_MAX = 3;
 /** How many of the latest requests are remembered, to recognize late answers. */
 const ASKED_LATELY_MAX = 256;
+/** By this time, ms, TCP has tried twice to connect. */
+const OPEN_MS_MAX = 2_500;
 
 export class Guest implements Machine<GuestCommand, GuestEvent> {
   private readonly rounds: Rounds;
   private readonly pings = new Map<number, OpenPing>();
   private readonly paces: MemberPaces;
   private readonly probes: Probes;
-  /** Their sequence numbers. */
-  private readonly askedLately = new Set<number>();
+  /** The sequence numbers of the latest requests; for a ping that was missed, with the name of its member. */
+  private readonly askedLately = new Map<number, string | undefined>();
   /**
    * Push/pulls in progress. There is usually one, but a silent member doesn't hold up requests to the others.
    */
@@ -148,7 +157,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   get deadline(): Instant {
     if (this.isStopped) return NEVER;
     let at = this.nextReadAt;
-    for (const { dueAt } of this.readings.values()) at = earliest(at, dueAt);
+    for (const { dueAt, openDueAt } of this.readings.values()) at = earliest(at, earliest(dueAt, openDueAt));
     for (const { sentAt } of this.pings.values()) at = earliest(at, sentAt + this.options.pingTimeoutMs);
     return earliest(earliest(at, this.nextPingAt), this.probes.deadline);
   }
@@ -160,7 +169,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.handlePacket(now, input.from, input.bytes, out);
         break;
       case "streamOpened":
-        if (this.readings.has(input.stream)) this.transport.ask(input.stream, out);
+        if (this.readings.has(input.stream)) this.askForState(input.stream, out);
         else this.probes.streamOpened(input.stream, out);
         break;
       case "streamData":
@@ -198,10 +207,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
 
   private due(now: Instant, out: Outbox<GuestEvent>): void {
     if (this.isStopped) return;
-    for (const { stream, dueAt } of [...this.readings.values()]) {
-      if (now < dueAt) continue;
-      out.close(stream);
-      this.readEnded(now, stream, "timeout", out);
+    for (const reading of [...this.readings.values()]) {
+      if (now >= reading.openDueAt) {
+        reading.openDueAt = NEVER;
+        this.missedOverTcp(reading.endpoint, "silent", out);
+      }
+      if (now < reading.dueAt) continue;
+      out.close(reading.stream);
+      this.readEnded(now, reading.stream, "timeout", out);
     }
     this.expirePings(now, out);
     if (now >= this.nextReadAt) this.startReading(now, out);
@@ -219,7 +232,22 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (endpoint === undefined) return;
     const stream = this.transport.dial(endpoint, out);
     const dueAt = now + this.options.streamTimeoutMs;
-    this.readings.set(stream, new Reading(stream, endpoint, this.options.security, dueAt));
+    const reading = new Reading(stream, endpoint, this.options.security, dueAt);
+    reading.openDueAt = now + OPEN_MS_MAX;
+    this.readings.set(stream, reading);
+  }
+
+  private askForState(stream: StreamId, out: Outbox<GuestEvent>): void {
+    const reading = this.readings.get(stream);
+    if (reading !== undefined) [reading.isOpen, reading.openDueAt] = [true, NEVER];
+    this.transport.ask(stream, out);
+  }
+
+  private missedOverTcp(endpoint: Endpoint, outcome: "silent" | "refused", out: Outbox<GuestEvent>): void {
+    const target = this.rounds.targetAt(endpoint);
+    if (target === undefined) return;
+    this.rounds.followUps.add(target, "missed");
+    out.event({ kind: "missed", name: target.name, over: "tcp", outcome });
   }
 
   private isBeingRead({ text }: Endpoint): boolean {
@@ -262,6 +290,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.readings.delete(stream);
     const { endpoint } = reading;
     const hasKey = this.options.security.keyring !== undefined;
+    if (!reading.isOpen) this.missedOverTcp(endpoint, reason === "refused" ? "refused" : "silent", out);
     // One closed connection proves nothing: a stopping member closes them too. The member is still asked
     // afterwards, because a proxy may close connections for a long time.
     if (this.mayGetLabel && reading.isTurnedAway(reason) && this.rounds.hasFailed(endpoint))
@@ -347,8 +376,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   /** Sequence numbers are random because they alone identify an answer, so they must not be guessable. */
   private nextSeqNo(): number {
     const seqNo = this.random.uint32();
-    this.askedLately.add(seqNo);
-    for (const oldest of this.askedLately) {
+    this.askedLately.set(seqNo, undefined);
+    for (const oldest of this.askedLately.keys()) {
       if (this.askedLately.size <= ASKED_LATELY_MAX) break;
       this.askedLately.delete(oldest);
     }
@@ -359,6 +388,10 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     for (const [seqNo, { target, sentAt }] of this.pings) {
       if (now < sentAt + this.options.pingTimeoutMs) continue;
       this.pings.delete(seqNo);
+      this.askedLately.set(seqNo, target.name);
+      // Until UDP has worked once, other members are tried first.
+      if (this.hasReceivedPong) this.rounds.followUps.recordPing(target, false);
+      out.event({ kind: "missed", name: target.name, over: "udp", outcome: "silent" });
       this.silentPings += 1;
       if (!this.hasReceivedPong && this.silentPings === SILENT_PINGS_MAX)
         this.reportUdp(target.endpoint, out);
@@ -379,11 +412,13 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     // Drop packets that answer none of our requests. The sender's address isn't checked, because a machine
     // may have several or be behind NAT. Source: memberlist state.go, invokeAckHandler.
     if (answered?.kind !== "ackResp") {
-      const isLate = messages.some(
-        (message) =>
-          (message.kind === "ackResp" || message.kind === "nackResp") && this.askedLately.has(message.seqNo),
-      );
-      if (!isLate) out.event({ kind: "unasked", from: formatAddress(from) });
+      const late = messages
+        .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
+        .find(({ seqNo }) => this.askedLately.has(seqNo));
+      if (late === undefined) return out.event({ kind: "unasked", from: formatAddress(from) });
+      const name = this.askedLately.get(late.seqNo);
+      this.askedLately.set(late.seqNo, undefined);
+      if (name !== undefined) out.event({ kind: "missed", name, over: "udp", outcome: "late" });
       return;
     }
     const ping = this.pings.get(answered.seqNo);
@@ -391,6 +426,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.pings.delete(answered.seqNo);
     this.udpPasses(out);
     this.rounds.answeredPing(ping.target.name);
+    this.rounds.followUps.recordPing(ping.target, true);
     const coordinate = decodeCoordinate(answered.payload);
     out.event({
       kind: "pong",
@@ -411,9 +447,13 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     switch (message.kind) {
       case "alive":
         if (this.rounds.addNewcomer(message.node, message)) this.readSoon();
+        this.rounds.followUp(message.node, message);
         return out.event({ kind: "gossip", from, message });
       case "suspect":
+        this.rounds.followUp(message.node);
+        return out.event({ kind: "gossip", from, message });
       case "dead":
+        this.rounds.followUps.keepOnly(({ name }) => name !== message.node);
         return out.event({ kind: "gossip", from, message });
       case "user": {
         const intent = decodeLeaveIntent(message.payload);

@@ -16,6 +16,7 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 import { RingTracker, type RingSummary } from "./ringSummary.ts";
 import { Claims } from "./addressClaims.ts";
 import { edgesOf } from "./edges.ts";
+import { LiveHealth } from "./liveHealth.ts";
 import { Returns } from "./returningNames.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
@@ -48,6 +49,9 @@ interface Announced {
 export class LiveFindings {
   readonly claims = new Claims();
   readonly returns = new Returns();
+  readonly health: LiveHealth;
+  /** The findings of the detectors, which come before those about health. */
+  private detected: readonly FindingRow[] = [];
   private reader = new ViewReader();
   /** `ViewBuilder.renumbered` at the time when `reader` was created. */
   private renumbered = 0;
@@ -69,6 +73,7 @@ export class LiveFindings {
 
   constructor(private readonly viewBuilder: ViewBuilder) {
     this.ringTracker = new RingTracker(viewBuilder);
+    this.health = new LiveHealth(viewBuilder);
   }
 
   /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
@@ -103,6 +108,7 @@ export class LiveFindings {
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
   evaluate(nowMs: number): void {
+    if (this.health.evaluate(nowMs, this.detected.some(isMerge))) this.publish();
     const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
     const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
@@ -163,8 +169,13 @@ export class LiveFindings {
     const shown = JSON.stringify([findings, edges]);
     if (shown === this.shown || (this.shown === "" && findings.length + edges.length === 0)) return;
     this.shown = shown;
-    this.viewBuilder.set("findings", findings);
+    this.detected = findings;
+    this.publish();
     this.viewBuilder.set("edges", edges);
+  }
+
+  private publish(): void {
+    this.viewBuilder.set("findings", [...this.detected, ...this.health.findings]);
   }
 
   private announce(findings: readonly FindingRow[], nowMs: number): void {

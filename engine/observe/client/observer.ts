@@ -6,8 +6,9 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import { msg, type Message } from "../../base/message.ts";
+import { msg, term, type Message } from "../../base/message.ts";
 import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import type { Probe } from "../../diagnose/health/signals.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
@@ -23,6 +24,7 @@ import {
   PartitionSide,
   isGone,
   isStaying,
+  mayBeUnaware,
   supersedes,
 } from "./stateRules.ts";
 import { datacenterOf } from "./viewTable.ts";
@@ -48,6 +50,9 @@ const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
   left: "left",
   failed: "failed",
 };
+
+/** Where a report comes from: the address that was asked, or the member that accused another one. */
+type Source = string | { readonly accuser: string };
 
 export class Observer {
   readonly viewBuilder: ViewBuilder;
@@ -98,7 +103,8 @@ export class Observer {
       const isSame = this.identities.isSame(id, rows, row);
       if (!isSame || !this.findings.claims.isEmpty)
         this.compareAddress(id, rows, row, state, nowMs, reporter);
-      if (!isSame) this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
+      const isUpdated = !isSame && this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
+      if (!isUpdated) this.catchUp(nowMs, id, incarnation, reporter);
       if (!this.viewBuilder.isBelieved(id, state, incarnation))
         this.handleRow(nowMs, reporter, id, state, incarnation);
       answer.set(id, state, incarnation);
@@ -121,9 +127,29 @@ export class Observer {
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
       const held = this.viewBuilder.state(id);
       const isFromOtherSide = held === "failed" || (held === "suspect" && !accused.has(id));
-      if (isFromOtherSide && answer.state(id) === "alive")
-        this.change(nowMs, id, "alive", this.viewBuilder.incarnation(id), reporter, "");
+      if (!isFromOtherSide || answer.state(id) !== "alive") continue;
+      const incarnation = this.viewBuilder.incarnation(id);
+      // With a new incarnation, the member has really refuted or come back, which its row will show.
+      if (answer.incarnation(id) > incarnation) continue;
+      this.setState(nowMs, id, "alive", incarnation);
+      const detail = msg`only the other side of a partition reported it as ${term(held)}`;
+      this.notify(nowMs, "memberCorrected", id, reporter, detail, held);
     }
+  }
+
+  /**
+   * Handles an incarnation that has risen while address and tags stayed the same. The member has refuted
+   * something, even if the suspicion came and went between two answers.
+   */
+  private catchUp(nowMs: number, id: MemberId, incarnation: number, by: string): void {
+    const before = this.viewBuilder.incarnation(id);
+    if (incarnation <= before || before === 0) return;
+    const held = this.viewBuilder.state(id);
+    if (held === "suspect") this.change(nowMs, id, "alive", incarnation, by, "");
+    if (held !== "alive") return;
+    this.setState(nowMs, id, "alive", incarnation);
+    const detail = msg`its incarnation rose from ${before} to ${incarnation}, after a suspicion or a restart`;
+    this.notify(nowMs, "memberRefuted", id, by, detail, held);
   }
 
   /** Handles gossip that came with an ack from the member at `by`. */
@@ -138,10 +164,11 @@ export class Observer {
     if (id === undefined && (message.kind !== "alive" || !this.limit.takesIn(message.node))) return;
     switch (message.kind) {
       case "suspect":
-        return this.handleSuspect(nowMs, message);
+        return this.handleSuspect(nowMs, by, message);
       case "dead": {
         const state = message.from === message.node ? "left" : "failed";
-        return this.believe(nowMs, id ?? 0, state, message.incarnation, message.from);
+        const source = state === "failed" ? { accuser: message.from } : message.from;
+        return this.believe(nowMs, id ?? 0, state, message.incarnation, source);
       }
       case "alive":
         return this.handleAlive(nowMs, by, message);
@@ -158,6 +185,12 @@ export class Observer {
     const incarnation = this.viewBuilder.incarnation(id);
     if (isGone(held)) this.change(nowMs, id, prune ? "reaped" : "left", incarnation, by, "forced");
     else if (held === "alive") this.change(nowMs, id, "leaving", incarnation, by, "");
+  }
+
+  /** Records how a request of the guest to a member ended. */
+  handleProbe(nowMs: number, name: string, over: Probe["over"], outcome: Probe["outcome"]): void {
+    this.findings.health.recordProbe(nowMs, name, over, outcome);
+    this.findings.evaluate(nowMs);
   }
 
   /** A ping of ours was answered. */
@@ -264,6 +297,7 @@ export class Observer {
     });
   }
 
+  /** Returns whether the member's address or tags changed, as does `setIdentity`. */
   private handleIdentity(
     id: MemberId,
     rows: PushPullColumns,
@@ -271,16 +305,16 @@ export class Observer {
     incarnation: number,
     nowMs: number,
     reporter: string,
-  ): void {
-    if (incarnation < this.viewBuilder.incarnation(id)) return;
+  ): boolean {
+    if (incarnation < this.viewBuilder.incarnation(id)) return false;
     this.identities.remember(id, rows, row);
     const tags = decodeTags(rows.meta(row));
-    this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], reporter);
     this.viewBuilder.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
+    return this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], reporter);
   }
 
-  private setIdentity(nowMs: number, id: MemberId, ip: string, port: number, tags: Tags, by: string): void {
-    if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return;
+  private setIdentity(nowMs: number, id: MemberId, ip: string, port: number, tags: Tags, by: string): boolean {
+    if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return false;
     const name = this.viewBuilder.table.name(id);
     const isNew = this.viewBuilder.state(id) === "unknown";
     const tagSet = this.viewBuilder.table.tagSetId(tags);
@@ -288,6 +322,7 @@ export class Observer {
     const isChanged = this.viewBuilder.setIdentity(id, ip, port, tagSet, datacenter);
     if (isChanged) this.findings.touch();
     if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, msg`address or tags`);
+    return isChanged;
   }
 
   /**
@@ -303,14 +338,15 @@ export class Observer {
   ): void {
     const held = this.viewBuilder.state(id);
     const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
-    const isChanged = isUnlisted || this.reporters.stateOf(reporter, id) !== "alive";
-    const isReturn = isGone(held) && state === "alive" && isChanged;
+    const listedBefore = this.reporters.stateOf(reporter, id);
     const heldMs = nowMs - (this.viewBuilder.table.columns.stateSinceMs[id] ?? 0);
+    const isChanged = isUnlisted || (listedBefore !== "alive" && !mayBeUnaware(listedBefore, held, heldMs));
+    const isReturn = isGone(held) && state === "alive" && isChanged;
     if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
     else this.believe(nowMs, id, state, incarnation, reporter);
   }
 
-  private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: string): void {
+  private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: Source): void {
     const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
     if (supersedes({ state, incarnation }, held)) this.change(nowMs, id, state, incarnation, by, "");
   }
@@ -320,14 +356,24 @@ export class Observer {
     id: MemberId,
     state: MemberState,
     incarnation: number,
-    by: string,
+    by: Source,
     detail: Message,
   ): void {
+    // A failed member must have come back before it can be suspected again.
+    if (this.viewBuilder.state(id) === "failed" && state === "suspect")
+      this.change(nowMs, id, "alive", incarnation, by, "");
     const held = this.viewBuilder.state(id);
     // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (held === "alive" && state === "failed") {
       this.notify(nowMs, "memberSuspected", id, by, msg`not seen, but it must have come before the failure`);
     }
+    this.setState(nowMs, id, state, incarnation);
+    const event = held === state ? undefined : eventForChange(held, state);
+    if (event !== undefined) this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail, held);
+  }
+
+  private setState(nowMs: number, id: MemberId, state: MemberState, incarnation: number): void {
+    const held = this.viewBuilder.state(id);
     // The first answer doesn't say how old a state is. Only `suspect` and `leaving` must have just begun.
     const isOld = held === "unknown" && LASTING.has(state) && this.reporters.answeredAtMs === 0;
     this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
@@ -336,15 +382,14 @@ export class Observer {
     this.origins.handleChange(nowMs, held, state);
     // A suspect member is still present, so a suspicion can't change the findings.
     if (!isPresent({ state: held }) || !isPresent({ state })) this.findings.touch();
-    const event = eventForChange(held, state);
-    if (event !== undefined) this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail);
   }
 
-  private handleSuspect(nowMs: number, { node, from, incarnation }: Suspect): void {
+  private handleSuspect(nowMs: number, by: string, { node, from, incarnation }: Suspect): void {
     const accused = this.viewBuilder.table.idOf(node, nowMs);
+    if (this.viewBuilder.state(accused) === "suspect") this.catchUp(nowMs, accused, incarnation, by);
     const held = this.viewBuilder.state(accused);
     if (incarnation < this.viewBuilder.incarnation(accused) || isGone(held)) return;
-    if (held !== "suspect") this.change(nowMs, accused, "suspect", incarnation, from, "");
+    if (held !== "suspect") this.change(nowMs, accused, "suspect", incarnation, { accuser: from }, "");
     this.accusations.add(accused, from, incarnation, nowMs);
   }
 
@@ -355,7 +400,8 @@ export class Observer {
     if (held.state === "unknown") this.origins.handleNewName(id);
     this.identities.forget(id);
     const tags = decodeTags(message.meta);
-    this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
+    const isUpdated = this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
+    if (!isUpdated) this.catchUp(nowMs, id, message.incarnation, by);
     if (message.versions !== undefined) this.viewBuilder.setVersions(id, message.versions);
     this.change(nowMs, id, "alive", message.incarnation, by, "");
   }
@@ -378,7 +424,10 @@ export class Observer {
     const after = answer.trimmed(this.viewBuilder.table.count);
     const before = this.reporters.lastOf(reporter);
     const self = memberAt(this.viewBuilder, reporter, after.states);
-    if (self !== undefined) this.reporters.setMember(reporter, self);
+    if (self !== undefined) {
+      this.reporters.setMember(reporter, self);
+      this.findings.health.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
+    }
     const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>
       this.reporters.reportersListing(id),
     );
@@ -414,16 +463,17 @@ export class Observer {
     ]);
   }
 
-  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: string, detail: Message): void {
-    const member = this.viewBuilder.table.name(id);
-    this.viewBuilder.notify({
+  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: Source, detail: Message, before = this.viewBuilder.state(id)): void {
+    const event: PoolEvent = {
       atMs: nowMs,
       kind,
-      member,
-      by,
+      member: this.viewBuilder.table.name(id),
+      ...(typeof by === "string" ? { by } : { by: by.accuser, isAccusation: true }),
       incarnation: this.viewBuilder.incarnation(id),
       detail,
-    });
+    };
+    this.viewBuilder.notify(event);
+    this.findings.health.recordEvent(event, before);
   }
 }
 
@@ -439,7 +489,10 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
       return observer.handleGossip(nowMs, event.from, event.message);
     case "leave":
       return observer.handleLeave(nowMs, event.from, event.intent);
+    case "missed":
+      return observer.handleProbe(nowMs, event.name, event.over, event.outcome);
     case "pong":
+      observer.handleProbe(nowMs, event.name, "udp", "answered");
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
     case "unanswered":
       return observer.reporterFailed(nowMs, event.address, event.problem);

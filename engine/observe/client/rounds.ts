@@ -8,6 +8,7 @@ import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
+import { FollowUps } from "./followUps.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 
 /** A member that may be pinged, by its exact name: a wrong one leaves a warning in its log. */
@@ -40,8 +41,12 @@ const NEWCOMERS_MAX = 3;
  * failures.
  */
 const SILENCES_MAX = 4;
+/** A member is read out of turn at most this often, ms. */
+const FOLLOW_UP_MS = 20_000;
 
 export class Rounds {
+  readonly followUps = new FollowUps();
+  private wasLastReadOutOfTurn = false;
   private readonly asked = new Map<string, Asked>();
   private seed: Endpoint | undefined;
   private targets: Target[] = [];
@@ -97,6 +102,7 @@ export class Rounds {
     isBeingRead: (endpoint: Endpoint) => boolean = () => false,
   ): Endpoint | undefined {
     let best: Asked | undefined;
+    let followUp: Asked | undefined;
     const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
     for (const candidate of this.asked.values()) {
       // Skip a member that has left once it stops answering. A force-left one behind a partition still
@@ -111,10 +117,15 @@ export class Rounds {
         best = candidate;
         break;
       }
+      if (now >= candidate.readAt + FOLLOW_UP_MS && this.followUps.needsReading(candidate.endpoint.text))
+        followUp ??= candidate;
       const isBefore = best === undefined || (candidate.isNew ? !best.isNew : candidate.readAt < best.readAt);
       if (isBefore && (candidate.isNew || best?.isNew !== true)) best = candidate;
     }
     if (best === undefined) return undefined;
+    const mayFollowUp: boolean = !this.wasLastReadOutOfTurn && !best.isNew && this.misses === 0;
+    this.wasLastReadOutOfTurn = mayFollowUp && followUp !== undefined;
+    if (mayFollowUp) best = followUp ?? best;
     best.readAt = now;
     best.isNew = false;
     return best.endpoint;
@@ -122,14 +133,31 @@ export class Rounds {
 
   /** The next member to ping. Undefined if that one was given up: it would only log another error. */
   nextToPing(): Target | undefined {
+    const target = this.followUps.nextToPing() ?? this.nextInTurn();
+    const isGivenUp = target !== undefined && this.asked.get(target.endpoint.text)?.isGivenUp === true;
+    return isGivenUp ? undefined : target;
+  }
+
+  /** Follows up on a member that gossip has named: one that is suspected, or that is back at `address`. */
+  followUp(name: string, address?: Address): void {
+    const listed = this.targets.find((target) => target.name === name);
+    if (address === undefined) return listed && this.followUps.add(listed, "doubted");
+    const endpoint = this.transport.admit(address);
+    if (listed === undefined && endpoint instanceof Endpoint) this.followUps.add({ name, endpoint }, "doubted");
+  }
+
+  /** The alive member at an endpoint. */
+  targetAt({ text }: Endpoint): Target | undefined {
+    return this.targets.find(({ endpoint }) => endpoint.text === text);
+  }
+
+  private nextInTurn(): Target | undefined {
     if (this.nextTarget >= this.targets.length) {
       this.nextTarget = 0;
       this.shuffle();
     }
-    const target = this.targets[this.nextTarget];
     this.nextTarget += 1;
-    const isGivenUp = target !== undefined && this.asked.get(target.endpoint.text)?.isGivenUp === true;
-    return isGivenUp ? undefined : target;
+    return this.targets[this.nextTarget - 1];
   }
 
   /** The endpoint of a member of the last answer, or else of `lastAt`; or why nothing may be sent to it. */
@@ -155,6 +183,7 @@ export class Rounds {
   learn(rows: PushPullColumns, left: ReadonlySet<string> = new Set()): void {
     const targets: Target[] = [];
     const addresses = new Map<string, Address>();
+    const wasAlive = new Set(this.targets.map(({ name }) => name));
     let newcomers = 0;
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
@@ -169,6 +198,8 @@ export class Rounds {
       const isNew = this.addresses.size > 0 && !this.addresses.has(name) && newcomers < NEWCOMERS_MAX;
       if (this.remember(endpoint, isNew) && isNew) newcomers += 1;
       targets.push({ name, endpoint });
+      const isBack = this.addresses.size > 0 && !wasAlive.has(name);
+      if (state === "suspect" || isBack) this.followUps.add({ name, endpoint }, "doubted");
     }
     const listed = new Set(targets.map(({ endpoint }) => endpoint.text));
     for (const [text, { hasAnswered, failures }] of this.asked) {
@@ -183,7 +214,8 @@ export class Rounds {
       addresses.set(name, address);
     }
     this.addresses = addresses;
-    this.targets = targets;
+    this.targets = inOrderOf(this.targets, targets);
+    this.followUps.keepOnly(({ name, endpoint }) => this.targetAt(endpoint)?.name === name);
   }
 
   hasAnswered({ text }: Endpoint): boolean {
@@ -238,4 +270,11 @@ export class Rounds {
       if (a !== undefined && b !== undefined) [this.targets[i], this.targets[j]] = [b, a];
     }
   }
+}
+
+/** Sorts `targets` as they were in `before`, so that a round of pings goes on and skips no member. */
+function inOrderOf(before: readonly Target[], targets: readonly Target[]): Target[] {
+  const byName = new Map(targets.map((target) => [target.name, target]));
+  const kept = before.flatMap(({ name }) => byName.get(name) ?? []);
+  return [...new Set([...kept, ...targets])];
 }

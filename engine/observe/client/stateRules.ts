@@ -47,6 +47,17 @@ export function isStaying(received: MemberState, held: MemberState, heldMs: numb
   return held === "leaving" && received === "alive" && heldMs > LEAVE_MS_MAX;
 }
 
+/** For this long, ms, a pool remembers a failed member. Source: memberlist config.go, GossipToTheDeadTime. */
+const DEAD_KEPT_MS = 30_000;
+
+/**
+ * Whether a list that has a failed member as alive may just not know of the failure. While the pool remembers
+ * the failure, the member needs a new incarnation to come back.
+ */
+export function mayBeUnaware(listedBefore: MemberState, held: MemberState, heldMs: number): boolean {
+  return held === "failed" && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
+}
+
 /** Whether a member in this state is gone, until it joins again. */
 export function isGone(state: MemberState): boolean {
   return state === "failed" || state === "left" || state === "reaped";

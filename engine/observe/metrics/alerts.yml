@@ -18,6 +18,22 @@ groups:
         annotations:
           summary: "{{ $labels.pool }} may be mixed with another gossip pool."
           description: The finding says what would make it certain.
+      - alert: GossipPoolSplit
+        expr: max by (pool, kind) (lanekeeper_findings{kind=~"split|wanUnreachable", certainty=~"certain|likely"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Parts of {{ $labels.pool }} can't reach each other ({{ $labels.kind }})."
+          description: Don't force-leave the failed members, which may be running. `lanekeeper observe` names them.
+      - alert: GossipMemberSick
+        expr: >-
+          max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
+          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|flapping|unreachableAddress"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A member of {{ $labels.pool }} is sick ({{ $labels.kind }})."
+          description: The output of `lanekeeper observe` names the member, the evidence and what to do.
       - alert: GossipMembersFailed
         expr: >-
           sum by (pool, dc) (lanekeeper_members{state="failed"})

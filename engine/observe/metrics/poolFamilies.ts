@@ -102,7 +102,7 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_findings",
       "gauge",
-      "Findings by kind and certainty. Kinds P, R, W, M, H and B are merged pools.",
+      "Findings by kind and certainty. Kinds P, R, W, M, H and B are merged pools; others, such as udpBlocked, name a problem.",
       seen.flatMap(findingCounts),
     ),
     family(

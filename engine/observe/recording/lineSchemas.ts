@@ -216,6 +216,7 @@ const eventLine = v.object({
   by: text,
   incarnation: count,
   detail: text,
+  isAccusation: v.exactOptional(v.literal(true)),
   fault: v.exactOptional(count),
   sequel: v.exactOptional(v.picklist(["undone", "confirms"])),
   sentences,

@@ -186,8 +186,9 @@ function encodeFinding(finding: FindingRow): FindingRow {
   return { ...finding, kind: toPublicKind(finding.kind) };
 }
 
-function eventLine({ kind, atMs, member, by, incarnation, detail, fault, sequel }: PoolEvent): EventLine {
-  const links = { ...(fault === undefined ? {} : { fault }), ...(sequel === undefined ? {} : { sequel }) };
+function eventLine(event: PoolEvent): EventLine {
+  const { kind, atMs, member, by, isAccusation, incarnation, detail, fault, sequel } = event;
+  const links = { ...(isAccusation && { isAccusation }), ...(fault === undefined ? {} : { fault }), ...(sequel === undefined ? {} : { sequel }) };
   return { kind: "event", event: kind, atMs, member, by, incarnation, detail: textOf(detail), ...links };
 }
 

@@ -2,6 +2,10 @@
  * The questions that an assistant may ask, as tools of the Model Context Protocol. Each only reads. Tools that ask a live pool
  * reach the pools that the user named when the server was started, and no others.
  */
+import { setTimeout as sleep } from "node:timers/promises";
+import { HealthSummary } from "../observe/healthSummary.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
+import { isAboutHealth } from "../../../view/health.ts";
 import { Readable, Writable } from "node:stream";
 import * as v from "valibot";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
@@ -68,7 +72,15 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Show who is in a live gossip pool, and whether it has merged with another one. Joins nothing.",
     parameters: { pool: POOL },
-    run: listMembers,
+    run: (given, pools) => withPool(given, pools, membersText),
+  },
+  {
+    name: "find_sick_members",
+    title: "Find sick members of a pool",
+    description:
+      "Observe a live gossip pool for up to 45 seconds, and name members with blocked ports, packet loss, pauses or an unreachable address. Joins nothing.",
+    parameters: { pool: POOL },
+    run: (given, pools) => withPool(given, pools, sickMembersText),
   },
   {
     name: "diagnose_output",
@@ -143,9 +155,11 @@ async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
   return { ...answer(`${out.text}${errors.text}`), isError: code === 2 };
 }
 
-async function listMembers(
+/** Observes one of the allowed pools for as long as `read` takes. */
+async function withPool(
   { pool = "" }: ToolArguments,
   { addresses, access }: AllowedPools,
+  read: (source: PoolSource) => string | Promise<string>,
 ): Promise<ToolAnswer> {
   const address = String(pool);
   if (!addresses.includes(address)) return notNamed(address, addresses);
@@ -158,15 +172,32 @@ async function listMembers(
   const attached = await attachPool(request.value);
   if (!attached.ok) return refusal(problemText(attached.error));
   try {
-    const view = attached.value.snapshot();
+    return answer(await read(attached.value));
+  } finally {
+    await attached.value.detach();
+  }
+}
+
+function membersText(source: PoolSource): string {
+    const view = source.snapshot();
     const [head = "", ...rows] = poolText(view).split("\n");
     const hidden = rows.length - ROWS_MAX;
     const more = hidden > 0 ? [`and ${hidden} more members`] : [];
     const verdict = [...censusText(view), ...verdictLines(view), ...findingLines(view.findings)];
-    return answer([head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n"));
-  } finally {
-    await attached.value.detach();
+    return [head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n");
+}
+
+/** Assistants give up on a tool after a minute. */
+const OBSERVED_SECONDS_MAX = 45;
+
+async function sickMembersText(source: PoolSource): Promise<string> {
+  let view = source.snapshot();
+  const summary = new HealthSummary(view);
+  for (let second = 0; second < OBSERVED_SECONDS_MAX && !view.findings.some(isAboutHealth); second += 1) {
+    await sleep(1_000);
+    view = source.snapshot();
   }
+  return summary.lines(view, "", PIPE).join("\n").trim();
 }
 
 /** More than an assistant can use. */

@@ -9,6 +9,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { HealthSummary } from "./healthSummary.ts";
 import { MergeAlarm, parseWebhook } from "./mergeAlarm.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
@@ -186,7 +187,7 @@ function notJoining(message: string, advice: string): PoolProblem {
   return { kind: "refused", message, advice };
 }
 
-/** Prints a line for each change until the command is stopped. */
+/** Prints a line for each change until the command is stopped, and then a summary. */
 async function follow(
   pool: PoolSource,
   options: ObserveOptions,
@@ -195,6 +196,7 @@ async function follow(
 ): Promise<void> {
   pool.takeEvents();
   const first = pool.snapshot();
+  const summary = new HealthSummary(first);
   let { revision } = first;
   let lastPlan = planCommand(first, watch);
   pool.onChange(() => {
@@ -214,6 +216,7 @@ async function follow(
     }
     if (view === undefined) return;
     ({ revision } = view);
+    summary.update(view);
     watch.alarm?.check(view, Date.now());
     const plan = options.output === "text" ? planCommand(view, watch) : "";
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
@@ -223,6 +226,8 @@ async function follow(
     if (isCompared) compare(view, options, watch);
   });
   await stopped;
+  if (options.output === "text")
+    print(summary.lines(pool.snapshot(), watch.title, terminalOf(process.stdout)).join("\n"));
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */

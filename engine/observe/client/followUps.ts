@@ -1,0 +1,68 @@
+/**
+ * The members that the guest asks out of turn, because something seems wrong with them. One missed ping shows
+ * nothing, and in a large pool a member's next turn is minutes away. Follow-ups take the place of other
+ * requests, so the guest sends no more than without them.
+ */
+import type { Target } from "./rounds.ts";
+
+interface FollowUp {
+  readonly target: Target;
+  pingsLeft: number;
+  pingsSent: number;
+  missedInRow: number;
+}
+
+const MEMBERS_MAX = 4;
+/** After a request of the guest failed, and after a member was suspected or came back. */
+const PINGS = { missed: 8, doubted: 3 } as const;
+/** This many pings are enough for a finding, so the member then makes room for another one. */
+const PINGS_ENOUGH = 24;
+/** Every third ping goes to the member whose turn it is. */
+const IN_ROW_MAX = 2;
+
+export class FollowUps {
+  private queue: FollowUp[] = [];
+  private inRow = 0;
+
+  add(target: Target, reason: keyof typeof PINGS): void {
+    const known = this.find(target.name);
+    if (known !== undefined) {
+      known.pingsLeft = Math.max(known.pingsLeft, PINGS[reason]);
+      return;
+    }
+    if (this.queue.length >= MEMBERS_MAX)
+      this.queue = this.queue.filter(({ pingsSent }) => pingsSent < PINGS_ENOUGH);
+    if (this.queue.length < MEMBERS_MAX)
+      this.queue.push({ target, pingsLeft: PINGS[reason], pingsSent: 0, missedInRow: 0 });
+  }
+
+  recordPing(target: Target, isAnswered: boolean): void {
+    if (!isAnswered) this.add(target, "missed");
+    const known = this.find(target.name);
+    if (known !== undefined) known.missedInRow = isAnswered ? 0 : known.missedInRow + 1;
+  }
+
+  keepOnly(isKept: (target: Target) => boolean): void {
+    this.queue = this.queue.filter(({ target }) => isKept(target));
+  }
+
+  /** The member to ping now; undefined if the ping is for the member whose turn it is. */
+  nextToPing(): Target | undefined {
+    const next = this.inRow < IN_ROW_MAX ? this.queue.shift() : undefined;
+    this.inRow = next === undefined ? 0 : this.inRow + 1;
+    if (next === undefined) return undefined;
+    next.pingsLeft -= 1;
+    next.pingsSent += 1;
+    if (next.pingsLeft > 0) this.queue.push(next);
+    return next.target;
+  }
+
+  /** Whether the member at `address` misses all pings, so that an answer over TCP would show why. */
+  needsReading(address: string): boolean {
+    return this.queue.some(({ target, missedInRow }) => missedInRow >= 3 && target.endpoint.text === address);
+  }
+
+  private find(name: string): FollowUp | undefined {
+    return this.queue.find(({ target }) => target.name === name);
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * Turns what an observer sees into signals for the table of causes, and keeps the findings that result. A
+ * finding lasts while its signals recur, and ends when they have aged out.
+ */
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { mapArguments, msg, type Message } from "../../base/message.ts";
+import { findCauses } from "../../diagnose/health/findCauses.ts";
+import {
+  THIS_MACHINE,
+  type HealthFinding,
+  type HealthMember,
+  type Listing,
+  type Probe,
+  type Signal,
+} from "../../diagnose/health/signals.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import { stateOf, type FindingRow, type MemberState, type Reporter } from "../../view/view.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+
+/** How long signals count, ms. Members fail far more rarely than they are pinged. */
+const PROBES_COUNT_MS = 180_000;
+const CHANGES_COUNT_MS = 600_000;
+const SIGNALS_MAX = 3_000;
+/** A finding outlasts its signals by this long, ms, so that it doesn't come and go. */
+const LINGER_MS = 30_000;
+/** The time between two evaluations, ms. In a large pool, it is one millisecond per member. */
+const PAUSE_MS = 2_000;
+
+interface Recorded {
+  readonly atMs: number;
+  readonly member: string;
+  readonly signal: Signal;
+}
+
+interface Held {
+  readonly row: FindingRow;
+  readonly members: readonly string[];
+  readonly seenAtMs: number;
+}
+
+export class LiveHealth {
+  private recorded: Recorded[] = [];
+  private readonly held = new Map<string, Held>();
+  private evaluatedAtMs = -Infinity;
+
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  get findings(): FindingRow[] {
+    return [...this.held.values()].map(({ row }) => row);
+  }
+
+  /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
+  recordProbe(atMs: number, to: string, over: Probe["over"], outcome: Probe["outcome"]): void {
+    const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome };
+    if (over !== "udp" || outcome !== "late") return this.record(atMs, to, signal);
+    const isMissed = ({ member, signal: old }: Recorded): boolean =>
+      member === to && old.kind === "probe" && old.over === "udp" && old.outcome === "silent";
+    const at = this.recorded.map(isMissed).lastIndexOf(true);
+    if (at >= 0) this.recorded[at] = { atMs, member: to, signal };
+  }
+
+  /** Records an event about a member that was in the state `before`. */
+  recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
+    if (before === "unknown") return;
+    if (kind === "memberSuspected")
+      this.record(atMs, member, { kind: "suspected", from: isAccusation === true ? by : "", to: member });
+    else if (kind === "memberRefuted") this.record(atMs, member, { kind: "refuted", member });
+    else if (kind === "memberFailed") this.record(atMs, member, { kind: "failed", member });
+    else if (kind === "memberJoined" && before === "failed")
+      this.record(atMs, member, { kind: "returned", member });
+    else if (kind === "memberLeft" || kind === "memberJoined")
+ this.recorded = this.recorded.filter((each) => each.member !== member);
+  }
+
+  /**
+   * Runs the table if that is due, and adds an event for each finding that begins or ends. Returns whether
+   * the findings changed. If pools have merged, a split is their separation and no trouble.
+   */
+  evaluate(nowMs: number, isMerged: boolean): boolean {
+    const { count } = this.viewBuilder.table;
+    if (nowMs - this.evaluatedAtMs < Math.max(PAUSE_MS, count)) return false;
+    this.evaluatedAtMs = nowMs;
+    this.recorded = this.recorded.filter(
+      ({ atMs, signal }) => nowMs - atMs < (signal.kind === "probe" ? PROBES_COUNT_MS : CHANGES_COUNT_MS),
+    );
+    const { kind, poolType } = this.viewBuilder.get("info");
+    const signals = [...this.recorded.map(({ signal }) => signal), ...(isMerged ? [] : this.opposingLists())];
+    const isQuiet = signals.every((signal) => signal.kind === "probe" && signal.outcome === "answered");
+    if (isQuiet && poolType !== "wan" && this.held.size === 0) return false;
+    const before = JSON.stringify(this.findings);
+    const found = findCauses({ kind, poolType, members: this.members(), signals });
+    const explained = new Set(found.flatMap(({ members }) => members));
+    for (const [id, { row, members, seenAtMs }] of this.held) {
+      if (found.some((finding) => finding.id === id)) continue;
+      const isReplaced = members.some((member) => explained.has(member));
+      if (!isReplaced && nowMs - seenAtMs < LINGER_MS) continue;
+      this.held.delete(id);
+      if (!isReplaced) this.notify(nowMs, "healthEnded", members, msg`No longer seen: ${row.sentence}`);
+    }
+    for (const finding of found) this.hold(nowMs, finding);
+    return JSON.stringify(this.findings) !== before;
+  }
+
+  private record(atMs: number, member: string, signal: Signal): void {
+    this.recorded.push({ atMs, member, signal: { ...signal, atMs } });
+    if (this.recorded.length > SIGNALS_MAX) this.recorded = this.recorded.slice(SIGNALS_MAX / 4);
+  }
+
+  private hold(nowMs: number, finding: HealthFinding): void {
+    const { id, members } = finding;
+    const known = this.held.get(id);
+    const escape = (message: Message): Message => mapArguments(message, escapeControlChars);
+    const row = {
+      ...finding,
+      sentence: escape(finding.sentence),
+      evidence: finding.evidence.map(escape),
+      toBeCertain: escape(finding.toBeCertain),
+      firstStep: escape(finding.firstStep),
+      members: members.flatMap((name) => this.viewBuilder.table.find(name) ?? []),
+      sinceMs: known?.row.sinceMs ?? nowMs,
+    };
+    this.held.set(id, { row, members, seenAtMs: nowMs });
+    if (known === undefined) this.notify(nowMs, "healthFound", members, row.sentence, { finding: id });
+  }
+
+  private notify(
+    atMs: number,
+    kind: PoolEvent["kind"],
+    [member = ""]: readonly string[],
+    detail: Message,
+    link: Pick<PoolEvent, "finding"> = {},
+  ): void {
+    this.viewBuilder.notify({ atMs, kind, member, by: "", incarnation: 0, detail, ...link });
+  }
+
+  private members(): HealthMember[] {
+    const { table } = this.viewBuilder;
+    const { columns } = table;
+    const { strings } = table.strings;
+    return Array.from({ length: table.count }, (_, id) => ({
+      name: table.name(id),
+      ip: strings[columns.ip[id] ?? 0] ?? "",
+      port: columns.port[id] ?? 0,
+      state: this.viewBuilder.state(id),
+      datacenter: strings[columns.datacenter[id] ?? 0] ?? "",
+    })).filter(({ state }) => state !== "reaped");
+  }
+
+  /** The latest list, and the latest one that contradicts it: each of the two reporters calls the other failed. */
+  private opposingLists(): Listing[] {
+    const [latest, ...others] = this.viewBuilder
+      .get("reporters")
+      .filter(({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0)
+      .sort((a, b) => b.answeredAtMs - a.answeredAtMs);
+    if (latest === undefined) return [];
+    const listsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
+      member !== undefined && stateOf(states[member]) === "failed";
+    const other = others.find((each) => listsFailed(latest, each) && listsFailed(each, latest));
+    return other === undefined ? [] : [this.listOf(latest), this.listOf(other)];
+  }
+
+  private listOf({ member = 0, states }: Reporter): Listing {
+    const { table } = this.viewBuilder;
+    const named = (state: MemberState): string[] =>
+      [...states].flatMap((code, id) => (stateOf(code) === state ? [table.name(id)] : []));
+    return { kind: "list", reporter: table.name(member), alive: named("alive"), failed: named("failed") };
+  }
+}
