@@ -1,4 +1,5 @@
 /** Reasons inside lines: what the other side or the network reported. */
+import { REPLACE_KEY } from "../health/missingKey.ts";
 import { FIND_SENDER, type Cause } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
@@ -17,7 +18,7 @@ export const CAUSES: readonly Cause[] = [
     words: /no installed keys could decrypt the message/i,
     example: "No installed keys could decrypt the message",
     means: "The two agents have different gossip keys, or the packet isn't gossip.",
-    todo: "Compare the fingerprints of both keys. If the two should be in separate pools, the keys keep them apart as intended.",
+    todo: `If the two should be in separate pools, the keys keep them apart as intended. If not, one of them has an outdated key. ${REPLACE_KEY.pattern}`,
     todoInRing: FIND_SENDER,
     source: "memberlist security.go, decryptPayload",
   },
@@ -250,10 +251,10 @@ export const CAUSES: readonly Cause[] = [
   {
     id: "ring-too-few",
     words:
-      /at least (?<needed>\d+) (?:live|healthy) replicas? required, could only find (?<found>\d+)|too many unhealthy instances in the ring/,
+      /at least \d+ (?:live|healthy) replicas? required, could only find \d+|too many unhealthy instances in the ring/,
     example: "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.1.0.3:9095",
-    means: "The ring has too few healthy instances for this request: {needed} needed, {found} found.",
-    todo: "Check on the page /ring which instances are unhealthy. If they are your own and gone, you can forget them there. If they belong to another system, two rings have merged.",
+    means: "The ring has too few healthy instances for this request.",
+    todo: "Open the page /ring. If no instance is unhealthy, there are fewer replicas than `replication_factor` needs (3 by default). If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },
   {

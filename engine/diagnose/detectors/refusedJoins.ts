@@ -60,8 +60,7 @@ function refusedJoin(
   refused: readonly Refused[],
   [address = ""]: readonly string[],
 ): Omit<Detection, "sentence"> {
-  // Docker Swarm and MetalLB log as Serf does, but have neither its settings nor datacenters.
-  const isAboutKeys = product === "serf" && refused[0]?.refusal === "encryption";
+  const isAboutKeys = product !== "ring" && refused[0]?.refusal === "encryption";
   return {
     id: `join/${reporter || from}/${address}`,
     kind: "foreignJoin",

@@ -100,6 +100,25 @@ export type LogFact = At &
     | { readonly kind: "quorumLost" }
   );
 
+/** What a line of a log says about the health of a member, which it names or gives the address of. */
+export interface Symptom extends Omit<At, "line"> {
+  /** `accusedBy`: the member suspected the agent that wrote the line. */
+  readonly kind:
+    | "udpSilent"
+    | "tcpSilent"
+    | "tcpRefused"
+    | "tcpLate"
+    | "tcpOnly"
+    | "suspected"
+    | "accusedBy"
+    | "undecryptable"
+    | "failed"
+    | "joined"
+    | "left";
+  readonly member: string;
+  readonly ip: string;
+}
+
 /** The log of one agent, or the part of it that was pasted. */
 export interface AgentLog {
   readonly from: string;
@@ -112,6 +131,8 @@ export interface AgentLog {
   /** A program that has memberlist inside, and neither `serf members` nor the page /memberlist. */
   readonly program?: "swarm" | "metallb" | "alertmanager" | undefined;
   readonly facts: readonly LogFact[];
+  /** Oldest first. Of a long log, only the latest are kept. */
+  readonly symptoms?: readonly Symptom[];
   readonly coverage: Coverage;
   /** Members and addresses that lines about gossip and Raft name in passing, each at its first line. */
   readonly mentioned: readonly { readonly name: string; readonly line: number }[];

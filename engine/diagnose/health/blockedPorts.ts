@@ -101,9 +101,10 @@ function udpBlockedInLogs(tally: Tally): Found[] {
     (warnings) => {
       const { from = "", to = "" } = warnings[0] ?? {};
       const missed = tally.peerProbes(to, "udp").filter((probe) => probe.from === from).length;
-      return warnings.length >= 2 && 2 * warnings.length > missed ? warnings : [];
+      return 2 * warnings.length > missed ? warnings : [];
     },
   );
+  if (complaints.length < 3) return [];
   const { culprits, rest, isWidespread } = assignBlame(complaints, tally.members.size);
   if (isWidespread) {
     const members = targetsOf(complaints);
@@ -130,7 +131,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
         member,
         [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)],
         accusers.length > 0
-          ? ""
+          ? tally.isDoubted(member) ? msg`Heavy packet loss looks the same. \`lanekeeper check-pool\` tests both.` : ""
           : msg`A wrong advertise address looks the same in an agent's own log, and so does UDP that is
               blocked in the whole pool. Add the log of another member.`,
       ),

@@ -4,6 +4,9 @@ import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
 import { groupBy, type Tally } from "./tally.ts";
 
+/** A restart with another `encrypt` isn't enough. */
+export const REPLACE_KEY = msg`To replace an agent's key, stop it, move its keyring file away, and start it with the current key: it ignores \`encrypt\` while that file exists. Consul has serf/local.keyring in its data directory (servers also serf/remote.keyring), Nomad has server/serf.keyring, and Serf has its \`-keyring-file\`. \`consul keyring -list\` shows the keys in use.`;
+
 export function missingKey(tally: Tally): Found[] {
   const found = (member: string, evidence: Message): Found => ({
     kind: "missingKey",
@@ -12,7 +15,7 @@ export function missingKey(tally: Tally): Found[] {
     sentence: msg`${tally.described([member])} doesn't have the same gossip keys as the rest of the pool.`,
     evidence: [evidence],
     toBeCertain: msg`Compare the keys that are installed on it with those of another member.`,
-    firstStep: keyAdvice(tally, tally.names([member])),
+    firstStep: msg`If ${tally.names([member])} belongs to this pool, give it the pool's key. ${REPLACE_KEY}`,
   });
   const { culprits } = assignBlame(tally.all("undecryptable"), tally.members.size);
   if (culprits.length > 0) {
@@ -40,9 +43,3 @@ export function missingKey(tally: Tally): Found[] {
     );
 }
 
-function keyAdvice({ pool }: Tally, name: Message): Message {
-  return pool.kind === "consul" || pool.kind === "nomad"
-    ? msg`Stop ${name}, move the keyring files out of its data directory, and start it with the pool's
-        current key. An agent ignores \`encrypt\` while it has a keyring file.`
-    : msg`Put the pool's current key into the keyring file or configuration of ${name}, and restart it.`;
-}

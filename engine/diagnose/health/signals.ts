@@ -50,8 +50,6 @@ export type Signal = Dated & (
   | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
   /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
   | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
-  /** Connections came from this address, which no member advertises. */
-  | { readonly kind: "unlistedSource"; readonly ip: string }
   /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */
   | { readonly kind: "onePool"; readonly hint?: Message });
 

@@ -1,5 +1,5 @@
 /** Members that are running but can't be reached at the address that they advertise. */
-import { listed, msg, type Message } from "../../base/message.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { Signal } from "./signals.ts";
 import { groupBy, isUnanswered, targetsOf, type Tally } from "./tally.ts";
@@ -108,7 +108,6 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
 
 function deadAddress(tally: Tally, member: string): Found {
   const [name, address, port] = [tally.names([member]), tally.address(member), tally.port(member)];
-  const sources = [...new Set(tally.all("unlistedSource").map(({ ip }) => ip))];
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
   const isWan = tally.pool.poolType === "wan";
@@ -123,9 +122,6 @@ function deadAddress(tally: Tally, member: string): Found {
       ...doubtsAbout(tally, member),
       ...(probes > 0 ? [msg`${probes} requests from this machine got no answer.`] : []),
       ...(peers.length > 0 ? [msg`Its own connections to ${tally.names(peers)} work.`] : []),
-      ...(sources.length > 0
-        ? [msg`Connections came from ${listed(sources)}, which no member advertises.`]
-        : []),
     ],
     toBeCertain: msg`A wrong advertise address and a firewall that drops all inbound traffic look the same.
       If the address belongs to the host of ${name}, it is the firewall, unless the agent keeps crashing.`,

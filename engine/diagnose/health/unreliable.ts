@@ -107,6 +107,7 @@ export function lossSeenByPeers(tally: Tally): Found[] {
       msg`Its pings to ${tally.names(accused)} timed out.`,
       ...(accusers.length > 0 ? [msg`Pings from ${tally.names(accusers)} to it timed out.`] : []),
     ]);
+    if (accusers.length === 0 && tally.count("refuted", member) < 2) return [];
     if (tally.isDoubted(member)) return [found];
     const toBeCertain = msg`If only large packets are dropped, the cause is the MTU. \`lanekeeper check-pool\`
       tests both.`;

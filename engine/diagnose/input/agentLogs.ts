@@ -1,6 +1,7 @@
 /** Sorts log messages into the logs of their agents, and bounds what is kept of them. */
 import { copyText, memoize } from "../../base/collections.ts";
 import type { BareFact } from "../catalog/entry.ts";
+import { symptomOf, type BareSymptom } from "../catalog/symptoms.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import type { Block } from "./block.ts";
@@ -24,6 +25,7 @@ interface OpenLog {
   product: AgentLog["product"];
   program: Program;
   facts: Sighting[];
+  readonly symptoms: (Pick<LogLine, "time" | "poolType"> & { readonly symptom: BareSymptom })[];
   readonly unread: TextLine[];
   /** Each name at its first line. */
   readonly mentioned: Map<string, number>;
@@ -34,7 +36,7 @@ interface OpenLog {
 }
 
 function newLog(reporter: string): OpenLog {
-  const empty = { facts: [], unread: [], mentioned: new Map<string, number>(), hostLines: 0 };
+  const empty = { facts: [], symptoms: [], unread: [], mentioned: new Map<string, number>(), hostLines: 0 };
   return {
     reporter,
     ip: "",
@@ -53,6 +55,8 @@ const FACTS_MAX = 100_000;
 const LOGS_MAX = 2_000;
 /** Most unread lines of one log, and most names that it mentions. */
 const LINES_MAX = 1_000;
+/** Most symptoms of one log, and of all logs together. */
+const SYMPTOMS_MAX = { log: 4_000, all: 100_000 };
 
 export class AgentLogs {
   private readonly logs: OpenLog[] = [];
@@ -84,6 +88,12 @@ export class AgentLogs {
       if (!message.text.startsWith("memberlist: ") && repeatsFailedJoin(log.facts, fact, number)) continue;
       log.facts.push({ fact, line: number, time: copyText(message.time), poolType });
       this.size += 1;
+    }
+    const symptom = symptomOf(reading);
+    if (symptom !== undefined) {
+      const most = Math.min(SYMPTOMS_MAX.log, SYMPTOMS_MAX.all / this.logs.length);
+      if (log.symptoms.length >= most) log.symptoms.splice(0, Math.ceil(log.symptoms.length / 2));
+      log.symptoms.push({ symptom, time: copyText(message.time), poolType });
     }
     if (reading.isUnread && log.unread.length < LINES_MAX) {
       log.unread.push(cursor.quote());
@@ -121,6 +131,9 @@ export class AgentLogs {
       program: writerOf(log),
       facts: oldestFirst(
         log.facts.map(({ fact, line, time, poolType }) => ({ line, atMs: timeIn(time), poolType, ...fact })),
+      ),
+      symptoms: oldestFirst(
+        log.symptoms.map(({ symptom, time, poolType }) => ({ ...symptom, atMs: timeIn(time), poolType })),
       ),
       coverage: { unread: log.unread, cut: [] },
       ...(this.isShortened ? { isShortened: true } : {}),
@@ -218,6 +231,7 @@ function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
       product: logs.find((log) => log.product !== "serf")?.product ?? "serf",
       program: logs.map((log) => log.program).reduce(joinPrograms),
       facts: logs.flatMap((log) => log.facts),
+      symptoms: logs.flatMap((log) => log.symptoms),
       unread: logs.flatMap((log) => log.unread),
       mentioned: new Map(logs.flatMap((log) => [...log.mentioned])),
       hasStart: logs.some((log) => log.hasStart),
@@ -233,7 +247,7 @@ function isInformative({ facts, unread, mentioned, product, program, hasStart }:
 }
 
 /** Viewers may show the newest line first. */
-function oldestFirst(facts: readonly LogFact[]): readonly LogFact[] {
+function oldestFirst<Dated extends Pick<LogFact, "atMs">>(facts: readonly Dated[]): readonly Dated[] {
   const isReversed = (facts.at(0)?.atMs ?? 0) > (facts.at(-1)?.atMs ?? 0);
   if (!isReversed || facts.some(({ atMs }) => atMs === undefined)) return facts;
   return [...facts].reverse().sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));

@@ -73,6 +73,7 @@ const KIND_WORDS: Readonly<Record<Finding["kind"], Sentence>> = {
   sharedAddress: msg`An address that can't be right`,
   raftStranger: msg`A Raft peer that isn't a member`,
   strayInstance: msg`Unhealthy instances in a ring`,
+  ...HEALTH_TITLES,
   quorumLost: msg`Raft lost its quorum`,
   loggedError: msg`An error in the log`,
 };
@@ -82,7 +83,7 @@ export function findingTitle({
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, ...HEALTH_TITLES, onePool: KIND_WORDS.pools };
+  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.pools };
   return msg`${words[kind] ?? kind} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
@@ -272,7 +273,7 @@ function findingLines(finding: Finding, confirm: readonly string[], marks: Marks
   const rows: readonly Row[] = [
     [t`Do first`, firstStepText(finding)],
     ...(certainty === "certain" ? [] : confirm.map((command) => [t`Confirm`, command, true] as const)),
-    ...open.map((check) => [t`Confirm`, capital(t`${checkText(check)}.`)] as const),
+    ...open.map((check) => [t`Confirm`, capital(t`${checkText(check)}.`).replace(/\.\.$/, ".")] as const),
     ...evidence.map((text) => [t`Evidence`, text] as const),
   ];
   return [

@@ -17,6 +17,7 @@ import { ringLogs } from "../detectors/ringLogs.ts";
 import { ringMembers, strayInstances } from "../detectors/ringMembers.ts";
 import { serverSets } from "../detectors/serverSets.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
+import { sickMembers } from "../detectors/sickMembers.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -51,6 +52,7 @@ const PROBLEM_DETECTORS: readonly Detector[] = [
   strayInstances,
   nameConflict,
   sharedAddress,
+  sickMembers,
   strayRaftPeer,
   refusedJoins,
   deadNameReturns,

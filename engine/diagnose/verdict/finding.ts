@@ -1,5 +1,6 @@
 /** What detectors report: a sentence, how certain it is and why, and the first safe step. */
 import type { Message } from "../../base/message.ts";
+import { HEALTH_KINDS } from "../../view/health.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import { MERGE_KINDS, type MergeKind } from "../../view/view.ts";
 import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
@@ -24,6 +25,7 @@ export const FINDING_KINDS = [
   /** An unhealthy instance that a ring still sends requests to. */
   "strayInstance",
   "quorumLost",
+  ...HEALTH_KINDS,
   /** An error in a log that no other finding accounts for. */
   "loggedError",
 ] as const;

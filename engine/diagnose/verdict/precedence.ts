@@ -14,6 +14,19 @@ const PRECEDENCE: readonly { winner: [Kinds, Certainty]; loser: [Kinds, Certaint
   { winner: [["lan-wan"], "likely"], loser: [["lan-wan", "one-sided"], "possible"] },
   // These are symptoms of a merge.
   { winner: [MERGE_KINDS, "possible"], loser: [["foreignJoin", "raftStranger", "quorumLost"], "certain"] },
+  // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
+  { winner: [["missingKey"], "likely"], loser: [["one-sided", "foreignJoin"], "likely"] },
+  // The runbook splits merged pools on purpose, and gives them different keys.
+  {
+    winner: [MERGE_KINDS.filter((kind) => kind !== "one-sided"), "possible"],
+    loser: [["split", "notJoined", "missingKey", "wanUnreachable"], "certain"],
+  },
+  { winner: [["splitRaft"], "possible"], loser: [["notJoined"], "certain"] },
+  // These are the causes of those.
+  {
+    winner: [["sharedAddress", "nameConflict"], "likely"],
+    loser: [["unreachableAddress", "flapping"], "likely"],
+  },
   // The line stays among the warnings of the diagnosis.
   {
     winner: [FINDING_KINDS.filter((kind) => kind !== "loggedError"), "possible"],

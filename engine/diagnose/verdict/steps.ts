@@ -1,4 +1,5 @@
 /** The checks and first steps that findings name. Source: test/netns, on real agents. */
+import { REPLACE_KEY } from "../health/missingKey.ts";
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
@@ -145,7 +146,8 @@ export const FIRST = {
   saveNomadRaft: msg`Keep a backup from before the merge, if you have one. Then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side, at once: the leader may be overwriting one side's data. Repeat it while it answers \`cannot take snapshot now\`. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
   keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
   keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
-  compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key: restart it with the current one. If it doesn't, correct the join addresses that connect them, and keep the keys different.`,
+  checkHealth: msg`Run \`lanekeeper check-pool\`, which names sick members and the cause.`,
+  compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key. If it doesn't, correct the join addresses that connect them, and keep the keys different. ${REPLACE_KEY}`,
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
   removeJoin: msg`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,
   removeRingJoin: msg`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,

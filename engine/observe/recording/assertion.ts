@@ -6,7 +6,6 @@
  */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { CERTAINTIES, FINDING_KINDS } from "../../diagnose/verdict/finding.ts";
-import { HEALTH_KINDS } from "../../view/health.ts";
 import { parseFilter } from "../../view/filter.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
 import type { PoolView } from "../../view/view.ts";
@@ -79,7 +78,7 @@ export function parseAssertion(text: string): Result<Assertion, string> {
   if (word === "events" || word === "findings") {
     // A misspelt kind would count nothing, and then "= 0" would always hold.
     const kinds: readonly string[] =
-      word === "events" ? EVENT_KINDS : [...FINDING_KINDS.map(toPublicKind), ...HEALTH_KINDS, ...CERTAINTIES];
+      word === "events" ? EVENT_KINDS : [...FINDING_KINDS.map(toPublicKind), ...CERTAINTIES];
     if (rest.length > 0 || (kind !== "" && !kinds.includes(kind)))
       return fail(
         `"${[kind, ...rest].join(" ")}" isn't a kind of ${word}; choose one of ${kinds.join(", ")}`,

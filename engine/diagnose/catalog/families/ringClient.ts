@@ -120,6 +120,18 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
     source: "grafana/loki, tempo and mimir: clients of dskit's ring",
   },
   {
+    id: "ring-not-ready",
+    line: /^found an existing instance\(s\) with a problem in the ring, (?:.*instance (?<address>\S+) (?:past heartbeat timeout|in state \w+))?.*$/,
+    example:
+      "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.: instance 10.1.0.3:9095 past heartbeat timeout",
+    saidBy: "Loki, Tempo or Mimir",
+    weight: "act",
+    means:
+      "{address|Another instance} is in the ring, but has stopped its heartbeats or isn't active. That keeps this instance from becoming ready.",
+    todo: "Start {address|that instance} again. If it is gone for good, forget it on the page /ring.",
+    source: "grafana/dskit ring/lifecycler.go, checkRingHealthForReadiness",
+  },
+  {
     id: "ring-auto-forgotten",
     line: /^auto-forgetting instance from the ring because it is unhealthy for a long time(?:: instance=(?<member>\S+))?$/,
     example:

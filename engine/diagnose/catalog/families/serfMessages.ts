@@ -1,4 +1,5 @@
 /** What Serf members exchange besides membership: intents, events, queries, keys; and the snapshot on disk. */
+import { REPLACE_KEY } from "../../health/missingKey.ts";
 import { NOTHING, type CatalogEntry } from "../entry.ts";
 
 export const SERF_MESSAGES: readonly CatalogEntry[] = [
@@ -154,6 +155,16 @@ export const SERF_MESSAGES: readonly CatalogEntry[] = [
     means: "A gossip keyring command ({what}) was run for the whole pool.",
     todo: "Nothing, if you are rotating a key. If two pools share a key during the rotation, the key no longer keeps them apart.",
     source: "serf internal_query.go, handleInstallKey and its neighbours",
+  },
+  {
+    id: "keyring-overrides-config",
+    line: /^(?:agent: )?(?:WARNING: )?(?:LAN|WAN) keyring exists but -encrypt given, using keyring$/,
+    example: "LAN keyring exists but -encrypt given, using keyring",
+    saidBy: "Consul",
+    weight: "watch",
+    means: "This agent uses the keys in its keyring file, and ignores the key in its configuration.",
+    todo: `Nothing, if it can talk to its pool. ${REPLACE_KEY.pattern}`,
+    source: "consul agent/config/builder.go, Validate",
   },
   {
     id: "keyring-missing",

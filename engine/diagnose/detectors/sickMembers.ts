@@ -1,0 +1,60 @@
+/** Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live pools. */
+import type { PoolKind, PoolType } from "../../view/view.ts";
+import { findCauses } from "../health/findCauses.ts";
+import { listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
+import type { HealthFinding, Signal } from "../health/signals.ts";
+import type { Detection, Detector } from "../verdict/finding.ts";
+import { isInLane } from "../verdict/lane.ts";
+import { grouped, isComplete, mainProgram, type Pool, type Pools } from "../verdict/pools.ts";
+
+export const sickMembers: Detector = {
+  *inAll(all) {
+    if (all.pools.some(({ isWatched }) => isWatched)) return;
+    const program = mainProgram(all);
+    const kind = program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
+    for (const poolType of ["lan", "wan"] as const) yield* inPoolType(all, kind, poolType);
+  },
+};
+
+function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<Detection> {
+  // Only Consul has two pools.
+  const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
+    (kind === "consul" ? (each.poolType ?? "lan") : "lan") === poolType;
+  const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
+  const logs = all.evidence.logs.map((log) => ({ ...log, symptoms: (log.symptoms ?? []).filter(isOfPool) }));
+  const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
+  const [first = [], ...others] = comparisons(lists, all);
+  const findings = [
+    ...findCauses({ ...pool, signals: [...pool.signals, ...first] }),
+    ...others.flatMap((signals) => findCauses({ ...pool, signals })),
+  ];
+  for (const finding of findings) yield toDetection(finding, lists);
+}
+
+/** The groups of lists that may be compared: those within each lane, or without lanes, those of one kind. */
+function comparisons(lists: readonly Pool[], { lanes }: Pools): Signal[][] {
+  const whole = lists.filter((list) => isComplete(list) && list.present.length > 0);
+  return [...grouped(whole, ({ kind }) => kind).values()].flatMap((alike): Signal[][] => {
+    if (lanes.length === 0) {
+      const hint = onePoolHint(alike.flatMap(({ present }) => present));
+      return [[...alike.map(listingOf), ...(hint === undefined ? [] : [{ kind: "onePool", hint } as const])]];
+    }
+    return lanes
+      .filter(({ allBut }) => allBut === undefined)
+      .map((lane) => alike.filter(({ present }) => present.every((member) => isInLane(lane, member))))
+      .filter(({ length }) => length > 1)
+      .map((inLane) => [...inLane.map(listingOf), { kind: "onePool" }]);
+  });
+}
+
+function toDetection(finding: HealthFinding, lists: readonly Pool[]): Detection {
+  const { toBeCertain, firstStep, members, ...rest } = finding;
+  const listed = lists.flatMap((list) => list.members.filter(({ name }) => members.includes(name)));
+  return {
+    ...rest,
+    step: "checkHealth",
+    advice: firstStep,
+    checks: typeof toBeCertain === "string" ? [] : [toBeCertain],
+    members: [...new Map(listed.map((member) => [member.name, member])).values()],
+  };
+}

@@ -1,0 +1,167 @@
+/** Turns member lists and logs into signals for the table of causes. */
+import { subnetOf } from "../../base/address.ts";
+import { msg, type Message } from "../../base/message.ts";
+import { isPresent, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import type { AgentLog, Symptom } from "../evidence/logFact.ts";
+import type { HealthMember, Listing, PoolSignals, Signal } from "./signals.ts";
+import { groupBy } from "./tally.ts";
+
+/** The lists and logs of one pool; the logs have only that pool's symptoms. */
+export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
+  readonly lists: readonly Pick<MemberList, "reporter" | "members">[];
+  readonly logs: readonly AgentLog[];
+}
+
+/** Of a log, the busiest stretch of this length counts, ms. Over weeks, every pool has a bit of everything. */
+const STRETCH_MS = 1_800_000;
+
+const DEFAULT_PORTS: Readonly<Partial<Record<string, number>>> = {
+  "consul lan": 8301,
+  "consul wan": 8302,
+  "nomad lan": 4648,
+};
+
+export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSignals {
+  const members = membersOf(lists, logs, DEFAULT_PORTS[`${kind} ${poolType}`] ?? 0);
+  const byIp = groupBy([...members.values()], ({ ip }) => ip);
+  const read = logs.map((log, at) => {
+    const writer = writerOf(log, members) ?? unknownWriter(log, at);
+    if (!members.has(writer.name)) members.set(writer.name, writer);
+    const named = new Set((log.symptoms ?? []).map(({ member }) => member));
+    // A sender of another pool has another key for a good reason.
+    const isPeer = (name: string): boolean => named.has(name) || areListedTogether(lists, writer, name);
+    const nameOf = ({ kind, member, ip }: Symptom): string => {
+      const [only, other] = byIp.get(ip) ?? [];
+      const name = member || (only !== undefined && other === undefined && ip !== "" ? only.name : "");
+      return kind === "undecryptable" && !isPeer(name) ? "" : name;
+    };
+    return signalsInLog(writer.name, busiestStretch(log.symptoms ?? []), nameOf);
+  });
+  return { kind, poolType, members: [...members.values()], signals: withoutEchoes(read) };
+}
+
+export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "members">): Listing {
+  return {
+    kind: "list",
+    reporter,
+    alive: members.filter(isPresent).map(({ name }) => name),
+    failed: members.filter(({ state }) => state === "failed").map(({ name }) => name),
+  };
+}
+
+/** A hint that these lists are of one pool, if all their members look alike. */
+export function onePoolHint(members: readonly SeenMember[]): Message | undefined {
+  const traits = members.map(({ name, ip, port, agent }) =>
+    [name.replace(/\d+/g, "#"), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
+  );
+  const ip = members[0]?.ip ?? "";
+  if (ip === "" || new Set(traits).size > 1) return undefined;
+  return msg`All members are in ${subnetOf(ip)}, and their names, ports and datacenters agree.`;
+}
+
+/** Lists override logs. Of several lists, the one with the most alive members counts. */
+function membersOf(
+  lists: PoolEvidence["lists"],
+  logs: readonly AgentLog[],
+  port: number,
+): Map<string, HealthMember> {
+  const members = new Map<string, HealthMember>();
+  for (const { kind, member: name, ip } of logs.flatMap(({ symptoms = [] }) => symptoms)) {
+    const known = members.get(name) ?? { name, ip, port, state: "unknown", datacenter: "" };
+    const state = kind === "joined" ? "alive" : kind === "failed" || kind === "left" ? kind : known.state;
+    if (name !== "") members.set(name, { ...known, ip: ip || known.ip, state });
+  }
+  const sized = lists.map((list) => ({ list, size: list.members.filter(isPresent).length }));
+  for (const { list } of sized.sort((a, b) => a.size - b.size)) {
+    for (const { name, ip, port, state, agent } of list.members)
+      members.set(name, { name, ip, port, state, datacenter: agent.datacenter });
+  }
+  return members;
+}
+
+/** The member that wrote a log. In a WAN pool, its name ends with its datacenter. */
+function writerOf(log: AgentLog, members: ReadonlyMap<string, HealthMember>): HealthMember | undefined {
+  const [first] = log.symptoms ?? [];
+  // An agent's first event after its start is its own join.
+  const own = log.hasStart && first?.kind === "joined" && log.reporter === "" ? first.member : log.reporter;
+  if (members.has(own)) return members.get(own);
+  const fitting = [...members.values()].filter(
+    ({ name, ip }) => (own !== "" && name.startsWith(`${own}.`)) || (ip !== "" && ip === log.ip),
+  );
+  return fitting.length === 1 ? fitting[0] : undefined;
+}
+
+function unknownWriter({ reporter, from, ip }: AgentLog, at: number): HealthMember {
+  const label = reporter || msg`the agent that wrote ${from}`;
+  return { name: reporter || `${from} ${at + 1}`, label, ip, port: 0, state: "alive", datacenter: "" };
+}
+
+function areListedTogether(lists: PoolEvidence["lists"], writer: HealthMember, name: string): boolean {
+  const has = (list: PoolEvidence["lists"][number], wanted: string): boolean =>
+    list.members.some((member) => member.name === wanted);
+  return lists.some((list) => has(list, name) && has(list, writer.name));
+}
+
+function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
+  let [start, count, bestCount, bestStart, bestEnd] = [0, 0, 0, 0, 0];
+  const weight = (at: number): number => Number(!["joined", "left"].includes(symptoms[at]?.kind ?? ""));
+  for (const [end, { atMs = 0 }] of symptoms.entries()) {
+    count += weight(end);
+    for (; Math.abs(atMs - (symptoms[start]?.atMs ?? atMs)) > STRETCH_MS; start += 1) count -= weight(start);
+    if (count >= bestCount) [bestCount, bestStart, bestEnd] = [count, start, end + 1];
+  }
+  return symptoms.slice(bestStart, bestEnd);
+}
+
+function signalsInLog(
+  from: string,
+  symptoms: readonly Symptom[],
+  nameOf: (symptom: Symptom) => string,
+): Signal[] {
+  const failed = new Set<string>();
+  return symptoms.flatMap((symptom): Signal[] => {
+    const [{ kind }, to] = [symptom, nameOf(symptom)];
+    if (to === "") return [];
+    switch (kind) {
+      case "udpSilent":
+        return [{ kind: "probe", from, to, over: "udp", outcome: "silent" }];
+      case "tcpSilent":
+      case "tcpRefused":
+      case "tcpLate":
+        return [{ kind: "probe", from, to, over: "tcp", outcome: TCP_OUTCOMES[kind] }];
+      case "tcpOnly":
+      case "suspected":
+      case "undecryptable":
+        return [{ kind, from, to }];
+      case "accusedBy":
+        return [
+          { kind: "suspected", from: to === from ? "" : to, to: from },
+          { kind: "refuted", member: from },
+        ];
+      case "failed":
+        failed.add(to);
+        return [{ kind, member: to }];
+      case "joined":
+        return failed.delete(to) ? [{ kind: "returned", member: to }] : [];
+      case "left":
+        failed.delete(to);
+        return [];
+    }
+  });
+}
+
+const TCP_OUTCOMES = { tcpSilent: "silent", tcpRefused: "refused", tcpLate: "late" } as const;
+
+/** Every agent logs the same failure. For each member, only the log that has the most of them counts. */
+function withoutEchoes(logs: readonly (readonly Signal[])[]): Signal[] {
+  const memberOf = (signal: Signal): string =>
+    signal.kind === "failed" || signal.kind === "returned" ? signal.member : "";
+  const fullest = new Map<string, { readonly log: readonly Signal[]; readonly count: number }>();
+  for (const log of logs) {
+    for (const [member, { length: count }] of groupBy(log, memberOf))
+      if (count > (fullest.get(member)?.count ?? 0)) fullest.set(member, { log, count });
+  }
+  return logs.flatMap((log) =>
+    log.filter((signal) => memberOf(signal) === "" || fullest.get(memberOf(signal))?.log === log),
+  );
+}
