@@ -17,6 +17,7 @@ export const EVENT_KINDS = [
   "memberLeaving",
   "memberLeft",
   "memberReaped",
+  "memberCorrected",
   "memberUpdated",
   "userEvent",
   "mixFound",
@@ -25,7 +26,6 @@ export const EVENT_KINDS = [
   "problem",
   "fault",
   "note",
-  "memberCorrected",
   "healthFound",
   "healthEnded",
 ] as const;

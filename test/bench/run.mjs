@@ -19,6 +19,7 @@ const PROGRAMS = [
   "lag",
   "dashboard",
   "text",
+  "health",
 ];
 const PAGE = "test/bench/RESULTS.md";
 const [BEGIN, END] = ["<!-- rows -->", "<!-- end of rows -->"];

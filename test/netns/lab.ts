@@ -75,7 +75,11 @@ export class Lab {
       await ip("-n", router, "-6", "addr", "add", `fd77:${subnet}::1/64`, "dev", `br${subnet}`, "nodad");
       await ip("-n", router, "link", "set", `br${subnet}`, "up");
     }
-    for (const host of hosts) await this.addHost(router, host);
+    await this.addHosts(hosts);
+  }
+
+  async addHosts(hosts: readonly string[]): Promise<void> {
+    for (const host of hosts) await this.addHost(`${this.prefix}-rt`, host);
   }
 
   /** The name of a host's namespace. The router is the host `rt`. */

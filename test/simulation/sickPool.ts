@@ -136,3 +136,8 @@ export function liveOrdinarily(size: number, seed: number, forMs: number): strin
   }
   return [...found];
 }
+
+/** Five minutes, and the time that the guest takes to ping every member twice. */
+export function timeLimitMs(size: number): number {
+  return 300_000 + 2_000 * size;
+}

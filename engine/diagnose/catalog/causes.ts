@@ -258,6 +258,14 @@ export const CAUSES: readonly Cause[] = [
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },
   {
+    id: "ring-heartbeat-stopped",
+    words: /instance (?<instance>\S+) past heartbeat timeout/,
+    example: "instance 10.1.0.3:9095 past heartbeat timeout",
+    means: "{instance} has stopped its heartbeats.",
+    todo: "Start {instance} again. If it is gone for good, forget it on the page /ring.",
+    source: "grafana/dskit ring/model.go, IsReady",
+  },
+  {
     id: "ring-empty",
     words: /\bempty ring\b/,
     example: "empty ring",

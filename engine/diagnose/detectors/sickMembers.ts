@@ -1,7 +1,7 @@
 /** Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live pools. */
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { findCauses } from "../health/findCauses.ts";
-import { listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
+import { listingInLog, listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
 import type { HealthFinding, Signal } from "../health/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../verdict/lane.ts";
@@ -23,7 +23,8 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
   const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
   const logs = all.evidence.logs.map((log) => ({ ...log, symptoms: (log.symptoms ?? []).filter(isOfPool) }));
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
-  const [first = [], ...others] = comparisons(lists, all);
+  const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
+  const [first = inLogs, ...others] = comparisons(lists, all);
   const findings = [
     ...findCauses({ ...pool, signals: [...pool.signals, ...first] }),
     ...others.flatMap((signals) => findCauses({ ...pool, signals })),

@@ -123,7 +123,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
   const tcpOnly = (from: readonly string[], to: readonly string[]): Message[] =>
     from.length * to.length === 0
       ? []
-      : [msg`${tally.names(from)} reached ${tally.names(to)} over TCP only.`];
+      : [msg`Only TCP worked from ${tally.names(from)} to ${tally.names(to)}.`];
   return [
     ...culprits.map(({ member, accusers, accused }) =>
       noUdp(
@@ -140,8 +140,8 @@ function udpBlockedInLogs(tally: Tally): Found[] {
       .filter(([, warnings]) => warnings.length >= 3)
       .map(([member, warnings]): Found => {
         const reporters = sendersOf(warnings);
-        const otherEnd = msg`UDP may be blocked at the other end instead, ${tally.names(reporters)}. The log
-          of a third member shows which.`;
+        const otherEnd = msg`UDP may instead be blocked at ${tally.names(reporters)}. The log of a third
+          member shows which.`;
         const certainty = tally.count("failed", member) > 0 ? "likely" : "possible";
         return { ...noUdp(tally, member, tcpOnly(reporters, [member]), otherEnd), certainty };
       }),

@@ -49,6 +49,14 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
   };
 }
 
+/** The list that an agent had when its log ended. Only a log from its start has all members. */
+export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
+  const events = symptoms.filter(({ kind }) => kind === "joined" || kind === "failed" || kind === "left");
+  const last = [...new Map(events.map(({ member, kind }) => [member, kind]))];
+  const named = (wanted: Symptom["kind"]): string[] => last.flatMap(([name, kind]) => (kind === wanted ? [name] : []));
+  return { kind: "list", reporter, alive: named("joined"), failed: named("failed") };
+}
+
 /** A hint that these lists are of one pool, if all their members look alike. */
 export function onePoolHint(members: readonly SeenMember[]): Message | undefined {
   const traits = members.map(({ name, ip, port, agent }) =>

@@ -80,5 +80,5 @@ it("keeps the same in the page as in the extension, whatever happens and wheneve
 
 it("knows of each event whether it changes its member's state", () => {
   const changing = EVENT_KINDS.filter((kind) => stateAfter(event(1, kind)) !== undefined);
-  expect(changing).toEqual(EVENT_KINDS.slice(0, 7));
+  expect(changing).toEqual(EVENT_KINDS.slice(0, 8));
 });

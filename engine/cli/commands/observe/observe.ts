@@ -22,6 +22,7 @@ import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
+import { isAboutHealth } from "../../../view/health.ts";
 import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
@@ -247,12 +248,12 @@ function planCommand(view: PoolView, { words }: Watch): string {
   return escapeControlChars(`  ${label} ${plan}`);
 }
 
-/** Prints a finding if this pool turns out to be the same as another one; returns whether it did. */
+/** Prints what comparing this pool with the others shows. Returns whether it is the same as one of them. */
 function compare(view: PoolView, { output }: ObserveOptions, { title, comparison }: Watch): boolean {
   const findings = comparison?.update({ name: title, view }) ?? [];
   if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
   else if (findings.length > 0) print(findingLines(findings, terminalOf(process.stdout)).join("\n"));
-  return findings.length > 0;
+  return findings.some((finding) => !isAboutHealth(finding));
 }
 
 /** The verdict comes after the table, because a terminal shows the end of a long text. */

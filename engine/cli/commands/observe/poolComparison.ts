@@ -1,4 +1,7 @@
-/** Compares the pools that one command observes, to find two addresses that lead to the same pool. */
+/** Compares the pools that one command observes, to find two that are one, or that should be. */
+import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
+import { findCauses } from "../../../diagnose/health/findCauses.ts";
+import { listingOf, onePoolHint, signalsOf } from "../../../diagnose/health/fromEvidence.ts";
 import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/onePool.ts";
 
 export class PoolComparison {
@@ -10,11 +13,25 @@ export class PoolComparison {
     const others = [...this.pools.values()].filter(({ name }) => name !== pool.name);
     this.pools.set(pool.name, pool);
     return others.flatMap((other) => {
-      const finding = onePool(other, pool);
-      const key = JSON.stringify([other.name, pool.name].sort());
+      const finding = onePool(other, pool) ?? twoHalves(other, pool);
+      const key = JSON.stringify([finding?.kind, ...[other.name, pool.name].sort()]);
       if (finding === undefined || this.reported.has(key)) return [];
       this.reported.add(key);
       return [finding];
     });
   }
+}
+
+/** A finding if the two pools list each other as failed, or look like the halves of one pool. */
+function twoHalves(...pools: readonly [NamedPool, NamedPool]): OnePoolFinding | undefined {
+  const lists = pools.map(({ view }) => ({ ...new ViewReader().list(view), reporter: "" }));
+  const hint = onePoolHint(lists.flatMap(({ members }) => members.filter(({ state }) => state === "alive")));
+  if (hint === undefined) return undefined;
+  const { kind, poolType } = pools[0].view.info;
+  const signals = [...lists.map(listingOf), { kind: "onePool", hint } as const];
+  const findings = findCauses({ ...signalsOf({ kind, poolType, lists, logs: [] }), signals });
+  const found = findings.find((each) => each.kind === "split" || each.kind === "notJoined");
+  if (found === undefined) return undefined;
+  const { certainty, sentence, evidence, toBeCertain, firstStep } = found;
+  return { kind: found.kind, certainty, sentence, evidence, toBeCertain, firstStep };
 }

@@ -121,14 +121,15 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
   },
   {
     id: "ring-not-ready",
-    line: /^found an existing instance\(s\) with a problem in the ring, (?:.*instance (?<address>\S+) (?:past heartbeat timeout|in state \w+))?.*$/,
+    line: /^found an existing instance\(s\) with a problem in the ring, .*$/,
     example:
-      "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.: instance 10.1.0.3:9095 past heartbeat timeout",
+      "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.",
     saidBy: "Loki, Tempo or Mimir",
     weight: "act",
     means:
-      "{address|Another instance} is in the ring, but has stopped its heartbeats or isn't active. That keeps this instance from becoming ready.",
-    todo: "Start {address|that instance} again. If it is gone for good, forget it on the page /ring.",
+      "Another instance in the ring is unhealthy, which keeps this one from becoming ready.",
+    todo: "Find it on the page /ring. Start it again, or forget it there if it is gone for good.",
+    isTodoFallback: true,
     source: "grafana/dskit ring/lifecycler.go, checkRingHealthForReadiness",
   },
   {

@@ -50,7 +50,6 @@ describe("the table of causes", () => {
     ["largePacketsDropped:c", "p- p- u+ p- p-"],
     ["packetLoss:c", "u- u+ u- u- u+ u- u+ u- u- u+ u- u+ u-"],
     ["slowMember:c", "u~ u+ u~ u~ u+ u~ u+ u~ u~ u+ u~"],
-    ["thisMachine:", "u- u- u- u- u- t- u- u- u- u- u- t-"],
   ])("finds %s in %s", (id, script) => {
     expect(causes(probes("c", script))).toEqual([id]);
   });
@@ -68,6 +67,12 @@ describe("the table of causes", () => {
   it("blames this machine if it misses most members, or one that others reach", () => {
     expect(causes(NAMES.flatMap((name) => probes(name, NO_UDP)))).toEqual(["thisMachine:"]);
     expect(causes(probes("c", NO_UDP), probes("c", "u+", "a"))).toEqual(["thisMachine:"]);
+  });
+
+  it("blames this machine for a silent member only after a later list shows no doubts", () => {
+    const silence = probes("c", "u- u- u- u- u- t- u- u- u- u- u- t-");
+    expect(causes(silence)).toEqual([]);
+    expect(causes(silence, probes("a", "t+"))).toEqual(["thisMachine:"]);
   });
 
   it("names the member that accuses all others, and none of them", () => {

@@ -73,6 +73,36 @@ it("takes back what the other side said before the cut was noticed", () => {
   expect(pool.shown).toBe(CUT);
 });
 
+it("invents no join or refutation when it takes that back", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]);
+  pool.observer.viewBuilder.takeEvents();
+  pool.answers("b2", []).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
+  const events = pool.observer.viewBuilder.takeEvents().filter(({ member }) => member === "a2");
+  expect(events.map(({ kind }) => kind)).toEqual(["memberCorrected"]);
+});
+
+it("reports a split once both sides have answered, and blames no member", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", ["a1", "a2"]);
+  pool.answers("a1", ["b1", "b2"]).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
+  expect(pool.observer.viewBuilder.get("findings")).toMatchObject([{ kind: "split", members: [] }]);
+});
+
+it("reports a risen incarnation as a refutation, and tells the accuser from the reporter", () => {
+  const { observer } = new Pool().answers("a1", []);
+  const by = `${addressOf("a1")}:7946`;
+  observer.viewBuilder.takeEvents();
+  const identity = { ip: addressOf("a2"), port: 7946, meta: new Uint8Array(0), versions: undefined };
+  observer.handleGossip(2_000, by, { kind: "alive", node: "a2", incarnation: 2, ...identity });
+  observer.handleGossip(3_000, by, { kind: "suspect", node: "a2", incarnation: 2, from: "b1" });
+  observer.handleGossip(4_000, by, { kind: "suspect", node: "a2", incarnation: 3, from: "b2" });
+  expect(observer.viewBuilder.takeEvents().map((event) => [event.kind, event.by, event.isAccusation])).toEqual([
+    ["memberRefuted", by, undefined],
+    ["memberSuspected", "b1", true],
+    ["memberRefuted", by, undefined],
+    ["memberSuspected", "b2", true],
+  ]);
+});
+
 it("takes back a suspicion too, but not one of its own side", () => {
   const pool = new Pool().answers("a1", []).answers("b1", []);
   for (const [from, node] of [

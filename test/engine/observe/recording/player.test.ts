@@ -130,7 +130,7 @@ describe("a recording that is shown", () => {
 
   it("keeps no more views than it has room for, and reads little to show a moment", () => {
     const texts = linesOf(flapping(1_500));
-    const { player, index, lines } = opened(texts, 5_000);
+    const { player, index, lines } = opened(texts, 8_000);
     expect(index.checkpoints.length).toBeLessThanOrEqual(4);
     lines.read = 0;
     player.moveTo(START_MS + 1_400_000);

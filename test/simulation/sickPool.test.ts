@@ -1,0 +1,33 @@
+/** A guest names the member and the cause in simulated pools, and finds nothing in ordinary life. */
+import { expect, it, vi } from "vitest";
+import { GuestInPool } from "./guestInPool.ts";
+import { healthIds, liveOrdinarily, runTrouble, startPool, TROUBLES, type Trouble } from "./sickPool.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+
+it.each(Object.keys(TROUBLES) as Trouble[])("finds %s, and blames no healthy member", (trouble) => {
+  // A member must come back three times to be flapping.
+  const limitMs = trouble === "flapping" ? 300_000 : 60_000;
+  for (const size of [5, 6, 8]) {
+    const { foundAfterMs, blamingHealthy } = runTrouble(trouble, size, size, limitMs);
+    expect(blamingHealthy).toEqual([]);
+    expect(foundAfterMs).toBeLessThanOrEqual(limitMs);
+  }
+});
+
+it("ends a finding by itself once the trouble is over", () => {
+  const pool = startPool(6, 1);
+  const [first] = pool.members;
+  if (first === undefined) throw new Error("the pool is empty");
+  const undo = pool.world.network.disturb(["m3"], ["guest", "m0", "m1", "m2", "m4", "m5"], { loss: 0.5 });
+  const guest = new GuestInPool(pool, first, 1);
+  pool.run(180_000);
+  expect(healthIds(guest)).toEqual(["packetLoss:m3"]);
+  undo();
+  pool.run(240_000);
+  expect(healthIds(guest)).toEqual([]);
+});
+
+it("finds nothing in ten minutes of restarts, scaling and 1 % loss", () => {
+  expect(liveOrdinarily(8, 1, 600_000)).toEqual([]);
+});
