@@ -40,6 +40,7 @@ async function observe(lab: Lab, words: readonly string[], wanted: string, limit
   const startedMs = Date.now();
   while (!found().includes(wanted) && Date.now() - startedMs < limitMs) await pause(500);
   console.log(`${wanted || "healthy"}: ${found().join(" ")} after ${Math.round((Date.now() - startedMs) / 1_000)} s`);
+  if (wanted !== "" && !found().includes(wanted)) console.log(lab.log("observe").slice(-3_000));
   return found();
 }
 
@@ -50,8 +51,8 @@ const SCENES: Readonly<Record<string, (serf: SerfLab) => Promise<void>>> = {
   tcpBlocked: ({ lab }) => drop(lab, SICK, "tcp dport 7946"),
   packetLoss: ({ lab }) => drop(lab, SICK, LOSS, LOSS.replace("iif", "oif")),
   slowMember: async ({ lab }) => {
-    const { stdout } = await lab.exec(SICK, "ip", ["netns", "pids", lab.namespace(SICK)]);
-    const agent = Math.min(...stdout.trim().split("\n").map(Number));
+    const { stdout } = await lab.exec(OBSERVER, "ip", ["netns", "pids", lab.namespace(SICK)]);
+    const agent = stdout.trim().split("\n").join(" ");
     lab.start(OBSERVER, "pauses", "sh", ["-c", `while kill -STOP ${agent}; do sleep 3; kill -CONT ${agent}; sleep 2; done`]);
   },
 };

@@ -41,11 +41,13 @@ export function slowMember(tally: Tally): Found[] {
       pauses of its VM.`,
   });
   const recurring = standingOut(tally, isLate);
+  const allLate = ownPings(tally).filter(isLate).length;
   const fromHere = tally.subjects.flatMap((member) => {
     const pings = tally.ownProbes(member, "udp");
     const late = pings.filter(isLate).length;
-    const isAlwaysLate = late >= 6 && tally.count("refuted", member) >= 2;
-    if (!recurring.includes(member) && !isAlwaysLate) return [];
+    // If the pool keeps suspecting the member, fewer late answers suffice.
+    const isConfirmed = late >= 4 && 2 * late > allLate && tally.count("refuted", member) >= 3;
+    if (!recurring.includes(member) && !isConfirmed) return [];
     const evidence = msg`It answered ${late} of ${pings.length} pings after the pool's probe timeout.`;
     return [{ ...slow(member, evidence), ...certaintyFromHere(tally, member) }];
   });

@@ -14,15 +14,18 @@ interface FollowUp {
 
 const MEMBERS_MAX = 4;
 /** After a request of the guest failed, and after a member was suspected or came back. */
-const PINGS = { missed: 8, doubted: 3 } as const;
+const PINGS = { missed: 8, doubted: 4 } as const;
 /** This many pings are enough for a finding, so the member then makes room for another one. */
 const PINGS_ENOUGH = 24;
+const INCARNATIONS_MAX = 100;
 /** Every third ping goes to the member whose turn it is. */
 const IN_ROW_MAX = 2;
 
 export class FollowUps {
   private queue: FollowUp[] = [];
   private inRow = 0;
+  /** The incarnations in the latest alive messages. */
+  private readonly incarnations = new Map<string, number>();
 
   add(target: Target, reason: keyof typeof PINGS): void {
     const known = this.find(target.name);
@@ -30,8 +33,9 @@ export class FollowUps {
       known.pingsLeft = Math.max(known.pingsLeft, PINGS[reason]);
       return;
     }
-    if (this.queue.length >= MEMBERS_MAX)
-      this.queue = this.queue.filter(({ pingsSent }) => pingsSent < PINGS_ENOUGH);
+    const staysAhead = ({ pingsSent, pingsLeft }: FollowUp): boolean =>
+      pingsSent < PINGS_ENOUGH && (reason === "doubted" || pingsLeft > PINGS.doubted);
+    if (this.queue.length >= MEMBERS_MAX) this.queue = this.queue.filter(staysAhead);
     if (this.queue.length < MEMBERS_MAX)
       this.queue.push({ target, pingsLeft: PINGS[reason], pingsSent: 0, missedInRow: 0 });
   }
@@ -40,6 +44,13 @@ export class FollowUps {
     if (!isAnswered) this.add(target, "missed");
     const known = this.find(target.name);
     if (known !== undefined) known.missedInRow = isAnswered ? 0 : known.missedInRow + 1;
+  }
+
+  /** Follows up on a member that announces one new incarnation after another, as it does to refute. */
+  recordAlive(target: Target, incarnation: number): void {
+    if (incarnation > (this.incarnations.get(target.name) ?? Infinity)) this.add(target, "doubted");
+    if (this.incarnations.size >= INCARNATIONS_MAX) this.incarnations.clear();
+    this.incarnations.set(target.name, incarnation);
   }
 
   keepOnly(isKept: (target: Target) => boolean): void {

@@ -447,10 +447,10 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     switch (message.kind) {
       case "alive":
         if (this.rounds.addNewcomer(message.node, message)) this.readSoon();
-        this.rounds.followUp(message.node, message);
+        this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "suspect":
-        this.rounds.followUp(message.node);
+        this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "dead":
         this.rounds.followUps.keepOnly(({ name }) => name !== message.node);

@@ -7,6 +7,7 @@ import type { Random } from "../../base/random.ts";
 import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { hostOf } from "../../view/ring.ts";
+import type { ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { FollowUps } from "./followUps.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
@@ -138,12 +139,16 @@ export class Rounds {
     return isGivenUp ? undefined : target;
   }
 
-  /** Follows up on a member that gossip has named: one that is suspected, or that is back at `address`. */
-  followUp(name: string, address?: Address): void {
-    const listed = this.targets.find((target) => target.name === name);
-    if (address === undefined) return listed && this.followUps.add(listed, "doubted");
-    const endpoint = this.transport.admit(address);
-    if (listed === undefined && endpoint instanceof Endpoint) this.followUps.add({ name, endpoint }, "doubted");
+  /** Follows up on a member that gossip shows to be suspected, to refute, or to be back. */
+  followUp(message: Suspect | ReceivedAlive): void {
+    const listed = this.targets.find(({ name }) => name === message.node);
+    if (message.kind === "suspect") {
+      if (listed !== undefined) this.followUps.add(listed, "doubted");
+    } else if (listed !== undefined) this.followUps.recordAlive(listed, message.incarnation);
+    else {
+      const endpoint = this.transport.admit(message);
+      if (endpoint instanceof Endpoint) this.followUps.add({ name: message.node, endpoint }, "doubted");
+    }
   }
 
   /** The alive member at an endpoint. */

@@ -57,6 +57,7 @@ it("diagnoses pasted output", async () => {
 
 it.each([
   ["list_members", { pool: "127.0.0.1:2" }],
+  ["find_sick_members", { pool: "127.0.0.1:2" }],
   ["check_join", { from: POOL, to: "127.0.0.1:2" }],
 ])("%s sends nothing to a pool that the user has not named", async (name, given) => {
   expect(await ask(name, given)).toMatchObject({
