@@ -37,7 +37,7 @@ const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "serf-0.9.4-name-conflict.log": ["nameConflict likely", "pools likely"],
   "serf-0.9.4-one-member-forgotten-flap.log": [],
   "serf-0.9.4-output-drop-stall.log": ["pools likely"],
-  "serf-0.9.4-udp-only-drop.log": ["loggedError certain"],
+  "serf-0.9.4-udp-only-drop.log": ["udpBlocked likely"],
 };
 
 it.each(Object.entries(EXPECTED))("%s", (file, findings) => {
@@ -168,7 +168,7 @@ it("takes refused joins for what they are", () => {
     { name: "e1", text: readFileSync(`${LOGS}/consul-1.8.7-encryption-mismatch.log`, "utf8") },
   ]);
   expect(findings.filter(isMerge)).toEqual([]);
-  expect(new Set(findings.map(({ step }) => step))).toEqual(new Set(["removeJoin", "findSender"]));
+  expect(new Set(findings.map(({ step }) => step))).toEqual(new Set(["compareKeys", "findSender"]));
   expect(worded(notes.map(({ sentence }) => sentence))).toEqual([
     "Refused 4 times: the gossip keys differ, or one side has none. A refusal by itself doesn't merge pools.",
   ]);
