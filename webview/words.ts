@@ -58,7 +58,10 @@ export function countText(count: number, noun: Noun): string {
 }
 
 /** `merged with dc2 · no answer for 6 min`; "" if there is nothing to say but the numbers. */
-export function statusText({ merge, health, isSilent, isSplit, answeredAtMs }: PoolStatus, nowMs: number): string {
+export function statusText(
+  { merge, health, isSilent, isSplit, answeredAtMs }: PoolStatus,
+  nowMs: number,
+): string {
   const silence = answeredAtMs === 0 ? t`no answer` : t`no answer for ${durationText(nowMs - answeredAtMs)}`;
   const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : health === undefined ? [] : [health];
   return [...(merge === undefined ? [] : [mergeText(merge)]), ...answers].join(" · ");

@@ -20,14 +20,29 @@ const CLI = path.resolve("dist/lanekeeper.mjs");
 async function drop(lab: Lab, host: string, input: string, output = ""): Promise<void> {
   const chain = (hook: string, rule: string): string =>
     `chain ${hook} {\n type filter hook ${hook} priority 0\n ${rule && `${rule} drop`}\n}\n`;
-  const rules = lab.write(host, "rules.nft", `table inet t {\n${chain("input", input)}${chain("output", output)}}\n`);
+  const rules = lab.write(
+    host,
+    "rules.nft",
+    `table inet t {\n${chain("input", input)}${chain("output", output)}}\n`,
+  );
   const { code, stderr } = await lab.exec(host, "nft", ["-f", rules]);
   if (code !== 0) throw new Error(stderr);
 }
 
 /** The ids of the findings that `observe` prints until `wanted` appears or `limitMs` have passed. */
-async function observe(lab: Lab, words: readonly string[], wanted: string, limitMs: number): Promise<string[]> {
-  lab.start(OBSERVER, "observe", process.execPath, [CLI, "observe", ...words, "--cidr=10.77.1.0/24", "--format=json"]);
+async function observe(
+  lab: Lab,
+  words: readonly string[],
+  wanted: string,
+  limitMs: number,
+): Promise<string[]> {
+  lab.start(OBSERVER, "observe", process.execPath, [
+    CLI,
+    "observe",
+    ...words,
+    "--cidr=10.77.1.0/24",
+    "--format=json",
+  ]);
   await eventually("the first list", () => Promise.resolve(lab.log("observe").includes('"members"')), 60_000);
   const found = (): string[] =>
     lab
@@ -39,7 +54,9 @@ async function observe(lab: Lab, words: readonly string[], wanted: string, limit
       .map(({ id, kind }) => id ?? kind);
   const startedMs = Date.now();
   while (!found().includes(wanted) && Date.now() - startedMs < limitMs) await pause(500);
-  console.log(`${wanted || "healthy"}: ${found().join(" ")} after ${Math.round((Date.now() - startedMs) / 1_000)} s`);
+  console.log(
+    `${wanted || "healthy"}: ${found().join(" ")} after ${Math.round((Date.now() - startedMs) / 1_000)} s`,
+  );
   if (wanted !== "" && !found().includes(wanted)) console.log(lab.log("observe").slice(-3_000));
   return found();
 }
@@ -53,22 +70,28 @@ const SCENES: Readonly<Record<string, (serf: SerfLab) => Promise<void>>> = {
   slowMember: async ({ lab }) => {
     const { stdout } = await lab.exec(OBSERVER, "ip", ["netns", "pids", lab.namespace(SICK)]);
     const agent = stdout.trim().split("\n").join(" ");
-    lab.start(OBSERVER, "pauses", "sh", ["-c", `while kill -STOP ${agent}; do sleep 3; kill -CONT ${agent}; sleep 2; done`]);
+    lab.start(OBSERVER, "pauses", "sh", [
+      "-c",
+      `while kill -STOP ${agent}; do sleep 3; kill -CONT ${agent}; sleep 2; done`,
+    ]);
   },
 };
 
 describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began", { timeout: 400_000 }, () => {
-  it.for(Object.entries(SCENES))("names the member and %s within a minute", async ([kind, begin], { expect, onTestFinished }) => {
-    const serf = new SerfLab(`lkh-${kind}`);
-    onTestFinished(() => serf.lab.remove());
-    await serf.startPools(HOSTS);
-    await serf.lab.addHosts([OBSERVER]);
-    await begin(serf);
-    await pause(10_000);
-    const found = await observe(serf.lab, [serf.address("a1")], `${kind}:${SICK}`, 60_000);
-    expect(found.at(-1)).toBe(`${kind}:${SICK}`);
-    expect(found.filter((id) => !id.endsWith(`:${SICK}`))).toEqual([]);
-  });
+  it.for(Object.entries(SCENES))(
+    "names the member and %s within a minute",
+    async ([kind, begin], { expect, onTestFinished }) => {
+      const serf = new SerfLab(`lkh-${kind}`);
+      onTestFinished(() => serf.lab.remove());
+      await serf.startPools(HOSTS);
+      await serf.lab.addHosts([OBSERVER]);
+      await begin(serf);
+      await pause(10_000);
+      const found = await observe(serf.lab, [serf.address("a1")], `${kind}:${SICK}`, 60_000);
+      expect(found.at(-1)).toBe(`${kind}:${SICK}`);
+      expect(found.filter((id) => !id.endsWith(`:${SICK}`))).toEqual([]);
+    },
+  );
 
   it("names a member that advertises an address that no host has", async ({ expect, onTestFinished }) => {
     const serf = new SerfLab("lkh-address");
@@ -81,14 +104,19 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
     expect(await observe(serf.lab, [serf.address("a1")], wanted, 75_000)).toEqual([wanted]);
   });
 
-  it("finds nothing in a healthy pool, and two pools that look like one", async ({ expect, onTestFinished }) => {
+  it("finds nothing in a healthy pool, and two pools that look like one", async ({
+    expect,
+    onTestFinished,
+  }) => {
     const serf = new SerfLab("lkh-halves");
     onTestFinished(() => serf.lab.remove());
     await serf.startPools(HOSTS.filter((host) => host !== SICK));
     await serf.lab.addHosts([OBSERVER, SICK]);
     serf.startAgent(SICK);
     await pause(5_000);
-    expect(await observe(serf.lab, [serf.address("a1"), serf.address(SICK)], "", 60_000)).toEqual(["notJoined"]);
+    expect(await observe(serf.lab, [serf.address("a1"), serf.address(SICK)], "", 60_000)).toEqual([
+      "notJoined",
+    ]);
   });
 
   // A WAN pool suspects for half a minute, and exchanges lists once a minute.
@@ -99,7 +127,11 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
     await consul.lab.build([...servers, OBSERVER]);
     const seed = `${consul.lab.ip("a1")}:8302`;
     for (const host of servers)
-      await consul.start(host, { datacenter: `dc${host}`, bootstrapExpect: 1, extra: { retry_join_wan: [seed] } });
+      await consul.start(host, {
+        datacenter: `dc${host}`,
+        bootstrapExpect: 1,
+        extra: { retry_join_wan: [seed] },
+      });
     await pause(10_000);
     await drop(consul.lab, "a4", "meta l4proto { tcp, udp } th dport 8302");
     await pause(10_000);

@@ -52,12 +52,25 @@ export const TROUBLES = {
     pool.world.network.disturb(namesBut(pool, sick), [sick.node.name], { loss: 0.3 });
   },
   slowMember: (pool, sick) =>
-    alternate(pool, () => sick.setPaused(true), 3_000, () => sick.setPaused(false), 2_000),
+    alternate(
+      pool,
+      () => sick.setPaused(true),
+      3_000,
+      () => sick.setPaused(false),
+      2_000,
+    ),
   unreachableAddress: (pool, sick) => {
     blockUdp(pool, sick);
     blockTcp(pool, sick);
   },
-  flapping: (pool, sick) => alternate(pool, () => sick.stop(), 40_000, () => sick.restart(), 30_000),
+  flapping: (pool, sick) =>
+    alternate(
+      pool,
+      () => sick.stop(),
+      40_000,
+      () => sick.restart(),
+      30_000,
+    ),
   thisMachine: (pool, sick) => void pool.world.network.partition(["guest"], [sick.node.name]),
 } satisfies Partial<Record<HealthKind, (pool: SerfPool, sick: SerfProcess) => void>>;
 export type Trouble = keyof typeof TROUBLES;

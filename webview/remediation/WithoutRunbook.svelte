@@ -16,7 +16,9 @@
 
   const bridges = $derived(bridgesOf(view).filter(({ edge }) => !edge.expected));
   const others = $derived(
-    view.findings.filter((each) => !isAboutHealth(each) && !bridges.some(({ finding }) => finding?.id === each.id)),
+    view.findings.filter(
+      (each) => !isAboutHealth(each) && !bridges.some(({ finding }) => finding?.id === each.id),
+    ),
   );
 
   const FAILED_MAX = 5;

@@ -143,7 +143,9 @@ export function statesOf(
 /** The most certain finding about one of the crossing members. */
 function findingOf({ findings }: PoolView, { members }: EdgeRow): FindingRow | undefined {
   const crossing = new Set(members);
-  return findings.find((finding) => !isAboutHealth(finding) && finding.members.some((id) => crossing.has(id)));
+  return findings.find(
+    (finding) => !isAboutHealth(finding) && finding.members.some((id) => crossing.has(id)),
+  );
 }
 
 // Positions of datacenters and the edges between them in the drawing. The same input gives the same picture.

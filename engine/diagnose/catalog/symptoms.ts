@@ -9,12 +9,14 @@ const about =
   (kind: Symptom["kind"]) =>
   ({ member, by, address = "" }: Names): BareSymptom => ({ kind, member: member ?? by ?? "", ip: address });
 
-const NO_CONNECTION = /^dial tcp \[?([^\s\]]+)\]?:\d+: (?:i\/o timeout|.*no route to host|.*(connection refused))/;
+const NO_CONNECTION =
+  /^dial tcp \[?([^\s\]]+)\]?:\d+: (?:i\/o timeout|.*no route to host|.*(connection refused))/;
 const NO_ANSWER = /^read tcp \S+->\[?([^\s\]]+)\]?:\d+: i\/o timeout/;
 
 function failedConnection({ member = "", reason = "" }: Names): BareSymptom | undefined {
   const [, dialed, refusal] = NO_CONNECTION.exec(reason) ?? [];
-  if (dialed !== undefined) return { kind: refusal === undefined ? "tcpSilent" : "tcpRefused", member, ip: dialed };
+  if (dialed !== undefined)
+    return { kind: refusal === undefined ? "tcpSilent" : "tcpRefused", member, ip: dialed };
   const ip = NO_ANSWER.exec(reason)?.[1];
   return ip === undefined ? undefined : { kind: "tcpLate", member, ip };
 }

@@ -125,17 +125,12 @@ function udpBlockedInLogs(tally: Tally): Found[] {
       ? []
       : [msg`Only TCP worked from ${tally.names(from)} to ${tally.names(to)}.`];
   return [
-    ...culprits.map(({ member, accusers, accused }) =>
-      noUdp(
-        tally,
-        member,
-        [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)],
-        accusers.length > 0
-          ? tally.isDoubted(member) ? msg`Heavy packet loss looks the same. \`lanekeeper check-pool\` tests both.` : ""
-          : msg`A wrong advertise address looks the same in an agent's own log, and so does UDP that is
-              blocked in the whole pool. Add the log of another member.`,
-      ),
-    ),
+    ...culprits.map(({ member, accusers, accused }) => {
+      const evidence = [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)];
+      if (accusers.length === 0) return noUdpInOwnLog(tally, member, accused, evidence);
+      const loss = msg`Heavy packet loss looks the same. \`lanekeeper check-pool\` tests both.`;
+      return noUdp(tally, member, evidence, tally.isDoubted(member) ? loss : "");
+    }),
     ...[...groupBy(rest, ({ to }) => to)]
       .filter(([, warnings]) => warnings.length >= 3)
       .map(([member, warnings]): Found => {
@@ -146,6 +141,26 @@ function udpBlockedInLogs(tally: Tally): Found[] {
         return { ...noUdp(tally, member, tcpOnly(reporters, [member]), otherEnd), certainty };
       }),
   ];
+}
+
+/** One agent's log can't tell whether UDP is blocked at that agent, or on the way to the members it names. */
+function noUdpInOwnLog(
+  tally: Tally,
+  member: string,
+  peers: readonly string[],
+  evidence: readonly Message[],
+): Found {
+  const [name, others] = [tally.names([member]), tally.names(peers)];
+  return {
+    kind: "udpBlocked",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`UDP doesn't get through between ${tally.described([member])} and ${others}, but TCP does.`,
+    evidence: [...evidence, ...doubtsAbout(tally, member)],
+    toBeCertain: msg`A firewall at this agent, one between networks, and a wrong advertise address look the
+      same in its own log. Add the log of another member.`,
+    firstStep: msg`Open ${tally.port(member)} for UDP between ${name} and ${others}, in both directions.`,
+  };
 }
 
 export function tcpBlocked(tally: Tally): Found[] {

@@ -53,7 +53,8 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
 export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
   const events = symptoms.filter(({ kind }) => kind === "joined" || kind === "failed" || kind === "left");
   const last = [...new Map(events.map(({ member, kind }) => [member, kind]))];
-  const named = (wanted: Symptom["kind"]): string[] => last.flatMap(([name, kind]) => (kind === wanted ? [name] : []));
+  const named = (wanted: Symptom["kind"]): string[] =>
+    last.flatMap(([name, kind]) => (kind === wanted ? [name] : []));
   return { kind: "list", reporter, alive: named("joined"), failed: named("failed") };
 }
 

@@ -42,4 +42,3 @@ export function missingKey(tally: Tally): Found[] {
       found(member, msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`),
     );
 }
-

@@ -37,21 +37,23 @@ export interface Listing {
   readonly failed: readonly string[];
 }
 
-export type Signal = Dated & (
-  | Probe
-  | Listing
-  /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
-  | { readonly kind: "tcpOnly"; readonly from: string; readonly to: string }
-  /** `from` suspected `to`; `from` is "" if the accuser is unknown. */
-  | { readonly kind: "suspected"; readonly from: string; readonly to: string }
-  /** `from` couldn't decrypt a message of `to`. */
-  | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
-  /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
-  | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
-  /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
-  | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
-  /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */
-  | { readonly kind: "onePool"; readonly hint?: Message });
+export type Signal = Dated &
+  (
+    | Probe
+    | Listing
+    /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
+    | { readonly kind: "tcpOnly"; readonly from: string; readonly to: string }
+    /** `from` suspected `to`; `from` is "" if the accuser is unknown. */
+    | { readonly kind: "suspected"; readonly from: string; readonly to: string }
+    /** `from` couldn't decrypt a message of `to`. */
+    | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
+    /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
+    | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
+    /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
+    | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
+    /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */
+    | { readonly kind: "onePool"; readonly hint?: Message }
+  );
 
 export interface HealthMember {
   readonly name: string;

@@ -30,7 +30,9 @@ function hostLocalNetwork(tally: Tally, member: string): (typeof HOST_LOCAL)[num
 function unreachedIn(tally: Tally, network: RegExp): string[] {
   const { members } = tally.pool;
   const unreached = members
-    .filter(({ name, ip }) => network.test(ip) && !tally.explained.has(name) && !tally.about(name).some(isContact))
+    .filter(
+      ({ name, ip }) => network.test(ip) && !tally.explained.has(name) && !tally.about(name).some(isContact),
+    )
     .map(({ name }) => name)
     .filter((name) => tally.isDoubted(name) || tally.peerProbes(name).some(isUnanswered));
   if (unreached.length === 0) return [];
@@ -74,7 +76,9 @@ function isRunningUnreached(tally: Tally, member: string): boolean {
     const since = signals.slice(at);
     const missed = since.filter(({ kind }) => kind === "probe");
     const isPrompt = (missed[0]?.atMs ?? 0) - (sign.atMs ?? 0) <= STILL_RUNNING_MS;
-    return isPrompt && missed.length >= 3 && since.some(({ kind }) => kind === "failed" || kind === "suspected");
+    return (
+      isPrompt && missed.length >= 3 && since.some(({ kind }) => kind === "failed" || kind === "suspected")
+    );
   });
   return missedSigns.length >= signsNeeded && tally.othersAnswering([member], "udp") > 0;
 }

@@ -69,7 +69,7 @@ export class LiveHealth {
     else if (kind === "memberJoined" && before === "failed")
       this.record(atMs, member, { kind: "returned", member });
     else if (kind === "memberLeft" || kind === "memberJoined")
- this.recorded = this.recorded.filter((each) => each.member !== member);
+      this.recorded = this.recorded.filter((each) => each.member !== member);
   }
 
   /**

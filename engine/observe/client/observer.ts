@@ -30,7 +30,6 @@ import {
 import { datacenterOf } from "./viewTable.ts";
 import { SeenIdentities } from "./seenIdentities.ts";
 import { MemberLimit } from "./memberLimit.ts";
-import type { GuestEvent } from "./guest.ts";
 import { ViewBuilder } from "./viewBuilder.ts";
 import { LiveFindings } from "./liveFindings.ts";
 import { Origins } from "./origins.ts";
@@ -310,10 +309,24 @@ export class Observer {
     this.identities.remember(id, rows, row);
     const tags = decodeTags(rows.meta(row));
     this.viewBuilder.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
-    return this.setIdentity(nowMs, id, rows.ip(row), rows.ports[row] ?? 0, tags.ok ? tags.value : [], reporter);
+    return this.setIdentity(
+      nowMs,
+      id,
+      rows.ip(row),
+      rows.ports[row] ?? 0,
+      tags.ok ? tags.value : [],
+      reporter,
+    );
   }
 
-  private setIdentity(nowMs: number, id: MemberId, ip: string, port: number, tags: Tags, by: string): boolean {
+  private setIdentity(
+    nowMs: number,
+    id: MemberId,
+    ip: string,
+    port: number,
+    tags: Tags,
+    by: string,
+  ): boolean {
     if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return false;
     const name = this.viewBuilder.table.name(id);
     const isNew = this.viewBuilder.state(id) === "unknown";
@@ -369,7 +382,8 @@ export class Observer {
     }
     this.setState(nowMs, id, state, incarnation);
     const event = held === state ? undefined : eventForChange(held, state);
-    if (event !== undefined) this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail, held);
+    if (event !== undefined)
+      this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail, held);
   }
 
   private setState(nowMs: number, id: MemberId, state: MemberState, incarnation: number): void {
@@ -463,7 +477,14 @@ export class Observer {
     ]);
   }
 
-  private notify(nowMs: number, kind: PoolEvent["kind"], id: MemberId, by: Source, detail: Message, before = this.viewBuilder.state(id)): void {
+  private notify(
+    nowMs: number,
+    kind: PoolEvent["kind"],
+    id: MemberId,
+    by: Source,
+    detail: Message,
+    before = this.viewBuilder.state(id),
+  ): void {
     const event: PoolEvent = {
       atMs: nowMs,
       kind,
@@ -474,34 +495,5 @@ export class Observer {
     };
     this.viewBuilder.notify(event);
     this.findings.health.recordEvent(event, before);
-  }
-}
-
-/**
- * Passes a guest's event to its observer. `nowMs` is ms since 1970. Unsolicited datagrams and answers to
- * probes don't change the view.
- */
-export function handleGuestEvent(observer: Observer, nowMs: number, event: GuestEvent): void {
-  switch (event.kind) {
-    case "stateRead":
-      return observer.handleState(nowMs, event.from, event.rows, event.serf, event.rings);
-    case "gossip":
-      return observer.handleGossip(nowMs, event.from, event.message);
-    case "leave":
-      return observer.handleLeave(nowMs, event.from, event.intent);
-    case "missed":
-      return observer.handleProbe(nowMs, event.name, event.over, event.outcome);
-    case "pong":
-      observer.handleProbe(nowMs, event.name, "udp", "answered");
-      return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
-    case "unanswered":
-      return observer.reporterFailed(nowMs, event.address, event.problem);
-    case "poolProblems":
-      return observer.setPoolProblems(event.problems);
-    case "unasked":
-    case "probed":
-      return;
-    default:
-      return unreachable(event);
   }
 }

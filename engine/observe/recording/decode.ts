@@ -113,7 +113,14 @@ export class LineDecoder {
 
   event(line: EventLine): PoolEvent {
     const { event, atMs, member, by, incarnation, detail } = line;
-    const rest = { atMs, member, by, incarnation, ...linksOf(line), ...(line.isAccusation && { isAccusation: line.isAccusation }) };
+    const rest = {
+      atMs,
+      member,
+      by,
+      incarnation,
+      ...linksOf(line),
+      ...(line.isAccusation && { isAccusation: line.isAccusation }),
+    };
     const kind = EVENT_KINDS.find((each) => each === event);
     if (kind !== undefined) return { ...rest, kind, detail };
     return { ...rest, kind: "note", detail: `${event} ${detail}`.trim() };

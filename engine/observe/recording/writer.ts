@@ -188,7 +188,11 @@ function encodeFinding(finding: FindingRow): FindingRow {
 
 function eventLine(event: PoolEvent): EventLine {
   const { kind, atMs, member, by, isAccusation, incarnation, detail, fault, sequel } = event;
-  const links = { ...(isAccusation && { isAccusation }), ...(fault === undefined ? {} : { fault }), ...(sequel === undefined ? {} : { sequel }) };
+  const links = {
+    ...(isAccusation && { isAccusation }),
+    ...(fault === undefined ? {} : { fault }),
+    ...(sequel === undefined ? {} : { sequel }),
+  };
   return { kind: "event", event: kind, atMs, member, by, incarnation, detail: textOf(detail), ...links };
 }
 

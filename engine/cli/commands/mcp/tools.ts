@@ -179,12 +179,12 @@ async function withPool(
 }
 
 function membersText(source: PoolSource): string {
-    const view = source.snapshot();
-    const [head = "", ...rows] = poolText(view).split("\n");
-    const hidden = rows.length - ROWS_MAX;
-    const more = hidden > 0 ? [`and ${hidden} more members`] : [];
-    const verdict = [...censusText(view), ...verdictLines(view), ...findingLines(view.findings)];
-    return [head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n");
+  const view = source.snapshot();
+  const [head = "", ...rows] = poolText(view).split("\n");
+  const hidden = rows.length - ROWS_MAX;
+  const more = hidden > 0 ? [`and ${hidden} more members`] : [];
+  const verdict = [...censusText(view), ...verdictLines(view), ...findingLines(view.findings)];
+  return [head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n");
 }
 
 /** Assistants give up on a tool after a minute. */

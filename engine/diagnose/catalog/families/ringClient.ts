@@ -126,8 +126,7 @@ export const RING_CLIENT: readonly CatalogEntry[] = [
       "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.",
     saidBy: "Loki, Tempo or Mimir",
     weight: "act",
-    means:
-      "Another instance in the ring is unhealthy, which keeps this one from becoming ready.",
+    means: "Another instance in the ring is unhealthy, which keeps this one from becoming ready.",
     todo: "Find it on the page /ring. Start it again, or forget it there if it is gone for good.",
     isTodoFallback: true,
     source: "grafana/dskit ring/lifecycler.go, checkRingHealthForReadiness",

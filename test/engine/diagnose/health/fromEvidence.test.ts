@@ -49,7 +49,11 @@ describe.each([
   ["13-healthy", ""],
 ])("%s", (scene, id) => {
   it("has one finding in all logs and lists", () => {
-    expect(diagnose(filesOf(scene)).findings.map((each) => each.id).join(" ")).toBe(id);
+    expect(
+      diagnose(filesOf(scene))
+        .findings.map((each) => each.id)
+        .join(" "),
+    ).toBe(id);
   });
 
   it("blames no healthy member in any single log", () => {

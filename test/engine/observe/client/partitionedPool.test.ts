@@ -95,7 +95,9 @@ it("reports a risen incarnation as a refutation, and tells the accuser from the 
   observer.handleGossip(2_000, by, { kind: "alive", node: "a2", incarnation: 2, ...identity });
   observer.handleGossip(3_000, by, { kind: "suspect", node: "a2", incarnation: 2, from: "b1" });
   observer.handleGossip(4_000, by, { kind: "suspect", node: "a2", incarnation: 3, from: "b2" });
-  expect(observer.viewBuilder.takeEvents().map((event) => [event.kind, event.by, event.isAccusation])).toEqual([
+  expect(
+    observer.viewBuilder.takeEvents().map((event) => [event.kind, event.by, event.isAccusation]),
+  ).toEqual([
     ["memberRefuted", by, undefined],
     ["memberSuspected", "b1", true],
     ["memberRefuted", by, undefined],
