@@ -230,7 +230,7 @@ export function eventText(
   // Without a member or a witness, the detail is a whole sentence.
   if (member === "" || by === "")
     return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
-  return `${time}  ${where}${kind}  ${member}  ${byRole === "accuser" ? "accused" : "reported"} by ${by}${detail === "" ? "" : ` (${detail})`}`;
+  return `${time}  ${where}${kind}  ${member}  ${byRole === "accuser" ? "suspected" : "reported"} by ${by}${detail === "" ? "" : ` (${detail})`}`;
 }
 
 function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {
