@@ -6,7 +6,7 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 
 const { lanekeeper } = await import(pathToFileURL("dist/cli.mjs").href);
-process.stdout.setMaxListeners(0);
+for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0);
 // A command that crashes has an exit code that no case expects.
 process.on("uncaughtException", (error) => process.send({ exit: -1, out: String(error) }));
 

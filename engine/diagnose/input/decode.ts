@@ -29,17 +29,27 @@ export function decode(whole: string, firstNumber: number): Decoded {
   return { lines: decodeQuotedPrintable(lines), count: lines.length, isCutOff: at < text.length };
 }
 
-/** A terminal's control sequence; or a color whose escape character a pager, syslog or JSON wrote out. */
-const ESCAPED = /\u001b\[[\d;?]*[A-Za-z]|(?:\^\[|#033|\\u001b|\\x1b|\\033)\[[\d;]*m/g;
+const CONTROL_SEQUENCE = /\u001b\[[\d;?]*[A-Za-z]/g;
+/** A color whose escape character a pager, syslog or JSON wrote out. */
+const WRITTEN_OUT = /(?:\^\[|#033|\\u001b|\\x1b|\\033)\[[\d;]*m/g;
 /** A color that lost its escape character. `[5m]` is a duration, and `[main]` a word. */
 const UNESCAPED = /\[\d{1,3}(?:;\d{1,3})*m(?!\])/g;
 /** Only colored text has the code that ends a color. */
 const UNESCAPED_RESET = /\[(?:0{1,2}|39|0;\d\d?)m(?!\])/;
 
+/** A time of day, or a level. */
+const LIKE_LOG = /\d\d:\d\d:\d\d|\[[A-Z]{3,5}\]/;
+
 export function removeColors(text: string): string {
   if (!text.includes("\u001b") && !/\[[\d;]*m/.test(text)) return text;
-  const plain = text.replace(ESCAPED, "");
-  return UNESCAPED_RESET.test(plain) ? plain.replace(UNESCAPED, "") : plain;
+  const shown = text.replace(CONTROL_SEQUENCE, "");
+  const hasReset = UNESCAPED_RESET.test(shown.replace(WRITTEN_OUT, ""));
+  return shown.replace(/[^\n]+/g, (line) => {
+    // In a member's JSON these characters are part of its name, which commands must repeat exactly.
+    if (/"name"\s*:/i.test(line) && !LIKE_LOG.test(line)) return line;
+    const plain = line.replace(WRITTEN_OUT, "");
+    return hasReset ? plain.replace(UNESCAPED, "") : plain;
+  });
 }
 
 /** Chats, wikis and word processors put in curly quotes, invisible marks and no-break spaces. */
@@ -50,7 +60,7 @@ function plainCharacters(text: string): string {
 
 /** A single no-break space is part of a member's name, unless the line has no other spaces or is of a log. */
 function plainSpaces(line: string): string {
-  const keepsSingle = line.trim().includes(" ") && !/\d\d:\d\d:\d\d|\[[A-Z]{3,5}\]/.test(line);
+  const keepsSingle = line.trim().includes(" ") && !LIKE_LOG.test(line);
   return line.replace(keepsSingle ? /^\u00a0|\u00a0(?=[ \u00a0])|(?<=[ \u00a0])\u00a0/g : /\u00a0/g, " ");
 }
 
