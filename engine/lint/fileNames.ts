@@ -14,6 +14,8 @@ export const LANGUAGES: ReadonlyMap<string, "hcl" | "json" | "yaml"> = new Map([
 ]);
 /** General-purpose or computed config languages, of which only literals are read. */
 export const COMPUTING_ENDINGS = ["tf", "pp", "nix", "jsonnet", "libsonnet"];
+/** Program code, which is only searched for join lists. The editor doesn't watch it. */
+export const PROGRAM_ENDINGS = ["py", "ts", "js", "mjs", "go", "java", "kt", "cs", "rb", "cue"];
 export const SCRIPT_ENDINGS = ["service", "conf", "sh", "bash", "cmd", "bat", "ps1", "env", "mk", "upstart"];
 /** Name prefixes of scripts that have no fixed extension. */
 export const SCRIPT_BEGINNINGS = [
@@ -48,6 +50,8 @@ export const LINTED_BEGINNINGS = [
   ...SCRIPT_BEGINNINGS,
 ];
 
+export const KUSTOMIZATION = /(?:^|\/)kustomization\.ya?ml$/;
+
 /** Folders with generated or downloaded files. */
 export const FOLDERS_IGNORED = [
   ...["node_modules", ".git", ".hg", ".svn", ".terraform", ".vagrant", ".vscode-test"],
@@ -61,4 +65,14 @@ export function endsIn(endings: readonly string[]): RegExp {
 /** The folder of a file or folder; `""` at the top of the workspace. */
 export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}
+
+/** `dc1/` and `../shared/a.json` give `shared/a.json`. */
+export function resolvePath(folder: string, path: string): string {
+  const parts: string[] = folder.split("/").filter((part) => part !== "");
+  for (const part of path.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "." && part !== "") parts.push(part);
+  }
+  return parts.join("/");
 }

@@ -7,6 +7,7 @@ import { hasInfluence, readInfluence, Neighborhood, type Influence } from "./sou
 import { readAgent } from "./sources/readAgent.ts";
 import { fileKind, readFacts, type ReadFile } from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
+import { coverageOf, type Coverage } from "./coverage.ts";
 import { byPosition, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
 import { areSame, memoizeLast } from "../base/collections.ts";
@@ -43,14 +44,15 @@ export interface LintedFile {
 
 export { isRecognizedByContent } from "./sources/readFacts.ts";
 
-/** Whether the file's name has no extension, so that its first line decides its type. */
-export function isUnnamed(path: string): boolean {
-  return fileKind(path) === "unnamed";
+/** Whether only the content shows if the file matters: it has no extension, or is program code. */
+export function dependsOnContent(path: string): boolean {
+  const kind = fileKind(path);
+  return kind === "unnamed" || kind === "program";
 }
 
 /** Whether the linter reads files of that name. The text then decides whether a file matters. */
 export function mayMatter(path: string): boolean {
-  return fileKind(path) !== undefined && !isUnnamed(path);
+  return fileKind(path) !== undefined && !dependsOnContent(path);
 }
 
 /** Creates a session with these files, and lints them. */
@@ -185,14 +187,11 @@ export class FleetSession {
     }));
   }
 
-  /** Locations that may configure an agent but could not be read, by path and position. */
-  unread(): readonly { readonly path: string; readonly line: number; readonly what: string }[] {
-    return this.inOrder().flatMap(({ source, read }) =>
-      (read?.facts.unread ?? []).map(({ at, what }) => ({
-        path: source.path,
-        line: source.position(at.span.start).line,
-        what,
-      })),
+  /** How many joins were worked out, and which places may hide others. */
+  coverage(): Coverage {
+    return coverageOf(
+      this.fleet,
+      this.inOrder().flatMap(({ read }) => read?.facts ?? []),
     );
   }
 

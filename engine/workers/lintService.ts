@@ -20,6 +20,7 @@ import {
   type FilteredFindings,
 } from "../lint/config/filterFindings.ts";
 import { findingAt, SYNTAX } from "../lint/config/ruleNames.ts";
+import { gapsOf } from "../lint/coverage.ts";
 import { fleetSummary } from "../lint/editor/fleetSummary.ts";
 import { joinLines } from "../lint/editor/joinLines.ts";
 import type {
@@ -203,7 +204,8 @@ export class LintService {
     const findings = [...fresh, ...this.configFindings];
     this.sendFindings(findings);
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
-    const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length);
+    const gaps = gapsOf(this.session.coverage()).length + this.unreadable.size;
+    const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length, gaps);
     this.reply({ kind: "fleet", fleet: summary });
     this.lastRoundMs = performance.now() - started;
   }

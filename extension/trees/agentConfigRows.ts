@@ -42,7 +42,7 @@ export function laneText({ name, files, seeds }: LaneSummary): string {
 }
 
 /** `14 files, 3 lanes, nothing that could merge them`, or the number of findings; `""` without files. */
-export function summaryText({ lanes, fileCount, findingCount, knownCount }: FleetSummary): string {
+export function summaryText({ lanes, fileCount, findingCount, knownCount, gapCount }: FleetSummary): string {
   if (fileCount === 0) return "";
   const size = `${countText(fileCount, "file")}, ${countText(lanes.length, "lane")}`;
   // Findings that the baseline hides are mentioned too, because they can still merge lanes.
@@ -55,6 +55,10 @@ export function summaryText({ lanes, fileCount, findingCount, knownCount }: Flee
         ? t`${size}. One error or warning, listed in Problems.`
         : t`${size}. ${findingCount} errors and warnings, listed in Problems.`;
     return knownCount === 0 ? listed : `${listed} ${known}`;
+  }
+  if (gapCount > 0) {
+    const partial = t`${size}. Can't tell whether they could merge: ${gapCount}{1 place|# places} could not be worked out. Rehearse the deployment for a list.`;
+    return knownCount === 0 ? partial : `${partial} ${known}`;
   }
   return knownCount === 0
     ? t`${size}. Nothing found that could merge them.`

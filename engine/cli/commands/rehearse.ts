@@ -40,7 +40,9 @@ export async function runRehearse(
     return 2;
   }
   const { workspace, options, refine } = run.value;
-  const twice = rehearseWithFixes(workspace.texts, options, refine);
+  const { asIs, fixed } = rehearseWithFixes(workspace.texts, options, refine);
+  const unreadable = workspace.unreadable.map(({ path, reason }) => ({ place: path, why: reason }));
+  const twice = { asIs: { ...asIs, unread: [...unreadable, ...asIs.unread] }, fixed };
   stdout.write(output === "json" ? `${jsonText(rehearsalJson(twice))}\n` : rehearsalText(twice));
   stderr.write(unreadPathsText(workspace));
   if (workspace.unreadable.length > 0) return 2;

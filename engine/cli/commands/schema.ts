@@ -129,6 +129,7 @@ const rehearsed = {
   crossings: list(record({ place, text, from: text, to: text, outcome: text, barriers: texts })),
   pools: list(record({ title: text, product: text, plane: text, members: whole, strangers: whole })),
   unplayed: list(record({ place, text, why: text })),
+  unread: list(record({ place, why: text })),
 };
 const explained = record(
   {

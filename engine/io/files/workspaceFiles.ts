@@ -14,7 +14,7 @@ import path from "node:path";
 import { reasonOf } from "./fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/model/snapshot.ts";
 import { FOLDERS_IGNORED } from "../../lint/fileNames.ts";
-import { isRecognizedByContent, isUnnamed, mayMatter } from "../../lint/session.ts";
+import { isRecognizedByContent, dependsOnContent, mayMatter } from "../../lint/session.ts";
 import { decoderFor, encodeText, encodingOf } from "./decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
@@ -143,7 +143,7 @@ class Walk {
       const isWanted =
         isFolderLink || entry.isDirectory()
           ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${name}/`)
-          : (mayMatter(name) || isUnnamed(name)) && !this.isIgnored(name);
+          : (mayMatter(name) || dependsOnContent(name)) && !this.isIgnored(name);
       if (!isWanted) continue;
       if (isFolderLink) this.folderLinks.push({ link: file, depth: depth + 1 });
       else this.visit(file, depth + 1, false, entry.isDirectory());
@@ -156,7 +156,7 @@ class Walk {
     if (this.texts.has(name) || this.isFull) return;
     if (sizeBytes > FILE_BYTES_MAX) {
       // Of the files without a known extension only scripts are read, and this is a program or a log.
-      if (!isNamed && isUnnamed(name)) return;
+      if (!isNamed && dependsOnContent(name)) return;
       const list = isNamed || mayConfigureAgent(file, sizeBytes) ? this.unreadable : this.skipped;
       this.leaveOut(file, `larger than ${FILE_BYTES_MAX / 1_048_576} MiB`, list);
     } else if (this.texts.size >= FILES_MAX) {
@@ -170,7 +170,7 @@ class Walk {
       );
       if (text !== undefined) {
         if (isNamed || isRecognizedByContent(name, text)) this.texts.set(name, text);
-      } else if (isNamed || (!isUnnamed(name) && /[-_]join\b|\bdatacenter\b/.test(bytes.toString())))
+      } else if (isNamed || (!dependsOnContent(name) && /[-_]join\b|\bdatacenter\b/.test(bytes.toString())))
         this.leaveOut(file, NOT_TEXT);
     }
   }

@@ -18,6 +18,7 @@ export function fleetSummary(
   sourceOf: SourceOf,
   live: FleetSummary["live"] = [],
   knownCount = 0,
+  gapCount = 0,
 ): FleetSummary {
   const { index } = fleet;
   const lanesOf = (path: string): ConfigLane[] =>
@@ -38,6 +39,7 @@ export function fleetSummary(
     fileCount: index.count(filesOf),
     findingCount: findings.filter(isErrorOrWarning).length,
     knownCount,
+    gapCount,
     unnamedFiles,
     live,
   };

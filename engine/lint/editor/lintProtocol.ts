@@ -70,6 +70,8 @@ export interface FleetSummary {
   readonly findingCount: number;
   /** Findings that are not shown, since the baseline has them. */
   readonly knownCount: number;
+  /** Computed joins, and places with settings that could not be read. */
+  readonly gapCount: number;
   /** Agents' files that belong to no lane, because nothing names their cluster. */
   readonly unnamedFiles: readonly string[];
   /** Lanes that have members in an attached pool. */

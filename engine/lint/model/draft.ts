@@ -8,6 +8,7 @@ import type { Assignment } from "./assignments.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
+import { withoutReplacedBases } from "./overlay.ts";
 import { hostFolderOf } from "./relation.ts";
 import type { Location } from "./source.ts";
 
@@ -116,7 +117,9 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
   drafts.push(...chartDefaults(all, drafts));
-  return drafts.sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
+  return withoutReplacedBases(drafts, files).sort(
+    (a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start,
+  );
 }
 
 /**

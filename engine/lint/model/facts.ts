@@ -18,6 +18,16 @@ export interface FileFacts {
   readonly rejoins?: readonly Rejoin[];
   /** For a Dockerfile: what it copies into its image. */
   readonly copies?: readonly Mount[];
+  /** For a `kustomization.yaml`. */
+  readonly overlay?: Overlay;
+}
+
+export interface Overlay {
+  readonly at: Location;
+  /** The files and folders of the workspace that it includes. */
+  readonly resources: readonly string[];
+  /** Whether it patches, renames or moves what it includes. */
+  readonly changesObjects: boolean;
 }
 
 /** A member that an agent joins again when it starts, whatever its configuration says. */

@@ -46,6 +46,8 @@ export interface Fleet {
    * How many clusters of the agent's product are in its fleet, by name and site. Other examples don't count.
    */
   clusterCount(agent: Agent): number;
+  /** A path as the user can open it. */
+  shownPath(path: string): string;
   /** A location for a message, such as `dc1/server.hcl:4`. */
   describe(where: Location): string;
   /** The text at a location, for a fix that copies it. */
@@ -102,6 +104,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
     reaches: (join, owners) => ownership.certaintyOf(join, owners),
     federates: (one, other) => federation.federates(one, other),
     clusterCount: (agent) => counts.get(countedWith(agent))?.size ?? 0,
+    shownPath: parts.shownPath,
     describe: (where) => `${parts.shownPath(where.path)}:${positionOf(where)}`,
     text: (path) => source(path)?.text ?? "",
     textAt: ({ path, span }) => source(path)?.slice(span) ?? "",
@@ -172,18 +175,6 @@ export function resolvableNames(fleet: Fleet): readonly string[] {
     }
   }
   return [...names];
-}
-
-/** The locations of join addresses that a template or a shell computes. */
-export function computedJoins(fleet: Fleet): readonly string[] {
-  const joins = fleet.agents.flatMap(({ joins }) =>
-    joins.filter(({ target, written }) =>
-      target.kind === "autoJoin"
-        ? target.autoJoin.hasPlaceholder
-        : target.kind === "unknown" && written !== "chart",
-    ),
-  );
-  return [...new Set(joins.map(({ at }) => fleet.describe(at)))];
 }
 
 /**

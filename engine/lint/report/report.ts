@@ -36,6 +36,12 @@ export interface LintReport {
   readonly unread?: readonly string[];
   /** Locations of join addresses that a template or script computes. */
   readonly computed?: readonly string[];
+  /** Locations of agents whose join list may be in settings that no file shows. */
+  readonly incomplete?: readonly string[];
+  /** How many entries the join lists have, the computed ones included. */
+  readonly joins?: number;
+  /** Sentences that say how to check what is unread or computed. */
+  readonly advice?: readonly string[];
   /** Version of Lanekeeper. */
   readonly version: string;
 }

@@ -16,7 +16,7 @@ export function stylishReport(report: LintReport, terminal: Terminal): string {
   const blocks = byPath(report.findings)
     .sort(([, a], [, b]) => worst(a) - worst(b))
     .map(([path, here]) => fileBlock(path, here, paint, terminal));
-  return `${[...blocks, summary(report)].join("\n\n")}\n`;
+  return `${[...blocks, [summary(report), ...(report.advice ?? [])].join("\n")].join("\n\n")}\n`;
 }
 
 type Paint = (text: string, code: number) => string;
@@ -54,11 +54,17 @@ function summary(report: LintReport): string {
     suppressed = 0,
     unread = [],
     computed = [],
+    incomplete = [],
+    joins = 0,
   } = report;
   if (files === 0)
     return unread.length === 0 ? "No agent config was found there." : `Not read: ${locationsText(unread)}.`;
   const read = `${files} ${files === 1 ? "file" : "files"}`;
+  const isPartial = unread.length + computed.length + incomplete.length > 0;
   const rest = [
+    isPartial && joins > 0
+      ? ` Worked out ${joins - computed.length} of ${countOrNothing(joins, "join")}${unread.length + incomplete.length > 0 ? " in what was read" : ""}.`
+      : "",
     // The baseline only hides findings; they can still merge pools.
     known === 0 ? "" : ` ${known} known ${known === 1 ? "finding" : "findings"} in the baseline.`,
     suppressed === 0
@@ -67,21 +73,22 @@ function summary(report: LintReport): string {
     minor === 0 ? "" : ` ${countOrNothing(minor, "finding")} less severe; --show information lists all.`,
     unread.length === 0 ? "" : ` Not read: ${locationsText(unread)}.`,
     computed.length === 0 ? "" : ` Computed join addresses weren't checked: ${locationsText(computed)}.`,
+    incomplete.length === 0 ? "" : ` Agents that may have joins elsewhere: ${locationsText(incomplete)}.`,
   ].join("");
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   if (worst !== undefined)
     return `${findingCounts(findings)} in ${read}.${fixesText(findings)}${rest} Details: lanekeeper rules ${worst.rule}`;
   // Without any agent config, "nothing found" would sound like an all-clear.
-  if (agents === 0) return `${read} read: no agent config among them.${rest}`;
+  if (agents === 0 && !isPartial) return `${read} read: no agent config among them.${rest}`;
+  if (isPartial) return `${read}: can't tell whether gossip pools could merge.${rest}`;
   if (rest === "") return `${read}: nothing found that could merge gossip pools.`;
-  const verdict =
-    known + suppressed > 0 ? "nothing new" : minor > 0 ? "no errors" : "nothing found in what was read";
-  return `${read}: ${verdict}.${rest}`;
+  return `${read}: ${known + suppressed > 0 ? "nothing new" : "no errors"}.${rest}`;
 }
 
 const LOCATIONS_MAX = 5;
 
-function locationsText(locations: readonly string[]): string {
+function locationsText(all: readonly string[]): string {
+  const locations = [...new Set(all)];
   const more = locations.length - LOCATIONS_MAX;
   return `${locations.slice(0, LOCATIONS_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

@@ -1,5 +1,5 @@
 /** Reads Compose files: each service that runs an agent, with its names on the project's networks. */
-import { folderOf } from "../fileNames.ts";
+import { folderOf, resolvePath } from "../fileNames.ts";
 import type { AgentAddress, Mount } from "../model/agent.ts";
 import type { Document } from "../model/assignments.ts";
 import { launchOf, type Launch, type NameRecord } from "../model/facts.ts";
@@ -137,7 +137,7 @@ function mountsOf(source: Source, document: Document, service: ObjectNode): Moun
 export function mountOf(folder: string, [from, to]: readonly (string | undefined)[], at: Location): Mount[] {
   if (from === undefined || to === undefined) return [];
   const isVolume = !/^[./~$]/.test(from);
-  const path = from.startsWith(".") ? resolve(folder, from) : from;
+  const path = from.startsWith(".") ? resolvePath(folder, from) : from;
   return [{ from: path, isVolume, to: to.replace(/\/+$/, ""), at }];
 }
 
@@ -147,14 +147,4 @@ function pathsOf(node: ConfigNode): [from: string | undefined, to: string | unde
     return [stringOf(entryOf(node, "source")?.value), stringOf(entryOf(node, "target")?.value)];
   const [from, to] = text.split(":");
   return [from, to];
-}
-
-/** `dc1/` and `../shared/a.json` give `shared/a.json`. */
-function resolve(folder: string, path: string): string {
-  const parts: string[] = folder.split("/").filter((part) => part !== "");
-  for (const part of path.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "." && part !== "") parts.push(part);
-  }
-  return parts.join("/");
 }

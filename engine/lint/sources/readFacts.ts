@@ -7,6 +7,8 @@ import { t } from "../../base/message.ts";
 import {
   COMPUTING_ENDINGS,
   endsIn,
+  KUSTOMIZATION,
+  PROGRAM_ENDINGS,
   SAMPLE_ENDINGS,
   SCRIPT_BEGINNINGS,
   SCRIPT_ENDINGS,
@@ -43,6 +45,8 @@ import {
   readMemberlistMap,
   readWorkload,
 } from "./kubernetes.ts";
+import { readOverlay } from "./kustomize.ts";
+import { mentionsJoin, unreadCode } from "./programCode.ts";
 import { readMemberlist } from "./memberlist.ts";
 import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
@@ -62,6 +66,7 @@ type Kind =
   | Language
   | "script"
   | "foreign"
+  | "program"
   | "names"
   | "readme"
   | "template"
@@ -78,6 +83,7 @@ const DEFAULTS = /(?:^|\/)(?:default|sysconfig|conf\.d)\/(?:consul|nomad|serf)$/
 
 /** Languages of which only literals are read. */
 const COMPUTING = endsIn(COMPUTING_ENDINGS);
+const PROGRAM = endsIn(PROGRAM_ENDINGS);
 
 /** The kind of a file by its name; `undefined` for files that are never read. */
 export function fileKind(path: string): Kind | undefined {
@@ -88,6 +94,7 @@ export function fileKind(path: string): Kind | undefined {
   if (/(?:\.(?:bak|orig|disabled|old|swp|md|tfvars)|~)$/.test(name)) return undefined;
   if (COMPUTING.test(name) || name === "vagrantfile") return "foreign";
   if (/(?:^|\/)(?:attributes|recipes)\/[^/]+\.rb$/i.test(path)) return "foreign";
+  if (PROGRAM.test(name)) return "program";
   const bare = withoutTemplateEnding(name.replace(SAMPLE, ""));
   const language = languageOf(bare, "");
   if (language !== undefined) return language;
@@ -111,8 +118,12 @@ function kindIn(text: string): Language | "script" {
   return YAML_START.test(text) ? "yaml" : "hcl";
 }
 
-/** Whether a file without an extension is a script, a unit or cloud-init data, by its content. */
+/**
+ * Whether a file without an extension is a script, a unit or cloud-init data, and whether program code has a
+ * join list.
+ */
 export function isRecognizedByContent(path: string, text: string): boolean {
+  if (fileKind(path) === "program") return mentionsJoin(text);
   return fileKind(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text) || UNIT.test(text);
 }
 
@@ -134,7 +145,13 @@ export function readFacts(source: Source, isAgents = false, context: FileContext
   const read = readKind(source, isAgents, context);
   const { facts } = read;
   const kind = fileKind(source.path);
-  if (kind === "readme" || kind === undefined || !/[-_/]join|join_members/.test(source.text)) return read;
+  if (
+    kind === "readme" ||
+    kind === "program" ||
+    kind === undefined ||
+    !/[-_/]join|join_members/.test(source.text)
+  )
+    return read;
   const launches = [...facts.launches, ...readLooseFlags(source, facts.launches)];
   const settings = [
     ...facts.fragments.flatMap(({ assignments }) => assignments),
@@ -181,6 +198,8 @@ function readKind(source: Source, isAgents: boolean, context: FileContext): Read
         : readScriptFile(source);
     case "foreign":
       return readForeign(source, context);
+    case "program":
+      return readAs(source, { unread: unreadCode(source) });
     case "names":
       return readAs(source, { records: readNames(source) });
     case "snapshot":
@@ -265,11 +284,9 @@ function readForeign(source: Source, context: FileContext): ReadFile {
     ...(releases.length > 0 ? releases : readMemberlist(source, document)),
   ];
   const launches = withCarried(source, pieces.launches);
-  return readAs(
-    source,
-    { fragments, launches, unread: unreadIn(source, fragments, launches) },
-    hashComments(source.text),
-  );
+  const code = source.path.endsWith("sonnet") ? unreadCode(source) : [];
+  const unread = code.length > 0 ? code : unreadIn(source, fragments, launches);
+  return readAs(source, { fragments, launches, unread }, hashComments(source.text));
 }
 
 /** Signs that a file in a computed language configures an agent. */
@@ -390,7 +407,8 @@ function readYaml(written: Source, context: FileContext): ReadFile {
   const source = isCompose
     ? written.filledIn((name, fallback) => context.values.get(name) ?? fallback)
     : written;
-  if (!YAML_HINT.test(source.text)) return readAs(source, {});
+  const isOverlay = KUSTOMIZATION.test(source.path);
+  if (!isOverlay && !YAML_HINT.test(source.text)) return readAs(source, {});
   const parsed = parse(source, "yaml", context);
   const fragments = readHeredocs(source);
   const launches: Launch[] = [];
@@ -435,6 +453,7 @@ function readYaml(written: Source, context: FileContext): ReadFile {
     records,
     headlessServices,
     labelledPods,
+    ...(isOverlay ? { overlay: readOverlay(source, parsed.root) } : {}),
   };
   return readAs(source, facts, parsed.comments, !parsed.isTemplate && parsed.problems.length > 0);
 }

@@ -102,7 +102,8 @@ class Planner {
       case "malformed":
         return this.leaveOut(join, target.reason);
       case "unknown":
-        return this.leaveOut(join, t`the address is a placeholder`);
+        // A chart's own join list leads to the members of its release.
+        if (join.written !== "chart") this.leaveOut(join, t`the address is a placeholder`);
     }
   }
 

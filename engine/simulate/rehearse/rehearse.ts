@@ -6,7 +6,8 @@ import type { LintFinding } from "../../lint/finding.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import type { Location } from "../../lint/model/source.ts";
 import { FixVerifier } from "../../lint/fixes/verifyFixes.ts";
-import { createSession, type SessionOptions } from "../../lint/session.ts";
+import { renderAdvice } from "../../lint/report/renderAdvice.ts";
+import { createSession, type FleetSession, type SessionOptions } from "../../lint/session.ts";
 import { planRehearsal } from "./contacts.ts";
 import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 import { medianRun, simulate, type JoinResult } from "./simulate.ts";
@@ -61,6 +62,12 @@ export interface Rehearsal {
   readonly crossings: readonly SimulatedJoin[];
   readonly merges: readonly Merge[];
   readonly skipped: readonly { readonly place: string; readonly text: string; readonly why: string }[];
+  /** The entries of all join lists, simulated or not. */
+  readonly joinCount: number;
+  /** Places that may add joins or change them. */
+  readonly unread: readonly { readonly place: string; readonly why: string }[];
+  /** Sentences that say how to rehearse what is unread or computed. */
+  readonly advice: readonly string[];
   readonly assumptions: readonly string[];
 }
 
@@ -74,21 +81,30 @@ const CROSSINGS_MAX = 60;
  */
 const TIMED_MAX = 5;
 const SLOW_MS = 2_000;
-const SKIPPED_MAX = 200;
 
-export function rehearse(fleet: Fleet): Rehearsal {
+export function rehearse(session: FleetSession): Rehearsal {
+  const { fleet } = session;
+  const coverage = session.coverage();
   const { members, crossings: contacts, skipped, assumptions } = planRehearsal(fleet);
   const met = contacts.slice(0, CROSSINGS_MAX);
   const crossings = met.map((contact) => crossing(contact, members, fleet, met.length));
   const left = contacts.length - met.length;
-  const placed = skipped
-    .slice(0, SKIPPED_MAX)
-    .map(({ at, text, why }) => ({ place: fleet.describe(at), text, why }));
+  const placed = skipped.map(({ at, text, why }) => ({ place: fleet.describe(at), text, why }));
   return {
     pools: poolsOf(members),
     crossings,
     merges: mergesOf(met, crossings, members, fleet),
-    skipped: placed,
+    // A line that many agents read is listed once.
+    skipped: [...new Map(placed.map((join) => [`${join.place} ${join.text}`, join])).values()],
+    joinCount: coverage.joinCount,
+    unread: [
+      ...coverage.unread,
+      ...coverage.incomplete.map((at) => ({
+        at,
+        what: t`this agent may get joins from settings that aren't here`,
+      })),
+    ].map(({ at, what }) => ({ place: fleet.describe(at), why: what })),
+    advice: renderAdvice(coverage, fleet, "rehearse"),
     assumptions:
       left === 0 ? assumptions : [...assumptions, t`${left} more contacts between pools were not simulated.`],
   };
@@ -256,7 +272,7 @@ function rehearsed(
 ): { readonly rehearsal: Rehearsal; readonly findings: readonly LintFinding[]; readonly proof: FixVerifier } {
   const session = createSession(texts, options);
   const { all } = filterFindings(session, [], { refine, baseline: [] });
-  return { rehearsal: rehearse(session.fleet), findings: all, proof: new FixVerifier(session, refine) };
+  return { rehearsal: rehearse(session), findings: all, proof: new FixVerifier(session, refine) };
 }
 
 function placeOf({ path, line }: LintFinding): string {

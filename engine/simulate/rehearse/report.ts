@@ -46,6 +46,8 @@ function words({ asIs, fixed }: RehearsedTwice, marks: Markup): string {
     ...outcomeParts(asIs, marks),
     ...(fixed === undefined ? [] : fixedParts(fixed, marks)),
     ...list(t`Not simulated`, describeSkippedJoins(asIs.skipped, marks), marks),
+    ...list(t`Not read`, describeUnread(asIs.unread, marks), marks),
+    ...asIs.advice.map(marks.foreign),
     ...list(t`Simulated pools`, describePools(asIs, marks), marks),
     ...list(t`Assumed`, asIs.assumptions.map(marks.foreign), marks),
     t`Nothing was sent. Times count from the join.`,
@@ -54,16 +56,25 @@ function words({ asIs, fixed }: RehearsedTwice, marks: Markup): string {
 }
 
 /** The result in one sentence. A good result always mentions joins that were not simulated. */
-export function verdict({ merges, crossings, pools, skipped }: Rehearsal): string {
+export function verdict({ merges, crossings, pools, skipped, joinCount, unread }: Rehearsal): string {
   const held = crossings.filter(({ outcome }) => outcome === "held").length;
   const [merge] = merges;
   if (merge !== undefined) return mergesText(merge, merges);
-  if (pools.length === 0) return t`No agents that gossip were found.`;
+  if (pools.length + unread.length === 0) return t`No agents that gossip were found.`;
+  const isWhole = skipped.length + unread.length === 0;
+  const simulated = joinCount - skipped.length;
   return textOf(
     joinMessages([
+      isWhole ? msg`No pools merge.` : "",
+      unread.length === 0
+        ? ""
+        : msg`Can't tell whether pools merge: ${unread.length}{1 place|# places} with settings could not be read.`,
       skipped.length === 0
-        ? msg`No pools merge.`
-        : msg`Can't tell for ${skipped.length}{1 join|# joins}, which could not be simulated. The others merge no pools.`,
+        ? ""
+        : msg`Can't tell for ${skipped.length}{1 join|# joins}, which could not be simulated.`,
+      isWhole || simulated <= 0
+        ? ""
+        : msg`Simulated ${simulated} of ${joinCount}{1 join|# joins}, without a merge.`,
       held === 0 ? "" : msg`${held}{1 join|# joins} to another pool ${held}{is|are} refused.`,
     ]),
   );
@@ -186,6 +197,11 @@ function describeSkippedJoins(skipped: Rehearsal["skipped"], { foreign, code }: 
   return skipped.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${skipped.length - SKIPPED_SHOWN} more`];
 }
 
+function describeUnread(unread: Rehearsal["unread"], { foreign }: Markup): string[] {
+  const shown = unread.slice(0, SKIPPED_SHOWN).map(({ place, why }) => `${foreign(place)}: ${foreign(why)}`);
+  return unread.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${unread.length - SKIPPED_SHOWN} more`];
+}
+
 function list(title: string, items: readonly string[], marks: Markup): string[] {
   return items.length === 0 ? [] : [section(title, items, marks)];
 }
@@ -208,7 +224,7 @@ export function rehearsalJson({ asIs, fixed }: RehearsedTwice): unknown {
   };
 }
 
-function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): object {
+function plain({ pools, merges, crossings, skipped, unread, assumptions }: Rehearsal): object {
   return {
     merges: merges.map(({ pools: merged, result, places, needsKeys }) => ({
       pools: merged.map(({ title }) => title),
@@ -248,6 +264,7 @@ function plain({ pools, merges, crossings, skipped, assumptions }: Rehearsal): o
       strangers: unknownSeeds,
     })),
     unplayed: skipped,
+    unread,
     assumptions,
   };
 }

@@ -41,6 +41,7 @@ const fleet = (...lanes: LaneSummary[]): FleetSummary => ({
   fileCount: 4,
   findingCount: 0,
   knownCount: 0,
+  gapCount: 0,
   unnamedFiles: [],
   live: [],
 });

@@ -15,7 +15,7 @@ import {
   type FilteredFindings,
 } from "../../../lint/config/filterFindings.ts";
 import type { LintFinding, Severity } from "../../../lint/finding.ts";
-import { computedJoins } from "../../../lint/model/fleet.ts";
+import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
@@ -31,6 +31,7 @@ export interface LintStreams {
   readonly stderr: Writable;
 }
 
+const UNREAD_SHOWN = 50;
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
 
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
@@ -132,13 +133,18 @@ async function report(
     return workspace.unreadable.length > 0 ? 2 : 0;
   }
   const { shownPath = (name: string) => name } = run.options;
-  const unread = session
-    .unread()
-    .map(({ path, line, what }) => ({ place: escapeControlChars(`${shownPath(path)}:${line}`), what }));
-  for (const { place, what } of unread) stderr.write(`not read ${place}: ${escapeControlChars(what)}\n`);
+  const { fleet } = session;
+  const coverage = session.coverage();
+  const unread = coverage.unread.map(({ at, what }) => ({
+    place: escapeControlChars(fleet.describe(at)),
+    what,
+  }));
+  for (const { place, what } of unread.slice(0, UNREAD_SHOWN))
+    stderr.write(`not read ${place}: ${escapeControlChars(what)}\n`);
+  if (unread.length > UNREAD_SHOWN) stderr.write(`not read: ${unread.length - UNREAD_SHOWN} more\n`);
   const counts = {
     files: workspace.texts.size,
-    agents: session.fleet.agents.length,
+    agents: fleet.agents.length,
     known: all.length - fresh.length,
     minor: fresh.filter(
       ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
@@ -148,7 +154,10 @@ async function report(
       ...workspace.unreadable.map(({ path }) => escapeControlChars(shownPath(path))),
       ...unread.map(({ place }) => place),
     ],
-    computed: computedJoins(session.fleet).map(escapeControlChars),
+    joins: coverage.joinCount,
+    computed: coverage.computed.map((at) => escapeControlChars(fleet.describe(at))),
+    incomplete: coverage.incomplete.map((at) => escapeControlChars(fleet.describe(at))),
+    advice: renderAdvice(coverage, fleet, "lint").map(escapeControlChars),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>

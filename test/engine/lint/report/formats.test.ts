@@ -39,6 +39,13 @@ it("stylish colours the severity only when asked", () => {
   expect(stylishReport(REPORT, { colours: true })).toContain("\u001b[31merror\u001b[0m");
 });
 
+it("stylish counts the joins, and gives no all-clear, if one is computed", () => {
+  const partial = { ...NOTHING, joins: 3, computed: ["a.hcl:2"], advice: ["Render it."] };
+  expect(stylishReport(partial, { colours: false })).toMatch(
+    /^1 file: can't tell .* 2 of 3 joins\..* a\.hcl:2\.\nRender it\.\n$/,
+  );
+});
+
 it("stylish says what was looked at when nothing was found", () => {
   expect(stylishReport(NOTHING, { colours: false })).toBe(
     "1 file: nothing found that could merge gossip pools.\n",

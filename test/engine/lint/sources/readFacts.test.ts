@@ -170,7 +170,7 @@ const HEALTHY: Readonly<Record<string, Files>> = {
 
 it.each(Object.entries(HEALTHY))("no alarm for %s", (_, files) => {
   expect(found(files)).toEqual([]);
-  expect(rehearse(createSession(Object.entries(files), { rules: [] }).fleet).merges).toEqual([]);
+  expect(rehearse(createSession(Object.entries(files), { rules: [] })).merges).toEqual([]);
 });
 
 it("finds one node name in the files of two numbered machines", () => {
@@ -242,9 +242,8 @@ it.each(["put 'retry_join = [\"10.7.0.2\"]'", "curl -X PUT localhost:8500/v1/age
   "names a join that no reader understands: %s",
   (line) => {
     const text = `#!/bin/sh\n# retry_join = [\n${line}\n`;
-    expect(createSession([["a.sh", text]], { rules: RULES }).unread()).toMatchObject([
-      { path: "a.sh", line: 3 },
-    ]);
+    const session = createSession([["a.sh", text]], { rules: RULES });
+    expect(session.coverage().unread.map(({ at }) => session.fleet.describe(at))).toEqual(["a.sh:3"]);
   },
 );
 

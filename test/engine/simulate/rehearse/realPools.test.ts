@@ -27,7 +27,7 @@ describe("as real agents did", () => {
     const found = session
       .findings()
       .filter(({ code, severity }) => MEETING.test(code) && (severity === "error" || severity === "warning"));
-    const { merges, crossings } = rehearse(session.fleet);
+    const { merges, crossings } = rehearse(session);
     const isMerged = real.outcome === "merged";
     expect({
       rehearsed: merges.some(({ needsKeys }) => isMerged || !needsKeys),

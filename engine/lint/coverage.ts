@@ -1,0 +1,69 @@
+/**
+ * Counts the joins that were worked out, and lists the places that may hide others. An all-clear needs that
+ * list to be empty.
+ */
+import { t } from "../base/message.ts";
+import type { Agent } from "./model/agent.ts";
+import type { FileFacts, Unread } from "./model/facts.ts";
+import type { Fleet } from "./model/fleet.ts";
+import type { Join } from "./model/join.ts";
+import { isBelowAny, overlaysOf } from "./model/overlay.ts";
+import type { Location } from "./model/source.ts";
+
+export interface Coverage {
+  /** The entries of all join lists. One that several agents share counts once. */
+  readonly joinCount: number;
+  /** The entries whose address a template or a script computes. */
+  readonly computed: readonly Location[];
+  /** The places that may add joins or change them. */
+  readonly unread: readonly Unread[];
+  /** The agents that may get a join list from settings that no file shows. */
+  readonly incomplete: readonly Location[];
+}
+
+export function coverageOf({ agents }: Fleet, files: readonly FileFacts[]): Coverage {
+  const joins = agents.flatMap((agent) => agent.joins);
+  const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
+  const unread = files.flatMap((file) => file.unread);
+  const named = new Set([...computed, ...unread.map(({ at }) => at)].map(({ path }) => path));
+  const open = agents
+    .filter((agent) => mayJoinElsewhere(agent) && !agent.files.some((path) => named.has(path)))
+    .map(({ home }) => ({ at: home }));
+  return {
+    joinCount: distinct(joins).length,
+    computed,
+    unread: [...unread, ...unappliedOverlays(files, agents)],
+    incomplete: distinct(open).map(({ at }) => at),
+  };
+}
+
+/** The places that prevent an all-clear. */
+export function gapsOf({ computed, unread, incomplete }: Coverage): Location[] {
+  return [...computed, ...unread.map(({ at }) => at), ...incomplete];
+}
+
+/** A chart's own join list leads to the members of its release, so it is known without its text. */
+function isComputed({ target, written }: Join): boolean {
+  if (target.kind === "autoJoin") return target.autoJoin.hasPlaceholder;
+  return target.kind === "unknown" && written !== "chart";
+}
+
+/** Whether the agent reads settings that no file shows, and its join list may be among them. */
+function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
+  const hasList = joins.some(({ source, written }) => source === "setting" && written !== "chart");
+  return !isClosed && !isDev && !hasList;
+}
+
+function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): Unread[] {
+  const overlays = overlaysOf(files).filter(({ changesObjects }) => changesObjects);
+  if (overlays.length === 0) return [];
+  const paths = [...new Set(agents.flatMap((agent) => agent.files))];
+  return overlays
+    .filter(({ resources }) => paths.some((path) => isBelowAny(path, resources)))
+    .map(({ at }) => ({ at, what: t`the changes of this Kustomize overlay weren't applied` }));
+}
+
+function distinct<T extends { readonly at: Location }>(items: readonly T[]): T[] {
+  const keyOf = ({ at: { path, span } }: T): string => `${span.start}:${span.end}:${path}`;
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}

@@ -1,0 +1,52 @@
+/** Kustomize overlays: which files each one builds on. Lanekeeper doesn't apply them; `kustomize build` does. */
+import { folderOf } from "../fileNames.ts";
+import type { AgentDraft } from "./draft.ts";
+import type { FileFacts, Overlay } from "./facts.ts";
+
+/** The kustomizations that no other one includes, each with the resources and changes of all that it includes. */
+export function overlaysOf(files: readonly FileFacts[]): Overlay[] {
+  const all = files.flatMap(({ overlay }) => overlay ?? []);
+  const byFolder = new Map(all.map((overlay) => [folderOf(overlay.at.path), overlay]));
+  const included = new Set(all.flatMap(({ resources }) => resources));
+  return all
+    .filter(({ at }) => !included.has(folderOf(at.path)))
+    .map((top) => {
+      const layers = new Set([top]);
+      for (const { resources } of layers)
+        for (const resource of resources) layers.add(byFolder.get(resource) ?? top);
+      return {
+        at: top.at,
+        resources: [...layers].flatMap(({ resources }) => resources),
+        changesObjects: [...layers].some(({ changesObjects }) => changesObjects),
+      };
+    });
+}
+
+/** Whether the path is one of these files, or is in one of these folders. */
+export function isBelowAny(path: string, places: readonly string[]): boolean {
+  return places.some((place) => place === "" || path === place || path.startsWith(`${place}/`));
+}
+
+/** Leaves out a ring in a base if every overlay on that base has its own join list for the ring. */
+export function withoutReplacedBases(drafts: AgentDraft[], files: readonly FileFacts[]): AgentDraft[] {
+  const rings = drafts.filter(({ product }) => product === "memberlist");
+  const overlays = rings.length < 2 ? [] : overlaysOf(files);
+  if (overlays.length === 0) return drafts;
+  const listed = rings.filter(({ assignments }) => assignments.some(({ key }) => key === "join_members"));
+  const isIn = ({ home }: AgentDraft, { at }: Overlay): boolean => isBelowAny(home.path, [folderOf(at.path)]);
+  const replaces = (overlay: Overlay, base: AgentDraft): boolean =>
+    !isIn(base, overlay) &&
+    listed.some(
+      (patch) =>
+        patch.system === base.system &&
+        isIn(patch, overlay) &&
+        !isBelowAny(patch.home.path, overlay.resources),
+    );
+  const replaced = new Set(
+    rings.filter((base) => {
+      const users = overlays.filter(({ resources }) => isBelowAny(base.home.path, resources));
+      return users.length > 0 && users.every((overlay) => replaces(overlay, base));
+    }),
+  );
+  return drafts.filter((draft) => !replaced.has(draft));
+}

@@ -1,0 +1,44 @@
+/** Tells the user how to get the joins checked that the files alone don't show. */
+import { t } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { gapsOf, type Coverage } from "../coverage.ts";
+import { folderOf, KUSTOMIZATION } from "../fileNames.ts";
+import type { Fleet } from "../model/fleet.ts";
+
+const COMMANDS_MAX = 6;
+
+/** One sentence for the places that a program can render, and one for the others. */
+export function renderAdvice(coverage: Coverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
+  const paths = new Set(gapsOf(coverage).map(({ path }) => path));
+  const renderers = [...paths].map((path) => rendererOf(fleet.shownPath(path), fleet.text(path)));
+  const known = [...new Set(renderers)].filter((renderer) => renderer !== undefined);
+  // All outputs go to one run, because a merge shows only between them.
+  const pipes = known.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
+  const line = `lanekeeper ${command} ${pipes.join(" ")}${known.length > COMMANDS_MAX ? " …" : ""}`;
+  const deployed = `lanekeeper ${command} FOLDER`;
+  return [
+    ...(known.length === 0 ? [] : [t`To check the rendered output: ${line}`]),
+    ...(renderers.includes(undefined)
+      ? [
+          t`To check what is deployed, copy the config of each host into a folder of its own, below one: ${deployed}`,
+        ]
+      : []),
+  ];
+}
+
+/** The command that prints the file's settings as an agent gets them. */
+function rendererOf(path: string, text: string): string | undefined {
+  const [file, folder] = [quoteIfNeeded(path), quoteIfNeeded(folderOf(path) || ".")];
+  if (KUSTOMIZATION.test(path)) return `kustomize build ${folder}`;
+  if (/(?:^|\/)main\.jsonnet$/.test(path)) return `tk show --dangerous-allow-redirect ${folder}`;
+  if (path.endsWith(".libsonnet")) return "tk show --dangerous-allow-redirect ENVIRONMENT";
+  if (path.endsWith(".jsonnet")) return `jsonnet ${file}`;
+  const chart = /^(?:(.*)\/)?templates\//.exec(path);
+  if (chart !== null && /\.(?:Values|Release)\b/.test(text))
+    return `helm template ${quoteIfNeeded(chart[1] ?? ".")}`;
+  if (!/\.ya?ml$/.test(path)) return undefined;
+  if (/^services:/m.test(text)) return `docker compose -f ${file} config`;
+  if (/^releases:/m.test(text)) return `helmfile -f ${file} template`;
+  if (/^apiVersion:/m.test(text)) return "kubectl get cm,sts,deploy,ds,svc -A -o yaml";
+  return /values[^/]*$|(?:^|\/)values\//.test(path) ? `helm template RELEASE CHART -f ${file}` : undefined;
+}

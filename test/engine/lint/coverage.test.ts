@@ -1,0 +1,87 @@
+import { expect, it } from "vitest";
+import { gapsOf } from "../../../engine/lint/coverage.ts";
+import { renderAdvice } from "../../../engine/lint/report/renderAdvice.ts";
+import { RULES } from "../../../engine/lint/rules/index.ts";
+import { createSession } from "../../../engine/lint/session.ts";
+import { rehearse } from "../../../engine/simulate/rehearse/rehearse.ts";
+import { verdict } from "../../../engine/simulate/rehearse/report.ts";
+
+function check(files: Record<string, string>) {
+  const session = createSession(Object.entries(files), { rules: RULES });
+  const { fleet } = session;
+  const coverage = session.coverage();
+  return {
+    joins: coverage.joinCount,
+    gaps: gapsOf(coverage).map((at) => fleet.describe(at)),
+    advice: renderAdvice(coverage, fleet, "lint").join("\n"),
+    isClear: verdict(rehearse(session)).includes("No pools merge"),
+    agents: fleet.agents.map(({ home }) => home.path),
+  };
+}
+
+const consul = (joins: string): string => `datacenter = "osl"\ndata_dir = "/d"\nretry_join = [${joins}]\n`;
+const LOKI = `apiVersion: v1
+kind: ConfigMap
+metadata: { name: loki }
+data:
+  loki.yaml: |
+    memberlist:
+      cluster_label: logs
+      join_members: [loki-memberlist]
+`;
+const OVERLAY = "namespace: logs\nresources: [../../base]\n";
+const BASE = { "base/loki.yaml": LOKI, "base/kustomization.yaml": "resources: [loki.yaml]\n" };
+
+it("is clear only if every join is worked out", () => {
+  expect(check({ "a.hcl": consul('"10.1.0.1", "10.1.0.2"') })).toMatchObject({
+    joins: 2,
+    gaps: [],
+    isClear: true,
+  });
+  expect(check({ "a.hcl": consul('"10.1.0.1", "${seed}"') })).toMatchObject({
+    joins: 2,
+    gaps: ["a.hcl:3"],
+    isClear: false,
+  });
+});
+
+it.each([
+  ["consul.service", "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n", 2, "FOLDER"],
+  ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, "FOLDER"],
+  ["infra/index.ts", "const config = { retryJoin: [seed] };\n", 1, "FOLDER"],
+  ["envs/logs/main.jsonnet", "(import 'loki/loki.libsonnet') + {}\n", 1, "-redirect envs/logs)"],
+  [
+    "chart/templates/map.yaml",
+    LOKI.replace("[loki-memberlist]", '["{{ .Values.seed }}"]'),
+    8,
+    "helm template chart)",
+  ],
+])("names %s, and how to check it", (path, text, line, command) => {
+  expect(check({ [path]: text })).toMatchObject({
+    gaps: [`${path}:${line}`],
+    advice: expect.stringContaining(command),
+    isClear: false,
+  });
+});
+
+it("leaves out tests and the libraries of others", () => {
+  const code = 'settings = {"retry_join": []}\n';
+  expect(
+    check({ "tests/boot.py": code, "vendor/a/b.libsonnet": "import 'loki/loki.libsonnet'" }).gaps,
+  ).toEqual([]);
+});
+
+it("names the overlays on an agent's base, and builds them in one command", () => {
+  const overlays = { "overlays/a/kustomization.yaml": OVERLAY, "overlays/b/kustomization.yaml": OVERLAY };
+  const other = { "web/kustomization.yaml": "namespace: web\nresources: [web.yaml]\n" };
+  expect(check({ ...BASE, ...overlays, ...other })).toMatchObject({
+    gaps: Object.keys(overlays).map((path) => `${path}:1`),
+    advice: expect.stringContaining("lint <(kustomize build overlays/a) <(kustomize build overlays/b)"),
+  });
+});
+
+it("counts a base only while some overlay leaves its ring as it is", () => {
+  const patched = { ...BASE, "overlays/a/kustomization.yaml": OVERLAY, "overlays/a/patch.yaml": LOKI };
+  expect(check(patched).agents).toEqual(["overlays/a/patch.yaml"]);
+  expect(check({ ...patched, "overlays/b/kustomization.yaml": OVERLAY }).agents).toContain("base/loki.yaml");
+});
