@@ -31,7 +31,7 @@ const IMPURE = "^engine/(io|simulate/testCluster|workers|cli)/";
 const USES_PACKAGES = [
   "^engine/base/address\\.ts$",
   "^engine/protocol/serf/tagPattern\\.ts$",
-  "^engine/lint/(parse/|report/|config/filterFindings\\.ts$)",
+  "^engine/lint/(parse/|ansible/jinja\\.ts$|report/|config/filterFindings\\.ts$)",
   "^engine/observe/recording/(lineSchemas|reader)\\.ts$",
   "^engine/remediate/firewall/formats/",
 ];

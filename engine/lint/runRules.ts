@@ -112,8 +112,9 @@ function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding |
     const location = sources(at.path)?.locate(at.span);
     return location === undefined ? [] : [{ ...location, message }];
   });
-  const fix = resolveFix(report.fix, sources);
-  const choices = (report.choices ?? []).flatMap((choice) => resolveFix(choice, sources) ?? []);
+  const fixable = report.at.isIndirect === true ? undefined : report;
+  const fix = resolveFix(fixable?.fix, sources);
+  const choices = (fixable?.choices ?? []).flatMap((choice) => resolveFix(choice, sources) ?? []);
   return {
     ...source.locate(report.at.span),
     rule: rule.id,
@@ -136,7 +137,7 @@ function resolveFix(fix: Fix | undefined, sources: SourceOf): ResolvedFix | unde
   const edits = (fix?.edits ?? []).flatMap((edit) => sources(edit.path)?.edit(edit) ?? []);
   // Don't overwrite a template tag: its value is in another file.
   const overTag = (fix?.edits ?? []).some(({ path, span }) =>
-    /\{\{(?!\s*Get[A-Z])/.test(sources(path)?.slice(span) ?? ""),
+    /\{%|\{\{(?!\s*Get[A-Z])/.test(sources(path)?.slice(span) ?? ""),
   );
   return fix === undefined || edits.length < fix.edits.length || overTag ? undefined : { ...fix, edits };
 }

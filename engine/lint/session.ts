@@ -2,10 +2,16 @@
  * An incremental lint session: files go in, findings come out. Only what a change affects is read and checked
  * again. It does no I/O.
  */
-import { filledFor, inventoriesOf, isOfRole, mayGiveValues, type Inventory } from "./sources/ansible.ts";
+import { AnsibleEvaluator, type Evaluation } from "./ansible/evaluateAnsible.ts";
+import { isInventory, isInventoryPath } from "./ansible/project.ts";
 import { hasInfluence, readInfluence, Neighborhood, type Influence } from "./sources/fileContext.ts";
 import { readAgent } from "./sources/readAgent.ts";
-import { fileKind, readFacts, type ReadFile } from "./sources/readFacts.ts";
+import {
+  fileKind,
+  isRecognizedByContent as isScriptByContent,
+  readFacts,
+  type ReadFile,
+} from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
 import { byPosition, type LintFinding } from "./finding.ts";
@@ -17,7 +23,6 @@ import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
 import { sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
-import { hasStatements } from "./parse/template.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
 import { RuleRunner } from "./runRules.ts";
@@ -42,7 +47,10 @@ export interface LintedFile {
   readonly comments: readonly Comment[];
 }
 
-export { isRecognizedByContent } from "./sources/readFacts.ts";
+/** Whether a file whose name doesn't show its type is one that the linter reads. */
+export function isRecognizedByContent(path: string, text: string): boolean {
+  return isScriptByContent(path, text) || isInventory(path, text);
+}
 
 /** Whether only the content shows if the file matters: it has no extension, or is program code. */
 export function dependsOnContent(path: string): boolean {
@@ -52,7 +60,8 @@ export function dependsOnContent(path: string): boolean {
 
 /** Whether the linter reads files of that name. The text then decides whether a file matters. */
 export function mayMatter(path: string): boolean {
-  return fileKind(path) !== undefined && !dependsOnContent(path);
+  if (dependsOnContent(path)) return path.endsWith(".ini") && isInventoryPath(path);
+  return fileKind(path) !== undefined;
 }
 
 /** Creates a session with these files, and lints them. */
@@ -77,6 +86,7 @@ export function lintFleet(
 interface LintResult {
   /** By their draft's id. An agent is reused while its assignments are the same objects. */
   readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
+  readonly ansible: Evaluation;
   readonly fleet: Fleet;
   /** What the rules found in the fleet, by path. */
   readonly reported: ReadonlyMap<string, readonly LintFinding[]>;
@@ -91,7 +101,7 @@ export class FleetSession {
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = memoizeLast(sitesOf);
   private readonly neighborhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighborhood(files));
-  private readonly inventoriesOf = memoizeLast((sources: readonly Source[]) => inventoriesOf(sources));
+  private readonly ansible = new AnsibleEvaluator();
   private facts = new ListIndex<FileFacts>([]);
   private last: LintResult;
   private isDue = false;
@@ -100,6 +110,7 @@ export class FleetSession {
     this.runner = new RuleRunner(options.rules);
     this.last = {
       agents: new Map(),
+      ansible: this.ansible.evaluate([]),
       fleet: this.fleetOf(partsOf([], [])),
       reported: new Map(),
       findings: [],
@@ -116,7 +127,6 @@ export class FleetSession {
       influence: readInfluence(source),
       read: undefined,
       readIn: undefined,
-      forInventories: new Map(),
     });
     this.isDue = true;
   }
@@ -133,7 +143,8 @@ export class FleetSession {
     this.isDue = false;
     const files = this.inOrder();
     const facts = (this.facts = new ListIndex(this.factsOf(files), this.facts));
-    const agents = this.agentsOf(facts);
+    const ansible = this.ansible.evaluate(files.map(({ source }) => source));
+    const agents = this.agentsOf(facts, ansible);
     const parts = partsOf(
       [...agents.values()].map(({ agent }) => agent),
       facts.filter(addsToFleet),
@@ -152,7 +163,7 @@ export class FleetSession {
       .flatMap((file) =>
         [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPosition),
       );
-    this.last = { agents, fleet, reported, findings };
+    this.last = { agents, ansible, fleet, reported, findings };
   }
 
   /** Runs `look` as if these files had these texts, then restores the session. Needs an `update` first. */
@@ -191,7 +202,9 @@ export class FleetSession {
   coverage(): Coverage {
     return coverageOf(
       this.fleet,
-      this.inOrder().flatMap(({ read }) => read?.facts ?? []),
+      this.inOrder()
+        .flatMap(({ read }) => read?.facts ?? [])
+        .map(this.last.ansible.remainderOf),
     );
   }
 
@@ -210,34 +223,16 @@ export class FleetSession {
       .filter((file) => file !== undefined);
   }
 
-  /**
-   * The drafts of all agents, each with the path that decides its environment. An Ansible role gives one
-   * draft per inventory.
-   */
-  private draftsOf(index: ListIndex<FileFacts>): { drafts: AgentDraft[]; sitePaths: string[] } {
-    const ofRoles = index.filter(isAgentOfRole);
-    const ofInventories = ofRoles.length === 0 ? [] : index.filter(isOfInventory);
-    const inventories = this.inventoriesOf(
-      ofInventories.flatMap(({ source }) => this.sourceOf(source.path) ?? []),
-    );
-    const drafts = groupFiles(inventories.length === 0 ? index.items : index.filter(isNotOfRole));
-    const sitePaths = drafts.map(({ home }) => home.path);
-    for (const inventory of inventories)
-      for (const draft of groupFiles(ofRoles.map((file) => this.factsFor(inventory, file)))) {
-        drafts.push({ ...draft, id: `${draft.id}@${inventory.folder}` });
-        sitePaths.push(`${inventory.folder}/`);
-      }
-    return { drafts, sitePaths };
-  }
-
-  private factsFor(inventory: Inventory, { source }: FileFacts): FileFacts {
-    const file = this.openFiles.get(source.path);
-    const before = file?.forInventories.get(inventory.folder);
-    if (before?.inventory === inventory && before.template === source) return before.facts;
-    const filled = filledFor(inventory, source);
-    const facts = before?.facts.source.text === filled.text ? before.facts : filledFacts(filled);
-    file?.forInventories.set(inventory.folder, { inventory, template: source, facts });
-    return facts;
+  /** The drafts of all agents, each with the path that decides its environment. */
+  private draftsOf(
+    facts: readonly FileFacts[],
+    ansible: Evaluation,
+  ): { drafts: AgentDraft[]; sitePaths: string[] } {
+    const drafts = groupFiles(ansible.agents.length === 0 ? facts : facts.map(ansible.remainderOf));
+    return {
+      drafts: [...drafts, ...ansible.agents.map(({ draft }) => draft)],
+      sitePaths: [...drafts.map(({ home }) => home.path), ...ansible.agents.map(({ sitePath }) => sitePath)],
+    };
   }
 
   private factsOf(files: readonly OpenFile[]): FileFacts[] {
@@ -255,8 +250,8 @@ export class FleetSession {
     });
   }
 
-  private agentsOf(facts: ListIndex<FileFacts>): LintResult["agents"] {
-    const { drafts, sitePaths } = this.draftsOf(facts);
+  private agentsOf(facts: ListIndex<FileFacts>, ansible: Evaluation): LintResult["agents"] {
+    const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
     const sites = this.sitesOf(sitePaths, this.paths());
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
@@ -276,18 +271,6 @@ export class FleetSession {
 
 const PARTS = ["agents", "records", "headlessServices", "labelledPods", "rejoins"] as const;
 type Parts = Pick<Fleet, (typeof PARTS)[number]>;
-
-function isAgentOfRole({ source, fragments, launches }: FileFacts): boolean {
-  return fragments.length + launches.length > 0 && isOfRole(source.path);
-}
-
-function isNotOfRole(facts: FileFacts): boolean {
-  return !isAgentOfRole(facts);
-}
-
-function isOfInventory({ source }: FileFacts): boolean {
-  return mayGiveValues(source.path);
-}
 
 function hasProblems({ problems }: FileFacts): boolean {
   return problems.length > 0;
@@ -311,20 +294,10 @@ interface OpenFile {
   readonly source: Source;
   /** How the file affects other files. */
   readonly influence: Influence;
-  /** The file's facts with each inventory's variables filled in, by the inventory's folder. */
-  readonly forInventories: Map<string, { inventory: Inventory; template: Source; facts: FileFacts }>;
   /** The cached reading, with the key of the context that it was made in. */
   read: (ReadFile & { readonly context: string }) | undefined;
   /** The last neighborhood for which `read` was found to be valid. */
   readIn: Neighborhood | undefined;
-}
-
-function filledFacts(filled: Source): FileFacts {
-  const { facts } = readFacts(filled);
-  // If no tag can add settings, a missing setting is really absent.
-  const isWhole = !hasStatements(filled.text) && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(filled.text);
-  const fragments = facts.fragments.map((one) => (isWhole ? { ...one, isTemplate: false } : one));
-  return { ...facts, source: filled, fragments };
 }
 
 function syntaxFindings({ source, read }: OpenFile): LintFinding[] {
@@ -341,6 +314,7 @@ function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
     one.home === other.home &&
     one.nameScope === other.nameScope &&
     one.host === other.host &&
+    JSON.stringify(one.names) === JSON.stringify(other.names) &&
     areSame(one.files, other.files) &&
     areSame(one.assignments, other.assignments)
   );

@@ -5,7 +5,7 @@ import { clusterOf, type Agent, type AgentAddress } from "./agent.ts";
 import { Clusters } from "./clusters.ts";
 import { Contacts, Ownership } from "./contacts.ts";
 import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin } from "./facts.ts";
-import { isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
+import { HOST_ADDRESS_PREFIX, isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
 import type { Join } from "./join.ts";
 import { Federation, lanesOf, type ConfigLane } from "./lane.ts";
 import { ListIndex } from "./listIndex.ts";
@@ -171,7 +171,7 @@ export function resolvableNames(fleet: Fleet): readonly string[] {
       const { host } = join.target;
       if (isShortName(host) || LOCAL_ENDING.test(host) || /\.svc\./.test(host) || isLoopbackHost(host))
         continue;
-      if (fleet.ownersOf(join, agent).length === 0) names.add(host);
+      if (!host.startsWith(HOST_ADDRESS_PREFIX) && fleet.ownersOf(join, agent).length === 0) names.add(host);
     }
   }
   return [...names];

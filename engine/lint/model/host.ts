@@ -39,6 +39,9 @@ export function isShortName(name: string): boolean {
   return !name.includes(".");
 }
 
+/** Begins the name that stands for the address of an Ansible host, which no file gives and no DNS knows. */
+export const HOST_ADDRESS_PREFIX = "address-of.";
+
 /** Kubernetes services and pods of a set, and names in Consul's DNS. */
 const ANSWERED_NEARBY = /\.svc(?:\.|$)|\.consul$|^([a-z0-9-]+)-\d+\.\1(?:-[a-z]+)?$/;
 

@@ -41,8 +41,8 @@ export class Source {
     readonly path: string,
     /** The text as it is in the file. */
     readonly saved: string,
-    /** Maps an offset to the file, if this text has substitutions. */
-    private readonly offsetOf?: (index: number) => number,
+    /** Finds where a span was written, if this text has substitutions. */
+    private readonly originOf?: (span: Span) => Location,
   ) {
     this.lineEnd = saved.includes("\r\n")
       ? "\r\n"
@@ -57,24 +57,16 @@ export class Source {
   }
 
   at(span: Span): Location {
-    const { path, offsetOf } = this;
-    return { path, span: offsetOf ? { start: offsetOf(span.start), end: offsetOf(span.end) } : span };
+    return this.originOf?.(span) ?? { path: this.path, span };
   }
 
-  /** Substitutes `$NAME` and `${NAME}`, or other tags. Locations still refer to the original file. */
-  filledIn(
-    valueOf: (
-      name: string,
-      fallback: string | undefined,
-      groups: Readonly<Record<string, string | undefined>>,
-    ) => string | undefined,
-    variable = VARIABLE,
-  ): Source {
+  /** Substitutes `$NAME` and `${NAME}`. Locations still refer to the original file. */
+  filledIn(valueOf: (name: string, fallback: string | undefined) => string | undefined): Source {
     const moves: { readonly from: number; readonly to: number }[] = [];
     let filled = "";
     let at = 0;
-    for (const { 0: written, index, groups = {} } of this.text.matchAll(variable)) {
-      const value = valueOf(groups["name"] ?? groups["bare"] ?? "", groups["fallback"], groups);
+    for (const { 0: written, index, groups = {} } of this.text.matchAll(VARIABLE)) {
+      const value = valueOf(groups["name"] ?? groups["bare"] ?? "", groups["fallback"]);
       if (value === undefined) continue;
       filled += this.text.slice(at, index);
       moves.push(
@@ -85,7 +77,9 @@ export class Source {
       at = index + written.length;
     }
     if (moves.length === 0) return this;
-    return new Source(this.path, filled + this.text.slice(at), (index) => movedBack(index, moves));
+    return new Source(this.path, filled + this.text.slice(at), ({ start, end }) =>
+      this.where(movedBack(start, moves), movedBack(end, moves)),
+    );
   }
 
   slice({ start, end }: Span): string {
@@ -164,6 +158,8 @@ export interface Location {
   /** Relative to the workspace, with `/`. */
   readonly path: string;
   readonly span: Span;
+  /** A template makes the setting from what is written here, so no fix can tell what an edit would do. */
+  readonly isIndirect?: boolean;
 }
 
 /** The location of a setting's value, and of its whole entry, which a fix may remove. */

@@ -55,7 +55,7 @@ function installFromDebian() {
     unzip: "unzip",
     "dbus-daemon": "dbus",
     // ufw stays off until it is enabled, which the tests do only in network namespaces.
-    ...(full ? { ufw: "ufw" } : {}),
+    ...(full ? { ufw: "ufw", "ansible-playbook": "ansible-core" } : {}),
   };
   const missing = Object.entries(wanted)
     .filter(([command]) => !onPath(command))

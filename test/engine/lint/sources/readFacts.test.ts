@@ -316,7 +316,7 @@ describe("one inventory with two datacenters", () => {
   it.each(["group_vars", "host_vars"])("has an agent for each, by %s", (folder) => {
     const files = { ...role, [`${folder}/fen.yml`]: "consul_dc: fen\n" };
     const moor = `${folder}/moor.yml`;
-    expect(found({ ...files, [moor]: "consul_dc: moor\n" })).toContain(`GM102 ${path}`);
+    expect(found({ ...files, [moor]: "consul_dc: moor\n" })).toContain("GM102 group_vars/all.yml");
     expect(found({ ...files, [moor]: "consul_dc: moor\nseeds: [10.8.0.2]\n" })).toEqual([]);
   });
 });

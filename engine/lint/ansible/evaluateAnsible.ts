@@ -1,0 +1,204 @@
+/**
+ * Evaluates the Ansible in a workspace, host by host, and reads the agents from the files that each host would
+ * get. Nothing is run. Start here; `plays.ts` finds the hosts, `tasks.ts` their files, `render.ts` the text.
+ */
+import { addTo, areSame } from "../../base/collections.ts";
+import type { AgentAddress } from "../model/agent.ts";
+import { groupFiles, type AgentDraft } from "../model/draft.ts";
+import type { FileFacts, Unread } from "../model/facts.ts";
+import { canonicalHost, isLoopbackHost } from "../model/host.ts";
+import type { Location, Source } from "../model/source.ts";
+import { overlaps } from "../parse/tree.ts";
+import { fileKind, readFacts } from "../sources/readFacts.ts";
+import { findMachines, type Machine } from "./plays.ts";
+import { findRelevant, nameOf, Project } from "./project.ts";
+import { asConditional } from "./render.ts";
+import { renderedSource } from "./renderedSource.ts";
+import type { WrittenFile } from "./tasks.ts";
+import { mainPiece } from "./values.ts";
+
+export interface Evaluation {
+  readonly agents: readonly { readonly draft: AgentDraft; readonly sitePath: string }[];
+  /** A file's facts without those that the evaluated agents replace. */
+  readonly remainderOf: (facts: FileFacts) => FileFacts;
+}
+
+const NOTHING: Evaluation = { agents: [], remainderOf: (facts) => facts };
+
+interface LastRun {
+  readonly paths: readonly string[];
+  readonly relevant: readonly string[];
+  readonly used: readonly Source[];
+  readonly evaluation: Evaluation;
+}
+
+/** Evaluates again only if a file that was used has changed, and reads again only what came out differently. */
+export class AnsibleEvaluator {
+  private last: LastRun | undefined;
+  private readings = new Map<string, FileFacts>();
+
+  evaluate(sources: readonly Source[]): Evaluation {
+    const relevant = findRelevant(sources);
+    if (relevant.length === 0) return NOTHING;
+    const paths = sources.map(({ path }) => path);
+    const current = new Set(sources);
+    const { last } = this;
+    const isSame = last !== undefined && areSame(last.paths, paths) && areSame(last.relevant, relevant);
+    if (isSame && last.used.every((source) => current.has(source))) return last.evaluation;
+    const project = new Project(sources, relevant);
+    const evaluation = this.readMachines(findMachines(project));
+    this.last = { paths, relevant, used: [...project.used], evaluation };
+    return evaluation;
+  }
+
+  private readMachines(machines: readonly Machine[]): Evaluation {
+    const before = this.readings;
+    this.readings = new Map();
+    const read = (file: WrittenFile): FileFacts => {
+      const key = keyOf(file);
+      const facts = this.readings.get(key) ?? before.get(key) ?? readWritten(file);
+      this.readings.set(key, facts);
+      return facts;
+    };
+    const replaced = new Replaced();
+    const seen = new Set<string>();
+    const ids = new Map<FileFacts, number>();
+    const agents = machines.flatMap((machine) => {
+      const files = settle(machine.files, read).map((file) => ({ file, facts: read(file) }));
+      const drafts = groupFiles(files.map(({ facts }) => facts));
+      const paths = new Map(files.map(({ file, facts }) => [facts.source.path, file.from.path]));
+      // A file that may configure an agent, but couldn't be read or rendered, may hold any setting.
+      const isWhole = files.every(
+        ({ file, facts }) => isOfAgent(facts) || !/^\{\{ \w+ \}\}\s*$/.test(file.content.string),
+      );
+      for (const { file, facts } of files)
+        if (drafts.some((draft) => draft.files.includes(facts.source.path))) replaced.add(file, facts);
+      // Hosts that are guessed count once for each different result.
+      const result = [
+        machine.sitePath,
+        ...files.map(({ facts }) => ids.get(facts) ?? ids.set(facts, ids.size).size - 1),
+      ].join();
+      if (machine.host.at === undefined && seen.size === seen.add(result).size) return [];
+      return drafts.map((draft) => ({
+        sitePath: machine.sitePath,
+        draft: {
+          ...draft,
+          id: `${draft.id}@${machine.id}`,
+          files: [...new Set(draft.files.map((path) => paths.get(path) ?? path))],
+          names: [...draft.names, ...addressesOf(machine)],
+          isClosed: draft.isClosed && isWhole,
+        },
+      }));
+    });
+    return { agents, remainderOf: (facts) => replaced.remainderOf(facts) };
+  }
+}
+
+function isOfAgent({ fragments, launches }: FileFacts): boolean {
+  return fragments.length + launches.length > 0;
+}
+
+/**
+ * The files that the host ends up with. If unknown conditions choose between an agent's files, all that those
+ * files say is unknown.
+ */
+function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => FileFacts): WrittenFile[] {
+  const byDestination = new Map<string, WrittenFile[]>();
+  for (const file of files) {
+    if (file.condition === "") byDestination.delete(file.destination);
+    addTo(byDestination, file.destination, file);
+  }
+  const all = [...byDestination.values()].flatMap((own) =>
+    [...new Map(own.map((file) => [file.content.string, file])).values()].map((file, index) =>
+      index === 0 ? file : { ...file, destination: file.destination.replace(/[^/]*$/, `${index}-$&`) },
+    ),
+  );
+  const configs = all.filter((file) => read(file).fragments.some(({ alone }) => alone !== "part"));
+  const hasRival = (file: WrittenFile): boolean =>
+    configs.some(
+      (other) =>
+        other.condition !== file.condition &&
+        read(other).fragments[0]?.system === read(file).fragments[0]?.system,
+    );
+  return all
+    .map((file) =>
+      file.condition !== "" && hasRival(file) ? { ...file, content: asConditional(file.content) } : file,
+    )
+    .sort((a, b) => (a.destination < b.destination ? -1 : 1));
+}
+
+/** Equal for files with the same text from the same places. */
+function keyOf({ destination, content, from }: WrittenFile): string {
+  const place = (at: Location | undefined): string =>
+    at ? `${at.path}:${at.span.start}:${at.span.end}` : "";
+  const places = content.pieces.map(
+    ({ origin, at, text }) => `${text.length}${place(origin)}@${at?.span.start}-${at?.span.end}`,
+  );
+  return [destination, place(from), places.join(), content.string].join("\n");
+}
+
+/** Reads the file under its name on the host, which tells its language and the files that are read with it. */
+function readWritten({ destination, content, from }: WrittenFile): FileFacts {
+  const hasKind = !["unnamed", undefined].includes(fileKind(destination));
+  const path = (hasKind ? destination : `${destination}/${nameOf(from.path)}`).replace(/^\/|\.j2$/g, "");
+  const { facts } = readFacts(renderedSource(`${path}.j2`, content, from));
+  // If no tag can add settings, a missing setting is really absent.
+  const isWhole = !content.string.includes("{%") && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(content.string);
+  const fragments = facts.fragments.map((one) =>
+    isWhole && one.id === one.path ? { ...one, isTemplate: false } : one,
+  );
+  return { ...facts, fragments };
+}
+
+function addressesOf({ addresses }: Machine): AgentAddress[] {
+  return addresses.flatMap(({ pieces, string, isKnown }) => {
+    const at = mainPiece(pieces)?.origin;
+    const address = canonicalHost(string);
+    return at === undefined || !isKnown || isLoopbackHost(address.host)
+      ? []
+      : [{ ...address, poolType: "both", scope: "", at }];
+  });
+}
+
+/** The templates and variables that went into evaluated agents. Read as they stand, they would count twice. */
+class Replaced {
+  /** By path. Variables replace the settings of one product only. */
+  private readonly places = new Map<string, Map<string, { at: Location; product: string | undefined }>>();
+  private readonly unread = new Map<string, Unread>();
+  private readonly remainders = new WeakMap<FileFacts, FileFacts>();
+
+  add({ from, layers }: WrittenFile, { fragments, unread }: FileFacts): void {
+    for (const each of unread) this.unread.set(each.at.path, each);
+    const note = (at: Location, product?: string): void => {
+      const own =
+        this.places.get(at.path) ?? new Map<string, { at: Location; product: string | undefined }>();
+      this.places.set(at.path, own.set(`${at.span.start} ${product}`, { at, product }));
+    };
+    note(from);
+    for (const { at } of layers)
+      for (const { products } of fragments) if (at !== undefined) note(at, products[0]);
+  }
+
+  remainderOf(facts: FileFacts): FileFacts {
+    const places = this.places.get(facts.source.path);
+    if (places === undefined) return facts;
+    const isKept = ({ span }: Location, products?: readonly string[]): boolean =>
+      ![...places.values()].some(
+        ({ at, product }) =>
+          overlaps(at.span, span) && (product === undefined || (products?.includes(product) ?? true)),
+      );
+    const remainder = this.remainders.get(facts) ?? {
+      ...facts,
+      fragments: facts.fragments.filter(({ home, products }) =>
+        isKept(home.span.end > home.span.start ? home : facts.source.where(0, 1), products),
+      ),
+      launches: facts.launches.filter(({ home }) => isKept(home, [])),
+      unread: [
+        ...facts.unread.filter(({ at }) => isKept(at)),
+        ...[this.unread.get(facts.source.path) ?? []].flat(),
+      ],
+    };
+    this.remainders.set(facts, remainder);
+    return remainder;
+  }
+}

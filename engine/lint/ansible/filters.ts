@@ -1,0 +1,293 @@
+/** The filters, tests and methods of Jinja and Ansible that are evaluated. Any other gives an unknown value. */
+import {
+  areEqual,
+  contains,
+  elementsOf,
+  identityOf,
+  joinTexts,
+  knownString,
+  Lookup,
+  memberOf,
+  Text,
+  textOf,
+  toJson,
+  toText,
+  toYaml,
+  truthOf,
+  Unknown,
+  UNKNOWN,
+  type Dict,
+  type Value,
+} from "./values.ts";
+
+/** Returns undefined if the result is unknown. */
+type Filter = (value: Value, args: Value[], named: Dict) => Value | undefined;
+
+export function applyFilter(name: string, value: Value, args: Value[], named: Dict = new Map()): Value {
+  const [, not, test] = /^is_(not_)?(.+)$/.exec(name) ?? [];
+  if (test !== undefined) {
+    const passes = applyTest(test, value, args);
+    return passes === undefined ? UNKNOWN : passes === (not === undefined);
+  }
+  const result = FILTERS.get(name)?.(value, args, named);
+  return result !== undefined ? result : new Unknown(value instanceof Unknown ? value.name : undefined);
+}
+
+/** Python's methods of strings and mappings. */
+export function applyMethod(name: string, value: Value, args: Value[]): Value {
+  const [first = null, second = null] = args;
+  const [string, argument] = [knownString(value), knownString(first)];
+  if (name === "get") return applyFilter("default", memberOf(value, first), [second]);
+  if (name === "join") return applyFilter("join", first, [value]);
+  if (name === "strip" && args.length === 0) return applyFilter("trim", value, []);
+  if (value instanceof Map) {
+    if (name === "keys") return elementsOf(value) ?? UNKNOWN;
+    if (name === "values") return [...value.values()];
+    if (name === "items") return [...value].map(([key, item]) => [textOf(key), item]);
+  }
+  if (string !== undefined && argument !== undefined) {
+    if (name === "startswith") return string.startsWith(argument);
+    if (name === "endswith") return string.endsWith(argument);
+  }
+  return /^(?:split|lower|upper|replace)$/.test(name) ? applyFilter(name, value, args) : UNKNOWN;
+}
+
+export function applyTest(name: string, value: Value, [other = UNKNOWN]: Value[]): boolean | undefined {
+  if (name === "defined" || name === "undefined") {
+    if (value instanceof Unknown && !value.isUndefined) return undefined;
+    return value instanceof Unknown === (name === "undefined");
+  }
+  if (value instanceof Unknown || value instanceof Lookup) return undefined;
+  if (/^(?:eq|equalto|==)$/.test(name)) return areEqual(value, other);
+  if (/^(?:ne|!=)$/.test(name)) return negate(areEqual(value, other));
+  if (name === "in") return contains(other, value);
+  if (name === "contains") return contains(value, other);
+  if (name === "match" || name === "search") {
+    const word = /^[\w-]+$/.exec(knownString(other) ?? "")?.[0];
+    const index = word === undefined ? undefined : knownString(value)?.indexOf(word);
+    return index === undefined ? undefined : name === "match" ? index === 0 : index >= 0;
+  }
+  if (name === "none") return value === null;
+  if (name === "string") return value instanceof Text;
+  if (name === "mapping") return value instanceof Map;
+  if (name === "iterable" || name === "sequence") return typeof value === "object" && value !== null;
+  return undefined;
+}
+
+export function negate(truth: boolean | undefined): boolean | undefined {
+  return truth === undefined ? undefined : !truth;
+}
+
+function ofList(filter: (items: Value[], args: Value[], named: Dict) => Value | undefined): Filter {
+  return (value, args, named) => {
+    const items = elementsOf(value);
+    return items && filter(items, args, named);
+  };
+}
+
+/** A filter of known text, whose arguments are known text too. */
+function ofText(filter: (text: Text, ...args: string[]) => Value | undefined): Filter {
+  return (value, args, named) => {
+    const text = toText(value);
+    const strings = args.flatMap((each) => knownString(each) ?? []);
+    return text.isKnown && strings.length === args.length && named.size === 0
+      ? filter(text, ...strings)
+      : undefined;
+  };
+}
+
+function keepIf(items: Value[], test: (item: Value) => boolean | undefined): Value[] | undefined {
+  const passes = items.map(test);
+  return passes.includes(undefined) ? undefined : items.filter((_, index) => passes[index]);
+}
+
+function attributeOf(item: Value, path: Value = UNKNOWN): Value {
+  const keys = knownString(path)?.split(".");
+  return keys === undefined ? memberOf(item, path) : keys.map((key) => textOf(key)).reduce(memberOf, item);
+}
+
+function selecting(isKept: boolean, byAttribute: boolean): Filter {
+  return ofList((items, args) => {
+    const [test, ...rest] = args.slice(Number(byAttribute));
+    return keepIf(items, (item) => {
+      const value = byAttribute ? attributeOf(item, args[0]) : item;
+      const passes = test === undefined ? truthOf(value) : applyTest(knownString(test) ?? "", value, rest);
+      return isKept ? passes : negate(passes);
+    });
+  });
+}
+
+function unique(items: Value[]): Value[] | undefined {
+  const seen = new Set<string>();
+  return keepIf(items, (item) => {
+    const identity = identityOf(item);
+    return identity === undefined ? undefined : seen.size < seen.add(identity).size;
+  });
+}
+
+function comparing(isInBoth: boolean): Filter {
+  return ofList((items, [other]) => {
+    const others = new Set(elementsOf(other)?.map(identityOf) ?? [undefined]);
+    if (others.has(undefined)) return undefined;
+    return unique(items)?.filter((item) => others.has(identityOf(item)) === isInBoth);
+  });
+}
+
+function sort(items: Value[], args: Value[], named: Dict): Value[] | undefined {
+  if (args.length + named.size > 0 || items.some((item) => knownString(item) === undefined)) return undefined;
+  const keyOf = (item: Value): string => knownString(item)?.toLowerCase() ?? "";
+  return [...items].sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+}
+
+function flatten(items: Value[]): Value[] | undefined {
+  const flat = (list: Value[]): Value[] =>
+    list.flatMap((item) => (Array.isArray(item) ? flat(item) : [item]));
+  return keepIf(flat(items), (item) => (item instanceof Unknown ? undefined : item !== null));
+}
+
+function combine(one: Value | undefined, other: Value, isDeep: boolean): Value {
+  if (!(one instanceof Map && other instanceof Map))
+    return one instanceof Unknown && other instanceof Map ? UNKNOWN : other;
+  const added = [...other].map(
+    ([key, item]) => [key, isDeep ? combine(one.get(key), item, true) : item] as const,
+  );
+  return new Map([...one, ...added]);
+}
+
+/** A single filter makes no text or list larger than this. */
+const GROWTH_MAX = 100_000;
+
+function replace(text: Text, old: string, replacement: Text): Text | undefined {
+  const parts = text.string.split(old);
+  if (old === "" || parts.length * replacement.string.length > GROWTH_MAX) return undefined;
+  return parts.length === 1
+    ? text
+    : joinTexts(
+        splitText(text, old)
+          .flatMap((part) => [replacement, part])
+          .slice(1),
+      );
+}
+
+function splitText(text: Text, separator: string): Text[] {
+  let start = 0;
+  return text.string.split(separator).map(({ length }) => {
+    start += length + separator.length;
+    return text.slice(start - length - separator.length, start - separator.length);
+  });
+}
+
+/** Only patterns that add text around a value, or have no special character: others could take any time. */
+function replaceByPattern(text: Text, pattern = "", replacement = ""): Text | undefined {
+  if (/^(?:\^\(\.[*+]\)\$?|\(\.\+\)\$?)$/.test(pattern) && /^.+$/.test(text.string)) {
+    const template = replacement.replaceAll("\\g<1>", "\\1");
+    return /\\(?!1)/.test(template) ? undefined : replace(textOf(template), "\\1", text);
+  }
+  if (replacement.includes("\\")) return undefined;
+  if (pattern === "^") return joinTexts([textOf(replacement), text]);
+  if (pattern === "$") return joinTexts([text, textOf(replacement)]);
+  return /^[\w:, -]+$/.test(pattern) ? replace(text, pattern, textOf(replacement)) : undefined;
+}
+
+/** `"%s:%d" % (host, port)`. */
+export function format(template: Value, args: Value[]): Value | undefined {
+  const parts = knownString(template)?.split(/%[sd]/);
+  if (parts?.length !== args.length + 1 || parts.some((part) => part.includes("%"))) return undefined;
+  return joinTexts(parts.flatMap((part, index) => [textOf(part), toText(args[index] ?? null)]));
+}
+
+const orDefault: Filter = (value, [fallback = textOf(""), ifFalse], named) => {
+  if (value instanceof Unknown) return value.isUndefined ? fallback : value;
+  if (truthOf(ifFalse ?? named.get("boolean") ?? false) === false) return value;
+  const truth = truthOf(value);
+  return truth === undefined ? undefined : truth ? value : fallback;
+};
+
+const length: Filter = (value) => (knownString(value) ?? elementsOf(value))?.length;
+
+const FILTERS: ReadonlyMap<string, Filter> = new Map(
+  Object.entries<Filter>({
+    default: orDefault,
+    d: orDefault,
+    mandatory: (value) => (value instanceof Unknown ? undefined : value),
+    ternary: (value, [yes, no]) =>
+      truthOf(value) === undefined ? undefined : truthOf(value) === true ? yes : no,
+    bool: ofText(({ string }) => /^(?:true|yes|on|1)$/i.test(string)),
+    int: ofText(({ string }) => (/^-?\d+(?:\.\d+)?$/.test(string) ? Math.trunc(Number(string)) : undefined)),
+    string: (value) => toText(value),
+    to_json: (value) => toJson(value),
+    to_nice_json: (value) => toJson(value),
+    tojson: (value) => toJson(value),
+    to_yaml: (value) => toYaml(value),
+    to_nice_yaml: (value) => toYaml(value),
+    lower: ofText((text) => text.derive(text.string.toLowerCase())),
+    upper: ofText((text) => text.derive(text.string.toUpperCase())),
+    trim: ofText((text) => text.slice(text.string.search(/\S|$/), text.string.trimEnd().length)),
+    quote: ofText((text) => (/^[\w@%+=:,./-]+$/.test(text.string) ? text : undefined)),
+    ipwrap: ofText((text) => (/[:[]/.test(text.string) ? undefined : text)),
+    split: ofText((text, separator) =>
+      separator === undefined
+        ? text.string.match(/\S+/g)?.map((word) => text.derive(word))
+        : splitText(text, separator),
+    ),
+    replace: ofText((text, old = "", replacement = "") => replace(text, old, textOf(replacement))),
+    regex_replace: ofText(replaceByPattern),
+    format,
+    indent: (value, args, named) => {
+      const width = args[0] ?? named.get("width") ?? 4;
+      if (typeof width !== "number" || width < 0 || width > 100) return undefined;
+      const indent = " ".repeat(width);
+      const first = truthOf(args[1] ?? named.get("first") ?? false) === true ? indent : "";
+      const { pieces } = toText(value);
+      const indented = pieces.map((piece, index) => ({
+        ...piece,
+        text: piece.text.replace(index === pieces.length - 1 ? /\n(?!$)/g : /\n/g, `\n${indent}`),
+      }));
+      return new Text([{ text: first }, ...indented]);
+    },
+    length,
+    count: length,
+    list: ofList((items) => items),
+    first: ofList((items) => items[0]),
+    last: ofList((items) => items.at(-1)),
+    sort: ofList(sort),
+    unique: ofList(unique),
+    flatten: ofList((items, args, named) => (args.length + named.size > 0 ? undefined : flatten(items))),
+    union: ofList((items, [other]) => (Array.isArray(other) ? unique([...items, ...other]) : undefined)),
+    difference: comparing(false),
+    intersect: comparing(true),
+    product: ofList((items, [other]) =>
+      Array.isArray(other) && items.length * other.length <= GROWTH_MAX
+        ? items.flatMap((item) => other.map((second) => [item, second]))
+        : undefined,
+    ),
+    join: ofList((items, [separator = textOf("")], named) => {
+      const between = knownString(separator);
+      const attribute = named.get("attribute");
+      if (between === undefined || between.length * items.length > GROWTH_MAX) return undefined;
+      const parts = attribute === undefined ? items : items.map((item) => attributeOf(item, attribute));
+      return joinTexts(parts.map(toText), between);
+    }),
+    select: selecting(true, false),
+    reject: selecting(false, false),
+    selectattr: selecting(true, true),
+    rejectattr: selecting(false, true),
+    map: ofList((items, [filter, ...args], named) =>
+      items.map((item) =>
+        filter === undefined
+          ? attributeOf(item, named.get("attribute"))
+          : applyFilter(knownString(filter) ?? "", item, args, named),
+      ),
+    ),
+    extract: (key, [container = UNKNOWN, keys = []]) =>
+      [key, ...(Array.isArray(keys) ? keys : [keys])].reduce(memberOf, container),
+    combine: (value, others, named) =>
+      named.has("list_merge") || ![value, ...others].every((each) => each instanceof Map)
+        ? undefined
+        : others.reduce((all, other) => combine(all, other, named.get("recursive") === true), value),
+    dict2items: (value, _, named) =>
+      value instanceof Map && named.size === 0
+        ? [...value].map(([key, item]) => new Map(Object.entries({ key: textOf(key), value: item })))
+        : undefined,
+  }),
+);

@@ -1,0 +1,163 @@
+/** What an inventory gives each host: its variables in Ansible's order, `groups`, `hostvars` and facts. */
+import { HOST_ADDRESS_PREFIX } from "../model/host.ts";
+import type { Budget } from "./expressions.ts";
+import type { Host, Inventory } from "./inventory.ts";
+import { nameOf, type Project } from "./project.ts";
+import {
+  isInRole,
+  Lookup,
+  mainPiece,
+  Text,
+  textOf,
+  Unknown,
+  UNKNOWN,
+  type Piece,
+  type Value,
+} from "./values.ts";
+import { layerOfValues, Scope, type Layer } from "./variables.ts";
+
+/** Variables that Ansible itself provides, and that no file shows. */
+const PROVIDED =
+  /^(?:ansible_|(?:inventory|playbook|role)_(?:dir|file|path|name)$|(?:play_hosts|omit|vars)$)/;
+const STAND_INS_MAX = 50;
+
+export class HostVariables {
+  private readonly scopes = new Map<Host, Scope>();
+
+  constructor(
+    private readonly project: Project,
+    readonly inventory: Inventory,
+    /** The folder with the `group_vars` and `host_vars` of the playbook. */
+    private readonly playFolder: string,
+    readonly budget: Budget,
+  ) {}
+
+  /** For hosts that no file lists: one for each group or host that has variables, or else one for `all`. */
+  standIns(): Host[] {
+    const names = this.variableNames().map(nameOf);
+    const own = names.length === 0 || names.length > STAND_INS_MAX ? ["all"] : names;
+    return [...new Set(own)].map((name) => ({
+      name,
+      at: undefined,
+      groups: name === "all" ? [] : [name],
+      layers: [],
+    }));
+  }
+
+  /** The host's variables, without those of plays and roles. */
+  scopeOf(host: Host): Scope {
+    const scope =
+      this.scopes.get(host) ??
+      new Scope(this.layersOf(host), (name) => this.provide(name, host), this.budget);
+    this.scopes.set(host, scope);
+    return scope;
+  }
+
+  /** The variables that no layer has. */
+  provide(name: string, host: Host): Value {
+    const isListed = host.at !== undefined;
+    if (name === "hostvars") return new Lookup((key) => this.variablesOf(key));
+    if (name === "groups")
+      return new Lookup(
+        (key) => this.hostsOf(key),
+        (key) => this.hasGroup(key),
+      );
+    if (name === "group_names")
+      return isListed
+        ? [...host.groups].sort().map((each) => textOf(each))
+        : new Lookup(
+            () => UNKNOWN,
+            (key) => host.groups.includes(key) || undefined,
+          );
+    if (name === "inventory_hostname" || name === "inventory_hostname_short") {
+      const text = name.endsWith("short") ? host.name.replace(/\..*/, "") : host.name;
+      return isListed ? textOf(text, host.at) : UNKNOWN;
+    }
+    if (name === "ansible_host" && isListed) return textOf(host.name, host.at);
+    if (name === "ansible_managed") return textOf("Ansible managed");
+    if (PROVIDED.test(name)) return new Unknown(name, false, this.addressOf(host));
+    return new Unknown(name.replace(/\W/g, "_"), !this.project.isSetByTask(name));
+  }
+
+  /** A name that stands for the host's address, which Ansible learns only when it runs. */
+  addressOf({ name, at }: Host): Text | undefined {
+    const index = this.project.inventories.indexOf(this.inventory);
+    const suffix = this.project.inventories.length > 1 ? `.inventory-${index + 1}` : "";
+    return at && textOf(`${HOST_ADDRESS_PREFIX}${name.replaceAll(":", "-")}${suffix}`, at);
+  }
+
+  private variableNames(): string[] {
+    const folders = [this.inventory.folder, this.playFolder];
+    return folders
+      .flatMap((each) => this.project.variableNamesIn(each))
+      .filter((name) => name !== "group_vars/all");
+  }
+
+  private layersOf(host: Host): Layer[] {
+    const folders = [...new Set([this.inventory.folder, this.playFolder])];
+    const inFolders = (...names: string[]): Layer[] =>
+      folders.flatMap((folder) => names.flatMap((name) => this.project.layersIn(folder, name)));
+    // A host that no file lists may be in any other group too, so what those groups set is unknown.
+    const ofOthers =
+      host.at === undefined
+        ? [
+            ...inFolders(...this.variableNames()),
+            ...[...this.inventory.groupLayers].flatMap(([group, layers]) => (group === "all" ? [] : layers)),
+            ...[...this.inventory.hosts.values()].flatMap(({ layers }) => layers),
+          ]
+        : [];
+    return [
+      ...["all", ...host.groups].flatMap((group) => this.inventory.groupLayers.get(group) ?? []),
+      ...inFolders("group_vars/all"),
+      layerOfValues(
+        ofOthers.flatMap(({ variables }) => [...variables.keys()].map((name) => [name, UNKNOWN] as const)),
+      ),
+      ...inFolders(...host.groups.map((group) => `group_vars/${group}`)),
+      ...host.layers,
+      ...inFolders(`host_vars/${host.name}`),
+    ];
+  }
+
+  private hasGroup(name: string): boolean | undefined {
+    return this.inventory.isDynamic ? undefined : this.inventory.groups.has(name);
+  }
+
+  /** If the user's own variable names the group, that is the place to change its hosts. */
+  private hostsOf(group: Text | Unknown): Value {
+    if (group instanceof Unknown || this.inventory.isDynamic) return UNKNOWN;
+    const origin = mainPiece(group.pieces)?.origin;
+    const isChoice = origin !== undefined && !isInRole(origin.path) && !this.isForAll(origin.path);
+    const hosts = this.inventory.groups.get(group.string);
+    if (hosts === undefined || !this.budget.spend(hosts.length / 10)) return UNKNOWN;
+    return hosts.map(({ name, at }) =>
+      isChoice ? new Text([{ text: name, origin, kind: "choice" }]) : textOf(name, at),
+    );
+  }
+
+  private isForAll(path: string): boolean {
+    return (
+      path.startsWith(`${this.playFolder}/group_vars/all`.replace(/^\//, "")) &&
+      this.project.inventories.length > 1
+    );
+  }
+
+  private variablesOf(name: Text | Unknown): Value {
+    const host = name instanceof Text ? this.inventory.hosts.get(name.string) : undefined;
+    if (host === undefined || name instanceof Unknown) return UNKNOWN;
+    const choice = name.pieces.find(({ kind }) => kind === "choice");
+    return new Lookup((key) => {
+      // `hostvars[host]["ansible_" + interface]` is a fact, whichever the interface.
+      const value =
+        key instanceof Text ? this.scopeOf(host).get(key.string) : this.provide("ansible_facts", host);
+      return choice === undefined ? value : asChosen(value, choice);
+    });
+  }
+}
+
+function asChosen(value: Value, choice: Piece): Value {
+  const chosen = ({ string }: Text): Text => new Text([{ ...choice, text: string }]);
+  if (value instanceof Text && value.isKnown) return chosen(value);
+  return value instanceof Unknown && value.address !== undefined
+    ? new Unknown(value.name, false, chosen(value.address))
+    : value;
+}

@@ -1,0 +1,188 @@
+/**
+ * Parses Jinja templates. `@huggingface/jinja` parses what is inside each tag. The tags are found here,
+ * because its trees have no positions, and so that a tag that it rejects is the only one that stays unknown.
+ */
+import { parse, tokenize } from "@huggingface/jinja";
+import { memoizeByText } from "../../base/collections.ts";
+import type { Span } from "../parse/tree.ts";
+
+/** The nodes of the library's trees that are evaluated. It doesn't export their types. */
+export type Expression =
+  | { type: "Identifier" | "StringLiteral"; value: string }
+  | { type: "IntegerLiteral" | "FloatLiteral"; value: number }
+  | { type: "ArrayLiteral" | "TupleLiteral"; value: Expression[] }
+  | { type: "ObjectLiteral"; value: Map<Expression, Expression> }
+  | { type: "MemberExpression"; object: Expression; property: Expression; computed: boolean }
+  | { type: "SliceExpression"; start?: Expression; stop?: Expression; step?: Expression }
+  | { type: "CallExpression"; callee: Expression; args: Expression[] }
+  | { type: "KeywordArgumentExpression"; key: { value: string }; value: Expression }
+  | { type: "FilterExpression"; operand: Expression; filter: Expression }
+  | { type: "TestExpression"; operand: Expression; negate: boolean; test: { value: string } }
+  | { type: "UnaryExpression"; operator: { value: string }; argument: Expression }
+  | { type: "BinaryExpression"; operator: { value: string }; left: Expression; right: Expression }
+  | { type: "SelectExpression"; lhs: Expression; test: Expression }
+  | { type: "Ternary"; condition: Expression; trueExpr: Expression; falseExpr: Expression }
+  | { type: "Unparsed" };
+
+export type Statement =
+  | { kind: "text"; span: Span; text: string }
+  | { kind: "print" | "do"; span: Span; value: Expression }
+  | { kind: "set"; span: Span; target: Expression; value: Expression }
+  | Block;
+
+/** `if` and `for`; `capture` is `set` with a body, and `other` a block that isn't evaluated, such as a macro. */
+export interface Block {
+  kind: "if" | "for" | "capture" | "other";
+  span: Span;
+  target: Expression;
+  value: Expression;
+  body: Statement[];
+  otherwise: Statement[];
+}
+
+const UNPARSED: Expression = { type: "Unparsed" };
+const EXPRESSION_CHARS_MAX = 4_000;
+const NESTING_MAX = 40;
+
+export const parseExpression = memoizeByText(5_000, (text): Expression => {
+  if (text.length > EXPRESSION_CHARS_MAX) return UNPARSED;
+  try {
+    // Python keeps the backslash of an escape that it doesn't know; the library rejects it.
+    const escaped = text.replace(/\\(.)/g, (all, next: string) =>
+      /[ntr'"\\]/.test(next) ? all : `\\${all}`,
+    );
+    // It has no filters of collections either, such as `ansible.utils.ipwrap`.
+    const short = escaped.replace(/\|\s*ansible\.\w+\./g, "| ");
+    // Nor tests with arguments, so `is match(…)` becomes the filter `is_match(…)`.
+    const source = short.replace(/\bis\s+(not\s+)?(\w+)\s*\(/g, (_, not, name: string) =>
+      not === undefined ? `| is_${name}(` : `| is_not_${name}(`,
+    );
+    return (parse(tokenize(`{{ (${source}) }}`)).body[0] as Expression | undefined) ?? UNPARSED;
+  } catch {
+    return UNPARSED;
+  }
+});
+
+/** With Ansible's `trim_blocks`. A template whose tags don't match up is one unknown value. */
+export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
+  const header = /^#jinja2:.*\n/.exec(text)?.[0] ?? "";
+  const strips = stripsBlocks || /lstrip_blocks:\W*true/i.test(header);
+  const tree = new TreeBuilder();
+  const whole: Statement[] = [{ kind: "print", span: { start: 0, end: text.length }, value: UNPARSED }];
+  if (header.includes("_string")) return whole;
+  for (let at = header.length; at < text.length;) {
+    const tag = nextTag(text, at);
+    if (tag === "unclosed") return whole;
+    let literal = text.slice(at, tag?.span.start);
+    if (tag?.stripsBefore === true) literal = literal.trimEnd();
+    else if (strips && tag !== undefined && tag.opening !== "{{") {
+      const lineStart = literal.lastIndexOf("\n") + 1;
+      const startsLine = lineStart > 0 || at === 0 || text[at - 1] === "\n";
+      if (startsLine && literal.slice(lineStart).trim() === "") literal = literal.slice(0, lineStart);
+    }
+    tree.addText(literal, at);
+    if (tag === undefined) break;
+    at = tag.next;
+    if (tag.opening === "{{") tree.add({ kind: "print", span: tag.span, value: parseExpression(tag.inside) });
+    else if (tag.opening === "{%" && tag.inside === "raw") {
+      const length = text.slice(at).search(/\{%[-+]?\s*endraw\b/);
+      if (length === -1) return whole;
+      tree.addText(text.slice(at, at + length), at);
+      at += length;
+    } else if (tag.opening === "{%" && !tree.addStatement(tag.inside, tag.span)) return whole;
+  }
+  return tree.finish() ?? whole;
+}
+
+interface Tag {
+  readonly opening: string;
+  readonly inside: string;
+  readonly span: Span;
+  readonly stripsBefore: boolean;
+  /** Where the text goes on, after the white space that the tag removes. */
+  readonly next: number;
+}
+
+const OPENING = /\{[{%#]/g;
+const TOKEN = /"(?:[^"\\]|\\[^]){0,4000}"|'(?:[^'\\]|\\[^]){0,4000}'|%\}|[{}]/g;
+const SPACE = /\s*/y;
+
+function nextTag(text: string, from: number): Tag | "unclosed" | undefined {
+  OPENING.lastIndex = from;
+  const match = OPENING.exec(text);
+  if (match === null) return undefined;
+  const { 0: opening, index: start } = match;
+  const close = opening === "{#" ? text.indexOf("#}", start + 2) : closingOf(text, start + 2, opening);
+  if (close === -1) return "unclosed";
+  const written = text.slice(start + 2, close);
+  const end = close + 2;
+  SPACE.lastIndex = end;
+  const trimsLine = opening !== "{{" && !written.endsWith("+") && text[end] === "\n";
+  const next = end + (written.endsWith("-") ? (SPACE.exec(text)?.[0].length ?? 0) : Number(trimsLine));
+  const inside = written.replace(/^[-+]|[-+]$/g, "").trim();
+  return { opening, inside, span: { start, end }, stripsBefore: written.startsWith("-"), next };
+}
+
+/** The offset of the closing delimiter, outside strings and mappings; -1 if there is none. */
+function closingOf(text: string, from: number, opening: string): number {
+  let depth = 0;
+  TOKEN.lastIndex = from;
+  for (let token = TOKEN.exec(text); token !== null; token = TOKEN.exec(text)) {
+    if (depth === 0 && text.startsWith(opening === "{{" ? "}}" : "%}", token.index)) return token.index;
+    if (token[0] === "{") depth += 1;
+    else if (token[0] === "}") depth -= 1;
+  }
+  return -1;
+}
+
+class TreeBuilder {
+  private readonly root: Statement[] = [];
+  /** The open blocks, each with the branch that is being filled. An `elif` ends with its `if`. */
+  private readonly open: { block: Block; branch: Statement[]; isElif: boolean }[] = [];
+
+  add(statement: Statement): void {
+    (this.open.at(-1)?.branch ?? this.root).push(statement);
+  }
+
+  addText(text: string, start: number): void {
+    if (text !== "") this.add({ kind: "text", text, span: { start, end: start + text.length } });
+  }
+
+  /** False if the statement doesn't fit the open blocks. */
+  addStatement(inside: string, span: Span): boolean {
+    const [, word = "", rest = ""] = /^(\w*)\s*([^]*)$/.exec(inside) ?? [];
+    const begin = (kind: Block["kind"], value: string, target = ""): boolean => {
+      const parts = { value: parseExpression(value), target: parseExpression(target) };
+      const block: Block = { kind, span, ...parts, body: [], otherwise: [] };
+      this.add(block);
+      return this.open.push({ block, branch: block.body, isElif: word === "elif" }) <= NESTING_MAX;
+    };
+    const current = this.open.at(-1);
+    if (word === "else" || word === "elif") {
+      if (current === undefined) return false;
+      current.branch = current.block.otherwise;
+      return word === "else" || begin("if", rest);
+    }
+    if (word === "endraw") return true;
+    if (word.startsWith("end")) {
+      while (this.open.at(-1)?.isElif === true) this.open.pop();
+      return this.open.pop() !== undefined;
+    }
+    if (word === "if") return begin("if", rest);
+    if (/^(?:macro|call|filter|block|with)$/.test(word)) return begin("other", "");
+    const separator = word === "for" ? /\sin\b/.exec(rest) : /=/.exec(rest);
+    const target = rest.slice(0, separator?.index);
+    const value = separator === null ? "" : rest.slice(separator.index + separator[0].length);
+    if (word === "for") return begin("for", value, target);
+    if (word === "set" && separator === null) return begin("capture", "", target);
+    if (word === "set")
+      this.add({ kind: "set", span, target: parseExpression(target), value: parseExpression(value) });
+    else if (word === "do") this.add({ kind: "do", span, value: parseExpression(rest) });
+    else this.add({ kind: "print", span, value: UNPARSED });
+    return true;
+  }
+
+  finish(): Statement[] | undefined {
+    return this.open.length === 0 ? this.root : undefined;
+  }
+}

@@ -1,0 +1,278 @@
+/** Works out which plays run on which hosts, in which environment, and what each host then has. */
+import { folderOf } from "../fileNames.ts";
+import { environmentWord } from "../model/site.ts";
+import type { Source } from "../model/source.ts";
+import { Budget } from "./expressions.ts";
+import { HostVariables } from "./hostVariables.ts";
+import { buildInventory, matchHosts, type Host, type Inventory } from "./inventory.ts";
+import { classify, joinPath, nameOf, type Project } from "./project.ts";
+import { TaskWalker, type WrittenFile } from "./tasks.ts";
+import { knownString, Text, textOf, toText, Unknown, UNKNOWN } from "./values.ts";
+import {
+  childOf,
+  childrenOf,
+  layerOf,
+  layerOfValues,
+  OPAQUE,
+  rootOf,
+  Scope,
+  type Layer,
+  type Written,
+} from "./variables.ts";
+
+/** A host in one environment, with the files that the plays write to it. */
+export interface Machine {
+  readonly id: string;
+  readonly inventory: Inventory;
+  readonly host: Host;
+  /** A path whose folders name its environment. */
+  readonly sitePath: string;
+  /** The names and addresses at which it is reached; none if it isn't certain that the files are this host's. */
+  addresses: readonly Text[];
+  readonly files: WrittenFile[];
+}
+
+/** A value for a variable that the command line would give, as in `hosts: "mesh_{{ stage }}"`. */
+interface Choice {
+  readonly extra: Layer;
+  readonly environment: string | undefined;
+}
+
+const NO_CHOICE: Choice = { extra: layerOfValues([]), environment: undefined };
+
+export function findMachines(project: Project): Machine[] {
+  const runner = new PlayRunner(project);
+  const playbooks = project.sources.filter((source) => classify(source).isPlaybook);
+  for (const { path } of playbooks) {
+    const source = project.relevant.has(path) ? project.read(path) : undefined;
+    for (const play of source === undefined ? [] : childrenOf(rootOf(source))) runner.runPlay(play);
+  }
+  if (playbooks.length === 0) runner.renderTemplates();
+  return runner.finish();
+}
+
+class PlayRunner {
+  private readonly budget = new Budget();
+  private readonly machines = new Map<string, Machine>();
+  private readonly variables = new Map<string, HostVariables>();
+
+  constructor(private readonly project: Project) {}
+
+  runPlay(play: Written): void {
+    const pattern = childOf(play, "hosts");
+    if (pattern === undefined) return;
+    const folder = folderOf(play.source.path);
+    const own = childrenOf(childOf(play, "vars")).map(layerOf);
+    const all = this.variablesFor(folder);
+    for (const variables of all) {
+      const { inventory } = variables;
+      const done = new Set<string>();
+      for (const given of choicesFor(pattern, [...inventory.groups.keys()], "") ?? [NO_CHOICE]) {
+        const scope = new Scope([...own, given.extra], (name) => new Unknown(name, true), this.budget);
+        const terms = [scope.valueOf(pattern)].flat().map(knownString);
+        for (const host of hostsOf(terms.includes(undefined) ? undefined : terms.join(), variables))
+          if (done.size < done.add(host.name).size)
+            this.runOnHost(play, host, variables, given, all.length > 1);
+      }
+    }
+  }
+
+  /** Without a playbook, each template is taken to be for all hosts. */
+  renderTemplates(): void {
+    const { project } = this;
+    for (const { path } of project.sources.filter((source) => classify(source).isTemplate)) {
+      const template = project.relevant.has(path) ? project.read(path) : undefined;
+      if (template === undefined) continue;
+      const folder = path.replace(/(?:^|\/)(?:\w*roles|templates)\/.*/, "");
+      const all = this.variablesFor(folder);
+      const hosts = all.flatMap((variables) => {
+        const { isDynamic, hosts: listed } = variables.inventory;
+        return (isDynamic ? variables.standIns() : [...listed.values()]).map((host) => ({ host, variables }));
+      });
+      for (const { host, variables } of hosts.length > 1 ? hosts : []) {
+        const hostScope = variables.scopeOf(host);
+        const walker = new TaskWalker({
+          project,
+          folder,
+          hostScope,
+          layers: hostScope.layers,
+          extra: NO_CHOICE.extra,
+        });
+        walker.renderAlone(template, classify(template).role);
+        const environment = environmentOf(host, variables.inventory);
+        this.machineOf({ ...host, at: undefined }, variables, environment, all.length > 1).files.push(
+          ...walker.files,
+        );
+      }
+    }
+  }
+
+  /** None if the steps ran out: the templates are then read as they stand, with their joins unknown. */
+  finish(): Machine[] {
+    if (!this.budget.spend(0)) return [];
+    const machines = [...this.machines.values()].filter(({ files }) => files.length > 0);
+    const counts = new Map<Host, number>();
+    for (const { host } of machines) counts.set(host, (counts.get(host) ?? 0) + 1);
+    // A host that could be set up for several environments is known to be in none.
+    for (const machine of machines) if (counts.get(machine.host) !== 1) machine.addresses = [];
+    return machines;
+  }
+
+  private variablesFor(folder: string): HostVariables[] {
+    const playFolder = this.project.variablesFolderOf(folder);
+    const found = this.project.inventoriesFor(folder);
+    const none = { path: joinPath(playFolder, "hosts"), folder: playFolder, isDynamic: true };
+    return (found.length > 0 ? found : [buildInventory(none, [])]).map((inventory) => {
+      const key = `${inventory.path}\n${playFolder}`;
+      const variables =
+        this.variables.get(key) ?? new HostVariables(this.project, inventory, playFolder, this.budget);
+      this.variables.set(key, variables);
+      return variables;
+    });
+  }
+
+  private runOnHost(
+    play: Written,
+    host: Host,
+    variables: HostVariables,
+    given: Choice,
+    hasRivals: boolean,
+  ): void {
+    const { project } = this;
+    if (!this.budget.spend(10)) return;
+    const folder = folderOf(play.source.path);
+    const hostScope = variables.scopeOf(host);
+    const prompted = childrenOf(childOf(play, "vars_prompt")).map((each) => childOf(each, "name")?.node);
+    const before = [
+      ...hostScope.layers,
+      ...childrenOf(childOf(play, "vars")).map(layerOf),
+      layerOfValues(
+        prompted.flatMap((name) => (name?.kind === "string" ? [[name.value, UNKNOWN] as const] : [])),
+      ),
+    ];
+    const files = childrenOf(childOf(play, "vars_files"));
+    const ofHost = environmentOf(host, variables.inventory, given.environment);
+    for (const choice of this.choicesOfFiles(play, hostScope.withLayers([...before, given.extra]))) {
+      const ofPlay = choice.environment ?? environmentWord(play.source.path);
+      if (
+        ofHost !== undefined &&
+        ofPlay !== undefined &&
+        ofHost !== ofPlay &&
+        (hasRivals || choice !== NO_CHOICE)
+      )
+        continue;
+      const extra = { variables: new Map([...given.extra.variables, ...choice.extra.variables]) };
+      const layers = [...before];
+      let ofFiles: string | undefined;
+      for (const file of files) {
+        const name = toText(hostScope.withLayers([...layers, extra]).valueOf(file)).string;
+        const source = this.findVariablesFile(name, folder);
+        layers.push(source === undefined ? OPAQUE : layerOf(rootOf(source)));
+        ofFiles ??= source && environmentWord(source.path);
+      }
+      const walker = new TaskWalker({ project, folder, hostScope, layers, extra });
+      walker.walkPlay(play);
+      if (walker.files.length > 0)
+        this.machineOf(host, variables, ofHost ?? ofPlay ?? ofFiles, hasRivals).files.push(...walker.files);
+    }
+  }
+
+  private findVariablesFile(name: string, folder: string): Source | undefined {
+    const relative = name.replace("{{ playbook_dir }}/", "");
+    return this.project.read(joinPath(folder, `vars/${relative}`), joinPath(folder, relative));
+  }
+
+  /** One choice for each environment's file that `vars_files` or `include_vars` may mean. */
+  private choicesOfFiles(play: Written, scope: Scope): Choice[] {
+    const tasks = ["pre_tasks", "tasks"].flatMap((key) => childrenOf(childOf(play, key)));
+    const included = tasks.flatMap(
+      (task) => childOf(task, "include_vars", "ansible.builtin.include_vars") ?? [],
+    );
+    const folder = folderOf(play.source.path);
+    for (const file of [...childrenOf(childOf(play, "vars_files")), ...included]) {
+      const written = childOf(file, "file") ?? file;
+      const [, , name] = (written.node.kind === "string" ? PARAMETER.exec(written.node.value) : null) ?? [];
+      if (name === undefined || !(scope.get(name) instanceof Unknown)) continue;
+      const paths = this.project.sources.map(({ path }) => path);
+      const choices =
+        choicesFor(written, paths, folder) ?? choicesFor(written, paths, joinPath(folder, "vars"));
+      if (choices !== undefined) return choices;
+    }
+    return [NO_CHOICE];
+  }
+
+  private machineOf(
+    host: Host,
+    variables: HostVariables,
+    environment: string | undefined,
+    hasRivals: boolean,
+  ): Machine {
+    const { inventory } = variables;
+    const id = [inventory.path, environment, host.name, host.pattern].join(":");
+    const known = this.machines.get(id);
+    if (known !== undefined) return known;
+    const scope = host.at && variables.scopeOf(host);
+    const names = ["inventory_hostname", "ansible_host", "ansible_ssh_host"].map((name) => scope?.get(name));
+    const addresses = [...names, variables.addressOf(host)].filter((each) => each instanceof Text);
+    const machine = {
+      id,
+      inventory,
+      host,
+      sitePath: sitePathOf(inventory, environment, hasRivals),
+      addresses,
+      files: [],
+    };
+    this.machines.set(id, machine);
+    return machine;
+  }
+}
+
+const PARAMETER = /^(?:\{\{ *playbook_dir *\}\}\/)?([^{]*)\{\{\s*(\w+)[^{}]*\}\}([^{]*)$/;
+
+/** The values of the one variable in a string that make it one of `names`, as far as they name environments. */
+function choicesFor({ node }: Written, names: readonly string[], folder: string): Choice[] | undefined {
+  const [, start, variable = "", suffix = ""] =
+    (node.kind === "string" ? PARAMETER.exec(node.value) : null) ?? [];
+  if (start === undefined || start + suffix === "") return undefined;
+  const prefix = joinPath(folder, `${start}*`).slice(0, -1);
+  const choices = names
+    .filter((name) => name.startsWith(prefix) && name.endsWith(suffix))
+    .map((name) => name.slice(prefix.length, name.length - suffix.length))
+    .filter((value) => !value.includes("/") && environmentWord(value) !== undefined)
+    .sort((a, b) => a.length - b.length)
+    .map((value) => ({
+      extra: layerOfValues([[variable, textOf(value)]]),
+      environment: environmentWord(value),
+    }));
+  return choices.length > 0 ? choices : undefined;
+}
+
+/** The hosts that the inventory lists; else the stand-ins of the groups that the pattern names, or all of them. */
+function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] {
+  if (pattern === undefined) return [{ name: "all", at: undefined, groups: [], layers: [] }];
+  const listed = matchHosts(pattern, variables.inventory);
+  if (listed.length > 0 || !variables.inventory.isDynamic || pattern === "localhost") return listed;
+  const all = variables.standIns();
+  const named = all.filter(({ name }) => pattern.split(/[\s,:]+/).includes(name));
+  return named.length > 0 ? named : all.map((host) => ({ ...host, pattern }));
+}
+
+/** By the inventory's name, the group that the play chose, the host's groups if they agree, or the file that lists it. */
+function environmentOf({ groups, at }: Host, { path }: Inventory, chosen?: string): string | undefined {
+  const [ofGroups, ...others] = new Set(groups.flatMap((group) => environmentWord(group) ?? []));
+  const below = at?.path.slice(path.length).split("/") ?? [];
+  const ofFile = below.map(environmentWord).find((word) => word !== undefined);
+  const ofInventory = environmentWord(path) ?? environmentWord(folderOf(path));
+  return ofInventory ?? chosen ?? (others.length === 0 ? ofGroups : undefined) ?? ofFile;
+}
+
+/** Several inventories for one playbook are environments, whatever their names. */
+function sitePathOf(
+  { path, folder }: Inventory,
+  environment: string | undefined,
+  hasRivals: boolean,
+): string {
+  const isNamedByFolder = /(?:^|\/)(?:inventories|environments|envs)\/[^/]+/.test(folder);
+  const name = environment ?? (hasRivals ? nameOf(path).replace(/\.\w+$/, "") : undefined);
+  return `${isNamedByFolder || name === undefined ? folder : joinPath(folder, `inventories/${name}`)}/`;
+}

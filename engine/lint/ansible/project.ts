@@ -1,0 +1,266 @@
+/** Finds Ansible's files in a workspace: inventories, playbooks, roles and the folders of variables. */
+import { addTo, memoize } from "../../base/collections.ts";
+import { folderOf } from "../fileNames.ts";
+import { environmentWord } from "../model/site.ts";
+import type { Source } from "../model/source.ts";
+import { buildInventory, readInventoryFile, type Inventory, type InventoryEntry } from "./inventory.ts";
+import { layerOf, rootOf, type Layer } from "./variables.ts";
+
+/** Only roles, plays and templates with one of these words are evaluated. */
+export const ABOUT_GOSSIP =
+  /consul|nomad|serf|memberlist|mimir|loki|tempo(?!r)|(?:retry|start)[-_]join|join_members/i;
+
+const ROLE = /^((?:.*\/)?\w*roles\/(?:[^/]+\/)*?[^/]+)\/(?:tasks|templates|defaults|vars|meta|files)\//;
+const VARIABLES = /^((?:.*\/)?)((?:group|host)_vars)\/([^/]+?)(?:\/.+|\.ya?ml|\.json)?$/;
+const INVENTORIES = /^((?:.*\/)?(?:inventory|inventories|environments|envs))\/(?:([^/]+)\/)?/;
+const INVENTORY_ENDING = /(?:^|\/)[^./]+$|\.(?:ini|ya?ml|cfg|hosts|inventory)$/;
+/** A role's own tests have plays and inventories that describe no real host. */
+const OF_TESTS = /(?:^|\/)(?:molecule|roles\/[^/]+\/tests?)\//;
+
+export function joinPath(folder: string, relative: string): string {
+  const parts: string[] = [];
+  for (const part of `${folder}/${relative}`.split("/"))
+    if (part === ".." && parts.length > 0 && parts.at(-1) !== "..") parts.pop();
+    else if (part !== "." && part !== "") parts.push(part);
+  return (folder.startsWith("/") ? "/" : "") + parts.join("/");
+}
+
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}
+
+export function isInventoryPath(path: string): boolean {
+  if (!INVENTORY_ENDING.test(path) || VARIABLES.test(path) || ROLE.test(path) || OF_TESTS.test(path))
+    return false;
+  const name = nameOf(path);
+  if (path.includes("/files/")) return false;
+  return INVENTORIES.test(path) || /hosts|inventory/.test(name) || environmentWord(name) !== undefined;
+}
+
+/** Whether a file whose name doesn't show its type is an inventory. */
+export function isInventory(path: string, text: string): boolean {
+  return isInventoryPath(path) && /^\[[\w:-]+\]|^all:/m.test(text);
+}
+
+/** What a file is to Ansible. */
+export const classify = memoize(({ path, text }: Source) => {
+  const role = OF_TESTS.test(path) ? undefined : ROLE.exec(path)?.[1];
+  const isYaml = /\.ya?ml$/.test(path) && !OF_TESTS.test(path);
+  const isPlaybook =
+    isYaml &&
+    role === undefined &&
+    /^ {0,2}- /m.test(text) &&
+    /^(?: {0,2}- +| {2,4})hosts:/m.test(text) &&
+    !/^\w+:/m.test(text);
+  const isTemplate =
+    /(?:^|\/)templates\/.*\.j2$/.test(path) || (role !== undefined && path.includes("/templates/"));
+  const hasTasks = isPlaybook || (isYaml && role !== undefined && /\/(?:tasks|meta)\//.test(path));
+  return {
+    role,
+    isPlaybook,
+    isTemplate,
+    isAboutGossip: (hasTasks || isTemplate) && (ABOUT_GOSSIP.test(path) || ABOUT_GOSSIP.test(text)),
+    hasTasks,
+  };
+});
+
+/** The words of a playbook or a task file that may be names of roles. */
+const mentionsOf = memoize(
+  ({ text }: Source): readonly string[] =>
+    text.match(/(?<=(?:role:|name:|[-[,]) ?["']?)[\w.][\w./-]*/g)?.map(nameOf) ?? [],
+);
+
+/** The variables that tasks set while they run. */
+const factsSetBy = memoize(({ text }: Source): readonly string[] => [
+  ...(text.match(/(?<=\bregister: ?)\w+/g) ?? []),
+  ...[...text.matchAll(/^([ -]*)[\w.]*set_fact:(.*(?:\n {1,40}[^-\s].*)*)/gm)].flatMap(
+    ([, , body = ""]) => body.match(/\b\w+(?=[:=])/g) ?? [],
+  ),
+]);
+
+/** The playbooks, roles and templates that may configure an agent, directly or through a role. */
+export function findRelevant(sources: readonly Source[]): string[] {
+  const own = sources.filter((source) => classify(source).isAboutGossip);
+  const found = new Set(own.flatMap((source) => [source.path, classify(source).role ?? source.path]));
+  const names = new Set(own.flatMap((source) => classify(source).role ?? []).map(nameOf));
+  for (let size = 0; size < names.size;) {
+    size = names.size;
+    for (const source of sources) {
+      const { role, hasTasks } = classify(source);
+      if (!hasTasks || !mentionsOf(source).some((name) => names.has(name))) continue;
+      found.add(role ?? source.path);
+      if (role !== undefined) names.add(nameOf(role));
+    }
+  }
+  return [...found];
+}
+
+export class Project {
+  /** The files that were looked into. While they stay the same, so does the result. */
+  readonly used = new Set<Source>();
+  readonly inventories: readonly Inventory[];
+  readonly relevant: ReadonlySet<string>;
+  private readonly byPath: ReadonlyMap<string, Source>;
+  private readonly roles = new Map<string, string[]>();
+  /** By the folder above `group_vars`, then by `group_vars/NAME`. */
+  private readonly variableFiles = new Map<string, Map<string, string[]>>();
+  private readonly byRolePart = new Map<string, string[]>();
+  private facts: ReadonlySet<string> | undefined;
+
+  constructor(
+    readonly sources: readonly Source[],
+    relevant: readonly string[],
+  ) {
+    this.relevant = new Set(relevant);
+    this.byPath = new Map(sources.map((source) => [source.path, source]));
+    for (const source of sources) {
+      const { path } = source;
+      const { role } = classify(source);
+      if (role !== undefined) {
+        if (this.roles.get(nameOf(role))?.includes(role) !== true) addTo(this.roles, nameOf(role), role);
+        addTo(this.byRolePart, path.replace(/(\/(?:defaults|vars)\/main)(?:\/.+|\.ya?ml)$/, "$1"), path);
+      }
+      const [, above, kind, name] = VARIABLES.exec(path) ?? [];
+      if (above === undefined || OF_TESTS.test(path)) continue;
+      const own = this.variableFiles.get(above.slice(0, -1)) ?? new Map<string, string[]>();
+      this.variableFiles.set(above.slice(0, -1), own);
+      addTo(own, `${kind}/${name}`, path);
+    }
+    this.inventories = this.findInventories();
+  }
+
+  /** The first of these files that exists. */
+  read(...paths: readonly string[]): Source | undefined {
+    const source = paths.map((path) => this.byPath.get(path)).find((each) => each !== undefined);
+    if (source !== undefined) this.used.add(source);
+    return source;
+  }
+
+  /** The folder of the role of that name that is nearest to `from`. */
+  findRole(name: string, from: string): string | undefined {
+    const all = this.roles.get(nameOf(name)) ?? this.roles.get(name.replace(/^\w+\.\w+\./, "")) ?? [];
+    return nearest(all, from, folderOf)[0];
+  }
+
+  roleLayers(role: string, part: "defaults" | "vars"): Layer[] {
+    const layers = this.layersOf(this.byRolePart.get(`${role}/${part}/main`));
+    return part === "vars" ? layers : layers.map((layer) => ({ ...layer, isDefaults: true }));
+  }
+
+  /** The variables of `group_vars/NAME` or `host_vars/NAME` in a folder. */
+  layersIn(folder: string, name: string): Layer[] {
+    return this.layersOf(this.variableFiles.get(folder)?.get(name));
+  }
+
+  /** All `group_vars/NAME` and `host_vars/NAME` in a folder. */
+  variableNamesIn(folder: string): string[] {
+    return [...(this.variableFiles.get(folder)?.keys() ?? [])];
+  }
+
+  /** The nearest folder at or above a playbook's that has `group_vars` or `host_vars`. */
+  variablesFolderOf(folder: string): string {
+    return folder === "" || this.variableFiles.has(folder)
+      ? folder
+      : this.variablesFolderOf(folderOf(folder));
+  }
+
+  /** The inventories that a playbook in this folder is run with. */
+  inventoriesFor(folder: string): Inventory[] {
+    return nearest(this.inventories, folder, ({ path }) =>
+      folderOf(INVENTORIES.exec(`${path}/`)?.[1] ?? path),
+    );
+  }
+
+  /** Whether a task of a role that configures agents sets or registers the variable. */
+  isSetByTask(name: string): boolean {
+    this.facts ??= new Set(
+      this.sources.flatMap((source) => {
+        const { role, hasTasks } = classify(source);
+        return hasTasks && this.relevant.has(role ?? source.path)
+          ? factsSetBy(this.read(source.path) ?? source)
+          : [];
+      }),
+    );
+    return this.facts.has(name);
+  }
+
+  private layersOf(paths: readonly string[] = []): Layer[] {
+    return paths.flatMap((path) => this.read(path) ?? []).map((source) => layerOf(rootOf(source)));
+  }
+
+  private findInventories(): Inventory[] {
+    const files = this.sources.flatMap((source): InventoryFile[] => {
+      if (!isInventoryPath(source.path) || classify(source).isPlaybook) return [];
+      this.used.add(source);
+      // The hosts of an inventory that can't be read are as unknown as those of a plugin.
+      const entries =
+        readInventoryFile(source) ?? (isInventory(source.path, source.text) ? "dynamic" : undefined);
+      const isNamed = INVENTORIES.test(source.path) || /hosts|inventory/.test(nameOf(source.path));
+      return entries === undefined || (entries === "dynamic" && !isNamed)
+        ? []
+        : [{ path: source.path, entries }];
+    });
+    const byRoot = new Map<string, InventoryFile[]>();
+    for (const file of files) addTo(byRoot, INVENTORIES.exec(file.path)?.[1] ?? file.path, file);
+    const found = [...byRoot].flatMap(([root, own]) => this.inventoriesIn(root, own));
+    const withoutHosts = [...this.variableFiles.keys()].filter(
+      (folder) => INVENTORIES.test(`${folder}/`) && !files.some(({ path }) => path.startsWith(`${folder}/`)),
+    );
+    return [
+      ...found,
+      ...withoutHosts.map((path) => buildInventory({ path, folder: path, isDynamic: true }, [])),
+    ];
+  }
+
+  /** The files below a folder are one inventory, unless they are alternatives to each other. */
+  private inventoriesIn(path: string, files: readonly InventoryFile[]): Inventory[] {
+    const isFile = files[0]?.path === path;
+    const hasOwnVariables = files.some(
+      (file) => folderOf(file.path) !== path && this.variableFiles.has(folderOf(file.path)),
+    );
+    const isCollection = /^(?:inventories|environments|envs)$/.test(nameOf(path));
+    if (isFile || !(isCollection || hasOwnVariables || areAlternatives(files))) {
+      const isDynamic = files.some(({ entries }) => entries === "dynamic");
+      const all = files.flatMap(({ entries }) => (entries === "dynamic" ? [] : entries));
+      return [buildInventory({ path, folder: isFile ? folderOf(path) : path, isDynamic }, all)];
+    }
+    const below = new Map<string, InventoryFile[]>();
+    for (const file of files)
+      addTo(
+        below,
+        `${path}/${file.path
+          .slice(path.length + 1)
+          .split("/", 1)
+          .join()}`,
+        file,
+      );
+    return [...below].flatMap(([each, own]) => this.inventoriesIn(each, own));
+  }
+}
+
+interface InventoryFile {
+  readonly path: string;
+  readonly entries: InventoryEntry[] | "dynamic";
+}
+
+/** Whether two of the files put hosts into the same group. */
+function areAlternatives(files: readonly InventoryFile[]): boolean {
+  const groups = files.flatMap(({ entries }) =>
+    entries === "dynamic"
+      ? []
+      : [...new Set(entries.filter(({ host }) => host !== undefined).map(({ group }) => group))],
+  );
+  return new Set(groups).size < groups.length * 0.9;
+}
+
+/** The items whose folders share the most with `from`; of those, the ones that lead away from it least. */
+function nearest<T>(items: readonly T[], from: string, folderOfItem: (item: T) => string): T[] {
+  const own = from.split("/");
+  const scores = items.map((item) => {
+    const parts = folderOfItem(item).split("/").filter(Boolean);
+    const differing = parts.findIndex((part, index) => part !== own[index]);
+    return differing === -1 ? parts.length + 0.5 : differing;
+  });
+  const best = Math.max(...scores);
+  return items.filter((_, index) => scores[index] === best);
+}

@@ -1,0 +1,205 @@
+/**
+ * Renders a template as far as its values are known. What is left is a template again: an unknown value stays
+ * a tag, and both branches of an unknown condition stay inside an `if`, which the config readers understand.
+ */
+import type { Location } from "../model/source.ts";
+import type { Span } from "../parse/tree.ts";
+import { assign, evaluate, type Budget, type Context } from "./expressions.ts";
+import type { Block, Expression, Statement } from "./jinja.ts";
+import {
+  elementsOf,
+  memberOf,
+  sizeOf,
+  Text,
+  toText,
+  truthOf,
+  UNKNOWN,
+  type Dict,
+  type Piece,
+  type Value,
+} from "./values.ts";
+
+export interface Variables {
+  readonly budget: Budget;
+  get(name: string): Value;
+}
+
+/** Renders a template file. Each piece of the result knows the text or tag that produced it. */
+export function renderFile(template: readonly Statement[], path: string, variables: Variables): Text {
+  const renderer = new Renderer(variables, undefined, path);
+  renderer.run(template);
+  return new Text(renderer.pieces);
+}
+
+/** Renders a variable's string. If it prints one value and nothing else, that value keeps its type. */
+export function renderValue(template: readonly Statement[], origin: Location, variables: Variables): Value {
+  const renderer = new Renderer(variables, origin);
+  const [first] = template;
+  if (template.length === 1 && first?.kind === "print") return evaluate(first.value, renderer.context);
+  renderer.run(template);
+  const { pieces, printed, hasUnknownBlock } = renderer;
+  if (hasUnknownBlock) return UNKNOWN;
+  const [only = null] = printed;
+  const isAlone = printed.length === 1 && !renderer.hasText;
+  return isAlone && !(only instanceof Text) ? only : new Text(pieces);
+}
+
+/** The text inside an `if` whose condition is unknown. */
+export function asConditional({ pieces }: Text): Text {
+  const tag = (text: string): Piece => ({ text, kind: "unknown" });
+  return new Text([tag("{% if unknown %}\n"), ...pieces, tag("\n{% endif %}\n")]);
+}
+
+interface Frame {
+  readonly locals: Dict;
+  /** How many unknown blocks were open when the frame began. */
+  readonly uncertainty: number;
+}
+
+class Renderer {
+  readonly pieces: Piece[] = [];
+  readonly printed: Value[] = [];
+  hasText = false;
+  hasUnknownBlock = false;
+  /** How many blocks are open that may or may not run. */
+  private uncertainty = 0;
+  private readonly frames: Frame[] = [{ locals: new Map(), uncertainty: 0 }];
+  readonly context: Context;
+
+  constructor(
+    variables: Variables,
+    origin: Location | undefined,
+    private readonly path?: string,
+  ) {
+    const frameOf = (name: string): Frame | undefined =>
+      this.frames.filter(({ locals }) => locals.has(name)).at(-1);
+    this.context = {
+      budget: variables.budget,
+      origin,
+      get: (name) => {
+        const local = frameOf(name)?.locals.get(name);
+        return local === undefined ? variables.get(name) : local;
+      },
+      change: (name, value) => this.set(frameOf(name) ?? this.frames[0], name, value),
+    };
+  }
+
+  run(statements: readonly Statement[]): void {
+    for (const statement of statements) this.runOne(statement);
+  }
+
+  private runOne(statement: Statement): void {
+    const { context } = this;
+    switch (statement.kind) {
+      case "text":
+        this.hasText ||= statement.text.trim() !== "";
+        return this.emit([{ text: statement.text, origin: context.origin, kind: "frame" }], statement.span);
+      case "print": {
+        const value = evaluate(statement.value, context);
+        if (value !== null) this.printed.push(value);
+        return this.emit(toText(value).pieces, statement.span);
+      }
+      case "do":
+        return void evaluate(statement.value, context);
+      case "set":
+        return this.bind(statement.target, evaluate(statement.value, context));
+      case "capture": {
+        const start = this.pieces.length;
+        this.run(statement.body);
+        return this.bind(statement.target, new Text(this.pieces.splice(start)));
+      }
+      case "if": {
+        const truth = truthOf(evaluate(statement.value, context));
+        if (truth === undefined) return this.runUncertain(statement);
+        return this.run(truth ? statement.body : statement.otherwise);
+      }
+      case "for":
+        return this.runLoop(statement);
+      case "other":
+        return this.runOne({ ...statement, kind: "print" });
+    }
+  }
+
+  private runLoop(block: Block): void {
+    const { target, value, body, otherwise } = block;
+    const [list, test] = value.type === "SelectExpression" ? [value.lhs, value.test] : [value, undefined];
+    const all = elementsOf(evaluate(list, this.context));
+    const passes = all?.map((item) =>
+      test === undefined
+        ? true
+        : this.inFrame(target, item, UNKNOWN, () => truthOf(evaluate(test, this.context))),
+    );
+    const runUnknown = (): void => {
+      this.uncertainty += 1;
+      this.inFrame(target, UNKNOWN, UNKNOWN, () => this.runUncertain(block));
+      this.uncertainty -= 1;
+    };
+    if (all === undefined || passes === undefined || passes.includes(undefined)) return runUnknown();
+    const items = all.filter((_, index) => passes[index]);
+    if (items.length === 0) this.run(otherwise);
+    for (const [index, item] of items.entries()) {
+      if (!this.context.budget.spend(10)) return runUnknown();
+      const { length } = items;
+      const loop = {
+        index: index + 1,
+        index0: index,
+        first: index === 0,
+        last: index === length - 1,
+        length,
+      };
+      this.inFrame(target, item, new Map(Object.entries(loop)), () => this.run(body));
+    }
+  }
+
+  private inFrame<T>(target: Expression, item: Value, loop: Value, work: () => T): T {
+    this.frames.push({ locals: new Map([["loop", loop]]), uncertainty: this.uncertainty });
+    this.bind(target, item);
+    const result = work();
+    this.frames.pop();
+    return result;
+  }
+
+  private runUncertain({ body, otherwise, span }: Block): void {
+    const [start, printed] = [this.pieces.length, this.printed.length];
+    // A tag at the start of a line gets a line of its own, so that YAML keeps its indentation.
+    const emitTag = (tag: string): void => {
+      const startsLine = this.pieces.at(-1)?.text.endsWith("\n") ?? true;
+      this.emit([{ text: startsLine ? `${tag}\n` : tag, kind: "unknown" }], span);
+    };
+    this.uncertainty += 1;
+    emitTag("{% if unknown %}");
+    this.run(body);
+    emitTag("{% else %}");
+    this.run(otherwise);
+    emitTag("{% endif %}");
+    this.uncertainty -= 1;
+    const isSilent =
+      this.printed.length === printed &&
+      this.pieces.slice(start).every(({ text, kind }) => kind === "unknown" || text.trim() === "") &&
+      !this.pieces.slice(start).some(({ text }) => text.startsWith("{{"));
+    if (isSilent) this.pieces.length = start;
+    else this.hasUnknownBlock = true;
+  }
+
+  private bind(target: Expression, value: Value): void {
+    if (target.type === "Identifier") this.set(this.frames.at(-1), target.value, value);
+    else if (target.type === "TupleLiteral")
+      target.value.forEach((each, index) => this.bind(each, memberOf(value, index)));
+    else assign(target, value, this.context);
+  }
+
+  private set(frame: Frame | undefined, name: string, value: Value): void {
+    frame?.locals.set(
+      name,
+      frame.uncertainty === this.uncertainty && sizeOf(value) < 200_000 ? value : UNKNOWN,
+    );
+  }
+
+  private emit(pieces: readonly Piece[], span: Span): void {
+    const at = this.path === undefined ? undefined : { path: this.path, span };
+    for (const piece of pieces) {
+      this.context.budget.spend(1 + piece.text.length / 20);
+      if (piece.text !== "") this.pieces.push({ ...piece, at });
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/** Makes a rendered file readable as a source whose locations are where its values were written. */
+import { Source, type Location } from "../model/source.ts";
+import type { Span } from "../parse/tree.ts";
+import { mainPiece, type Piece, type Text } from "./values.ts";
+
+/** `from` is the location for text that has none of its own. */
+export function renderedSource(path: string, { pieces, string }: Text, from: Location): Source {
+  let length = 0;
+  const starts = pieces.map(({ text }) => (length += text.length) - text.length);
+  const indexAt = (offset: number): number => {
+    let [low, high] = [0, starts.length - 1];
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if ((starts[middle] ?? 0) <= offset) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  };
+  const inTemplate = (index: number, offset: number, side: keyof Span): number => {
+    const piece = pieces[index];
+    const { span } = piece?.at ?? from;
+    return isLiteral(piece) ? span.start + offset - (starts[index] ?? 0) : span[side];
+  };
+  const locate = ({ start, end }: Span): Location => {
+    const [first, last] = [indexAt(start), indexAt(Math.max(start, end - 1))];
+    // A list or a whole entry stays in the template. Only a value is where its variable is.
+    const isValue =
+      first === last || pieces[first]?.origin !== undefined || !/[\s"=[]/.test(string.slice(start, end));
+    const origin = isValue ? mainPiece(pieces.slice(first, last + 1))?.origin : undefined;
+    if (origin !== undefined) return { ...origin, isIndirect: true };
+    const [one, other] = [inTemplate(first, start, "start"), inTemplate(last, end, "end")];
+    const span = { start: one, end: Math.max(one, other) };
+    return first === last && isLiteral(pieces[first])
+      ? { path: from.path, span }
+      : { path: from.path, span, isIndirect: true };
+  };
+  return new Source(path, string.replaceAll("\r", " "), locate);
+}
+
+/** Whether the piece is the template's own text, character for character. */
+function isLiteral(piece: Piece | undefined): boolean {
+  const span = piece?.kind === "unknown" ? undefined : piece?.at?.span;
+  return span !== undefined && span.end - span.start === piece?.text.length;
+}

@@ -1,0 +1,198 @@
+/**
+ * The values of Ansible's variables. Text remembers where each part of it was written, and a value that no
+ * file gives is `Unknown`, never false or empty.
+ */
+import { memoize } from "../../base/collections.ts";
+import type { Location } from "../model/source.ts";
+
+export type Value = Text | number | boolean | null | Value[] | Dict | Lookup | Unknown;
+export type Dict = Map<string, Value>;
+
+/** A run of characters with one origin. */
+export interface Piece {
+  readonly text: string;
+  /** The variable's value or the inventory's entry that it comes from. */
+  readonly origin?: Location | undefined;
+  /**
+   * `frame`: the text around the tags of a variable. `choice`: it belongs to a host of a group that was named
+   * at `origin`. `unknown`: a template tag that stands for what couldn't be worked out.
+   */
+  readonly kind?: "frame" | "choice" | "unknown";
+  /** The text or tag of the template that produced it. */
+  readonly at?: Location | undefined;
+}
+
+export class Text {
+  readonly string: string;
+  readonly isKnown: boolean;
+
+  constructor(readonly pieces: readonly Piece[]) {
+    this.string = pieces.map(({ text }) => text).join("");
+    this.isKnown = pieces.every(({ kind }) => kind !== "unknown");
+  }
+
+  slice(start: number, end = this.string.length): Text {
+    let offset = 0;
+    return new Text(
+      this.pieces.flatMap((piece) => {
+        const text = piece.text.slice(Math.max(0, start - offset), Math.max(0, end - offset));
+        offset += piece.text.length;
+        return text === "" ? [] : [{ ...piece, text }];
+      }),
+    );
+  }
+
+  /** Another string with this one's origin. */
+  derive(text: string): Text {
+    return new Text([{ ...mainPiece(this.pieces), text }]);
+  }
+}
+
+export class Unknown {
+  constructor(
+    /** The variable, to show in place of the value. */
+    readonly name = "unknown",
+    /** No file defines it, so `default` applies. Used in any other way, it must come from the command line. */
+    readonly isUndefined = false,
+    /** For a fact about a host: what its member `address` stands for. */
+    readonly address?: Text,
+  ) {}
+}
+
+export const UNKNOWN = new Unknown();
+
+/** A mapping whose values are worked out on demand, such as `hostvars`. */
+export class Lookup {
+  constructor(
+    readonly get: (key: Text | Unknown) => Value,
+    readonly has: (key: string) => boolean | undefined = () => undefined,
+  ) {}
+}
+
+export function textOf(text: string, origin?: Location): Text {
+  return new Text([{ text, origin }]);
+}
+
+export function isInRole(path: string): boolean {
+  return /(?:^|\/)roles\//.test(path);
+}
+
+/** The piece that a user would change to change the whole: their own values before a role's, long before short. */
+export function mainPiece(pieces: readonly Piece[]): Piece | undefined {
+  const rank = ({ origin, kind }: Piece): number =>
+    origin === undefined ? 0 : 1 + (isInRole(origin.path) ? 0 : 2) + (kind === "frame" ? 0 : 1);
+  return [...pieces].sort((a, b) => rank(b) - rank(a) || b.text.length - a.text.length)[0];
+}
+
+/** The string of a text that is fully known. */
+export function knownString(value: Value | undefined): string | undefined {
+  return value instanceof Text && value.isKnown ? value.string : undefined;
+}
+
+/** Python's truth; undefined if it is unknown. */
+export function truthOf(value: Value): boolean | undefined {
+  if (value instanceof Unknown || value instanceof Lookup) return undefined;
+  if (value instanceof Text) return value.isKnown ? value.string !== "" : undefined;
+  if (value instanceof Map) return value.size > 0;
+  return Array.isArray(value) ? value.length > 0 : Boolean(value);
+}
+
+/** What a loop over the value visits. */
+export function elementsOf(value: Value | undefined): Value[] | undefined {
+  if (value instanceof Map) return [...value.keys()].map((key) => textOf(key));
+  return Array.isArray(value) ? value : undefined;
+}
+
+/** A string that is equal for equal values; undefined if a part is unknown. */
+export function identityOf(value: Value): string | undefined {
+  if (value instanceof Text) return value.isKnown ? JSON.stringify(value.string) : undefined;
+  return knownString(toJson(value));
+}
+
+/** About how many characters the value takes when it is written out. */
+export function sizeOf(value: Value): number {
+  if (value instanceof Text) return value.string.length + value.pieces.length;
+  return Array.isArray(value) || value instanceof Map ? sizeOfCollection(value) : 1;
+}
+
+const sizeOfCollection = memoize((collection: Value[] | Dict): number =>
+  [...collection.values()].reduce<number>((sum, item) => sum + sizeOf(item), 1),
+);
+
+export function joinTexts(texts: readonly Text[], separator = ""): Text {
+  return new Text(
+    texts.flatMap(({ pieces }, index) =>
+      index === 0 || separator === "" ? pieces : [{ text: separator }, ...pieces],
+    ),
+  );
+}
+
+/** The value as a template prints it. A list or mapping comes out as JSON. */
+export function toText(value: Value): Text {
+  if (value instanceof Text) return value;
+  if (typeof value === "boolean") return textOf(value ? "True" : "False");
+  return value === null ? textOf("") : toJson(value);
+}
+
+export function toJson(value: Value): Text {
+  const enclose = (open: string, inner: Text, close: string): Text =>
+    new Text([{ text: open }, ...inner.pieces, { text: close }]);
+  if (value instanceof Text) {
+    const pieces = value.pieces.map((piece) => ({ ...piece, text: JSON.stringify(piece.text).slice(1, -1) }));
+    return enclose('"', new Text(pieces), '"');
+  }
+  if (Array.isArray(value)) return enclose("[", joinTexts(value.map(toJson), ", "), "]");
+  if (value instanceof Map) {
+    const entries = [...value].map(([key, item]) => enclose(`${JSON.stringify(key)}: `, toJson(item), " "));
+    return enclose("{ ", joinTexts(entries, ", "), "}");
+  }
+  if (value instanceof Unknown || value instanceof Lookup)
+    return new Text([
+      { text: `{{ ${value instanceof Unknown ? value.name : "unknown"} }}`, kind: "unknown" },
+    ]);
+  return textOf(String(value));
+}
+
+/** YAML with a line for each key of a mapping; everything else is written as JSON. */
+export function toYaml(value: Value, indent = ""): Text {
+  if (!(value instanceof Map) || value.size === 0) return joinTexts([toJson(value), textOf("\n")]);
+  return joinTexts(
+    [...value].flatMap(([key, item]) => [
+      textOf(`${indent}${key}:${item instanceof Map && item.size > 0 ? "\n" : " "}`),
+      toYaml(item, `${indent}  `),
+    ]),
+  );
+}
+
+/** `object[key]` and `object.key`. */
+export function memberOf(object: Value, key: Value): Value {
+  const name = typeof key === "number" ? String(key) : knownString(key);
+  if (object instanceof Lookup) return object.get(key instanceof Text && key.isKnown ? key : UNKNOWN);
+  if (object instanceof Unknown) return (name === "address" ? object.address : undefined) ?? object;
+  if (name === undefined) return UNKNOWN;
+  const found =
+    object instanceof Map
+      ? object.get(name)
+      : Array.isArray(object) && typeof key === "number"
+        ? object.at(key)
+        : object instanceof Text
+          ? UNKNOWN
+          : undefined;
+  return found === undefined ? new Unknown("unknown", true) : found;
+}
+
+/** `a == b`; undefined if it is unknown. */
+export function areEqual(one: Value, other: Value): boolean | undefined {
+  const [a, b] = [one, other].map((value) => identityOf(typeof value === "boolean" ? Number(value) : value));
+  return a === undefined || b === undefined ? undefined : a === b;
+}
+
+/** `item in container`; undefined if it is unknown. */
+export function contains(container: Value, item: Value): boolean | undefined {
+  const name = knownString(item);
+  if (container instanceof Lookup) return name === undefined ? undefined : container.has(name);
+  if (container instanceof Text)
+    return name === undefined ? undefined : knownString(container)?.includes(name);
+  const matches = elementsOf(container)?.map((each) => areEqual(each, item)) ?? [undefined];
+  return matches.includes(true) || (matches.includes(undefined) ? undefined : false);
+}

@@ -1,0 +1,170 @@
+/** Layers of variables, and their values: the last layer that has a name wins, and is rendered on demand. */
+import { memoize, memoizeByText } from "../../base/collections.ts";
+import { innerSpan } from "../model/assignments.ts";
+import type { Location, Source } from "../model/source.ts";
+import type { ConfigNode } from "../parse/tree.ts";
+import { parseYaml } from "../parse/yaml.ts";
+import { evaluate, type Budget } from "./expressions.ts";
+import { parseExpression, parseTemplate } from "./jinja.ts";
+import { renderValue, type Variables } from "./render.ts";
+import { Text, textOf, truthOf, Unknown, UNKNOWN, type Value } from "./values.ts";
+
+/** A node of a YAML file, with its file. */
+export interface Written {
+  readonly node: ConfigNode;
+  readonly source: Source;
+}
+
+export interface Layer {
+  readonly variables: ReadonlyMap<string, Written | { readonly value: Value }>;
+  /** The part of a file that it was read from. */
+  readonly at?: Location;
+  /** Its variables can't be read, as in an encrypted file. */
+  readonly isOpaque?: boolean;
+  readonly isDefaults?: boolean;
+}
+
+export const OPAQUE: Layer = { variables: new Map(), isOpaque: true };
+
+/** The top node of a YAML file. */
+export const rootOf = memoize((source: Source): Written => {
+  const { root, problems } = parseYaml(source.text);
+  const [first] = root.entries;
+  if (problems.length > 0 || source.text.startsWith("$ANSIBLE_VAULT"))
+    return { node: { kind: "unknown", span: root.span, text: "" }, source };
+  return { node: first?.keys.length === 0 ? first.value : root, source };
+});
+
+const layerOfNode = new WeakMap<ConfigNode, Layer>();
+
+/** The variables of a mapping, or of a list of mappings. */
+export function layerOf({ node, source }: Written): Layer {
+  if (node.kind === "unknown" || node.kind === "string") return OPAQUE;
+  const entries = (node.kind === "list" ? node.items : [node]).flatMap((each) =>
+    each.kind === "object" ? each.entries : [],
+  );
+  const layer = layerOfNode.get(node) ?? {
+    variables: new Map(entries.map(({ keys, value }) => [keys[0]?.text ?? "", { node: value, source }])),
+    at: source.at(node.span),
+  };
+  layerOfNode.set(node, layer);
+  return layer;
+}
+
+export function layerOfValues(values: Iterable<readonly [string, Value]>): Layer {
+  return { variables: new Map([...values].map(([name, value]) => [name, { value }])) };
+}
+
+const parseString = memoizeByText(5_000, (text) => parseTemplate(text));
+const SECRET = /key|secret|token|encrypt/i;
+
+export class Scope implements Variables {
+  private readonly values = new Map<string, Value>();
+
+  constructor(
+    /** From the lowest precedence to the highest. */
+    readonly layers: readonly Layer[],
+    /** Gives the variables that no layer has. */
+    private readonly fallback: (name: string) => Value,
+    readonly budget: Budget,
+  ) {}
+
+  /** The same host with other layers. */
+  withLayers(layers: readonly Layer[]): Scope {
+    return new Scope(layers, this.fallback, this.budget);
+  }
+
+  get(name: string): Value {
+    const known = this.values.get(name);
+    if (known !== undefined) return known;
+    // A variable that refers to itself finds this.
+    this.values.set(name, UNKNOWN);
+    const found = this.find(name);
+    const value = found === UNKNOWN ? new Unknown(name.replace(/\W/g, "_")) : found;
+    this.values.set(name, value);
+    return value;
+  }
+
+  /** The value of a node, with its strings rendered. */
+  valueOf(written: Written): Value {
+    return this.budget.within(() => this.read(written));
+  }
+
+  /** Whether all conditions of a `when` hold; undefined if that is unknown. */
+  holds({ node, source }: Written): boolean | undefined {
+    const truths = (node.kind === "list" ? node.items : [node]).map((each) => {
+      if (each.kind !== "string" || each.value.includes("{{") || YES_OR_NO.test(each.value))
+        return truthOf(this.valueOf({ node: each, source }));
+      const get = (name: string): Value => this.get(name);
+      const context = { budget: this.budget, origin: undefined, get, change: () => undefined };
+      return truthOf(evaluate(parseExpression(each.value), context));
+    });
+    return truths.includes(false) ? false : truths.includes(undefined) ? undefined : true;
+  }
+
+  private find(name: string): Value {
+    let isHidden = false;
+    for (let index = this.layers.length - 1; index >= 0; index -= 1) {
+      const layer = this.layers[index];
+      const variable = layer?.variables.get(name);
+      isHidden ||= layer?.isOpaque === true;
+      if (variable === undefined) continue;
+      // Encrypted files are there to replace a role's default secrets.
+      if (isHidden && layer?.isDefaults === true && SECRET.test(name)) return UNKNOWN;
+      return "value" in variable ? variable.value : this.valueOf(variable);
+    }
+    const value = this.fallback(name);
+    return isHidden && value instanceof Unknown && value.isUndefined ? UNKNOWN : value;
+  }
+
+  private read({ node, source }: Written): Value {
+    switch (node.kind) {
+      case "object":
+        return new Map(
+          node.entries.map(({ keys, value }) => [keys[0]?.text ?? "", this.valueOf({ node: value, source })]),
+        );
+      case "list":
+        return node.items.map((item) => this.valueOf({ node: item, source }));
+      case "string": {
+        const origin = source.at(innerSpan(source.text, node.span));
+        // Ansible reads YAML 1.1.
+        if (YES_OR_NO.test(source.slice(node.span))) return /^(?:yes|on)$/i.test(node.value);
+        if (!/\{[{%#]/.test(node.value)) return textOf(node.value, origin);
+        const value = renderValue(parseString(node.value), origin, this);
+        return value instanceof Text && node.value.includes("{%") ? (listIn(value) ?? value) : value;
+      }
+      case "number":
+      case "boolean":
+        return node.value;
+      case "null":
+        return null;
+      case "unknown":
+        return UNKNOWN;
+    }
+  }
+}
+
+const YES_OR_NO = /^(?:yes|no|on|off)$/i;
+
+/** Before version 2.19, Ansible turns text that looks like a list of strings into that list. */
+function listIn(text: Text): Value | undefined {
+  const string = /"[^"\\]*"|'[^'\\]*'/g;
+  if (!/^\[[,\s]*\]$/.test(text.string.replace(string, "").trim())) return undefined;
+  return [...text.string.matchAll(string)].map(({ 0: item, index }) =>
+    text.slice(index + 1, index + item.length - 1),
+  );
+}
+
+/** The value of a key in a mapping. */
+export function childOf({ node, source }: Written, ...names: readonly string[]): Written | undefined {
+  const entry =
+    node.kind === "object" ? node.entries.find(({ keys }) => names.includes(keys[0]?.text ?? "")) : undefined;
+  return entry && { node: entry.value, source };
+}
+
+/** The items of a list; any other value is a list of one. */
+export function childrenOf(written: Written | undefined): Written[] {
+  if (written === undefined || written.node.kind === "null") return [];
+  const { node, source } = written;
+  return node.kind === "list" ? node.items.map((item) => ({ node: item, source })) : [written];
+}
