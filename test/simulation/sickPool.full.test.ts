@@ -30,7 +30,7 @@ it(`is right in 95 % of ${RUNS} runs, and never blames a healthy member`, { time
 });
 
 it.for(Array.from({ length: HOURS }, (_, at) => at + 1))(
-  "finds nothing in an hour of restarts, scaling and 1 %% loss, seed %i",
+  "finds nothing in an hour of restarts, scaling and slight loss, seed %i",
   { timeout: 0 },
   (seed) => expect(liveOrdinarily(4 + 6 * seed, seed, 3_600_000)).toEqual([]),
 );

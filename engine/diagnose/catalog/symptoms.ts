@@ -10,8 +10,8 @@ const about =
   ({ member, by, address = "" }: Names): BareSymptom => ({ kind, member: member ?? by ?? "", ip: address });
 
 const NO_CONNECTION =
-  /^dial tcp \[?([^\s\]]+)\]?:\d+: (?:i\/o timeout|.*no route to host|.*(connection refused))/;
-const NO_ANSWER = /^read tcp \S+->\[?([^\s\]]+)\]?:\d+: i\/o timeout/;
+  /\bdial tcp \[?([^\s\]]+)\]?:\d+: (?:i\/o timeout|.*no route to host|.*(connection refused))/;
+const NO_ANSWER = /\bread tcp \S+->\[?([^\s\]]+)\]?:\d+: i\/o timeout/;
 
 function failedConnection({ member = "", reason = "" }: Names): BareSymptom | undefined {
   const [, dialed, refusal] = NO_CONNECTION.exec(reason) ?? [];

@@ -1,5 +1,6 @@
 /** Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live pools. */
 import type { PoolKind, PoolType } from "../../view/view.ts";
+import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
 import { listingInLog, listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
 import type { HealthFinding, Signal } from "../health/signals.ts";
@@ -12,16 +13,19 @@ export const sickMembers: Detector = {
     if (all.pools.some(({ isWatched }) => isWatched)) return;
     const program = mainProgram(all);
     const kind = program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
-    for (const poolType of ["lan", "wan"] as const) yield* inPoolType(all, kind, poolType);
+    const inLan = [...inPoolType(all, kind, "lan")];
+    // A sick server is sick in both pools: `flapping:s1.dc1` repeats `flapping:s1`.
+    const isNew = ({ id }: Detection): boolean => !inLan.some((each) => id.startsWith(`${each.id}.`));
+    yield* [...inLan, ...[...inPoolType(all, kind, "wan")].filter(isNew)];
   },
 };
 
 function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<Detection> {
-  // Only Consul has two pools.
+  // Nomad's servers have one pool, across regions.
   const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
-    (kind === "consul" ? (each.poolType ?? "lan") : "lan") === poolType;
+    (kind === "nomad" ? "lan" : (each.poolType ?? "lan")) === poolType;
   const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
-  const logs = all.evidence.logs.map((log) => ({ ...log, symptoms: (log.symptoms ?? []).filter(isOfPool) }));
+  const logs = all.evidence.logs.map((log) => ({ ...log, symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool) }));
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
   const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
@@ -30,6 +34,15 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
     ...others.flatMap((signals) => findCauses({ ...pool, signals })),
   ];
   for (const finding of findings) yield toDetection(finding, lists);
+}
+
+/** Old versions of Consul don't log the pool. There, `web-3.dc1` beside `web-3` is the same agent in the WAN pool. */
+function withPoolTypes(symptoms: readonly Symptom[]): Symptom[] {
+  const names = new Set(symptoms.map(({ member }) => member));
+  const isWanName = (name: string): boolean => name.includes(".") && names.has(name.replace(/\.[^.]*$/, ""));
+  return symptoms.map((each) =>
+    each.poolType === undefined && isWanName(each.member) ? { ...each, poolType: "wan" } : each,
+  );
 }
 
 /** The groups of lists that may be compared: those within each lane, or without lanes, those of one kind. */

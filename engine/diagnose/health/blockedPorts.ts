@@ -196,6 +196,8 @@ export function tcpBlocked(tally: Tally): Found[] {
   const fromPeers = tally.subjects.flatMap((member) => {
     const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
     const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
+    // Rings send their pings over TCP too.
+    if (tally.pool.kind === "ring") return [];
     if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
     const evidence = msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`;
     return [noTcp(member, evidence, tryIt(member))];

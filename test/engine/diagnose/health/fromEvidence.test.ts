@@ -81,6 +81,24 @@ it("tells flapping from restarts that are days apart, or that several agents log
   expect(findingsIn(flaps(member, [0]), flaps(member, [0]), flaps(member, [0]))).toEqual([]);
 });
 
+it("has one finding for a server that flaps in both pools of an old Consul", () => {
+  const lines = [0, 3, 6].flatMap((minute) =>
+    ["Failed", "Join"].flatMap((event) =>
+      ["s5", "s5.east"].map(
+        (name) => `2017/06/12 10:0${minute}:00 [INFO] serf: EventMember${event}: ${name} 10.69.11.223\n`,
+      ),
+    ),
+  );
+  expect(findingsIn(lines.join("")).filter(isAboutHealth)).toMatchObject([{ id: "flapping:s5" }]);
+});
+
+it("finds a paused member in the words of newer versions of memberlist", () => {
+  const stalled =
+    "memberlist: Failed fallback TCP ping: timeout 1s: read tcp 10.23.4.1:40112->10.23.4.40:8301: i/o timeout";
+  const text = flaps("shop-4 10.23.4.40", [0, 3]) + log([5, stalled], [6, stalled], [7, stalled]);
+  expect(findingsIn(text)).toMatchObject([{ id: "slowMember:shop-4" }]);
+});
+
 it("names an address of Docker's bridge only if the healthy members have other ones", () => {
   const servers = (network: string): string =>
     log([0, `serf: EventMemberJoin: s1 ${network}.11`], [0, `serf: EventMemberJoin: s2 ${network}.12`]);

@@ -1,0 +1,45 @@
+/** What people see of a health finding: the summary of `observe`, the pool's status, and the status bar. */
+import { expect, it } from "vitest";
+import { PIPE } from "../../../../../engine/base/terminal.ts";
+import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
+import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
+import { barAlarm } from "../../../../../extension/mergeNotices.ts";
+import { GuestInPool } from "../../../../simulation/guestInPool.ts";
+import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
+
+const pool = startPool(5, 1);
+const [first, sick] = pool.members;
+if (first === undefined || sick === undefined) throw new Error("the pool is too small");
+const guest = new GuestInPool(pool, first, 1);
+const viewAfter = (ms: number) => {
+  pool.run(ms);
+  return guest.observer.viewBuilder.snapshot(guest.nowMs);
+};
+const [start, healthy] = [viewAfter(1_000), viewAfter(20_000)];
+TROUBLES.tcpBlocked(pool, sick);
+const blocked = viewAfter(60_000);
+
+it("says how much was seen if nothing was found", () => {
+  expect(new HealthSummary(start).lines(healthy, "", PIPE).join("\n")).toMatch(
+    /No sick member found in 20 s\. 5 of 5 members answered a ping/,
+  );
+});
+
+it("ends with the evidence and the first step of a finding that lasts", () => {
+  expect(new HealthSummary(start).lines(blocked, "", PIPE).join("\n")).toMatch(
+    /One health finding.*TCP blocked \(likely\): TCP is blocked at m1 .*Evidence .*Do first +Open port/s,
+  );
+});
+
+it("still names a finding that has ended", () => {
+  const summary = new HealthSummary(start);
+  summary.update(blocked);
+  const lines = summary.lines({ ...blocked, findings: [] }, "", PIPE);
+  expect(lines.at(-1)).toMatch(/^ {2}Ended +TCP is blocked at m1/);
+});
+
+it("shows the member and the cause in the status bar, but not as a merge", () => {
+  const title = { id: "p", name: "p", address: "", environment: "unknown" } as const;
+  const status = poolStatus(title, blocked, false, blocked.atMs);
+  expect(barAlarm([status], true)).toMatchObject({ text: "TCP blocked: m1", isMerge: false });
+});
