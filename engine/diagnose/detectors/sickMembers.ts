@@ -1,4 +1,7 @@
-/** Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live pools. */
+/**
+ * Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live
+ * pools.
+ */
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
@@ -25,7 +28,10 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
   const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
     (kind === "nomad" ? "lan" : (each.poolType ?? "lan")) === poolType;
   const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
-  const logs = all.evidence.logs.map((log) => ({ ...log, symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool) }));
+  const logs = all.evidence.logs.map((log) => ({
+    ...log,
+    symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool),
+  }));
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
   const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
@@ -36,7 +42,10 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
   for (const finding of findings) yield toDetection(finding, lists);
 }
 
-/** Old versions of Consul don't log the pool. There, `web-3.dc1` beside `web-3` is the same agent in the WAN pool. */
+/**
+ * Old versions of Consul don't log the pool. There, `web-3.dc1` beside `web-3` is the same agent in the WAN
+ * pool.
+ */
 function withPoolTypes(symptoms: readonly Symptom[]): Symptom[] {
   const names = new Set(symptoms.map(({ member }) => member));
   const isWanName = (name: string): boolean => name.includes(".") && names.has(name.replace(/\.[^.]*$/, ""));

@@ -63,7 +63,9 @@ export function lossBetweenMembers(tally: Tally): Found[] {
   );
 }
 
-/** One member that no other reaches, or two groups that don't reach each other. Single links are `linkCut`. */
+/**
+ * One member that no other reaches, or two groups that don't reach each other. Single links are `linkCut`.
+ */
 export function blockedBetweenGroups(tally: Tally): Found[] {
   const links = linksOf(tally);
   const down = links.filter((link) => link.length >= 3 && link.every(isUnanswered)).flat();

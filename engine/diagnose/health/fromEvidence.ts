@@ -12,7 +12,9 @@ export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
   readonly logs: readonly AgentLog[];
 }
 
-/** Of a log, the busiest stretch of this length counts, ms. Over weeks, every pool has a bit of everything. */
+/**
+ * Of a log, the busiest stretch of this length counts, ms. Over weeks, every pool has a bit of everything.
+ */
 const STRETCH_MS = 1_800_000;
 
 const DEFAULT_PORTS: Readonly<Partial<Record<string, number>>> = {

@@ -51,7 +51,9 @@ function isTimingOutAlive(tally: Tally, member: string): boolean {
   return isTimeout && tally.count("returned", member) > 0;
 }
 
-/** The members that this one reaches over TCP only, because their UDP answers go to its advertised address. */
+/**
+ * The members that this one reaches over TCP only, because their UDP answers go to its advertised address.
+ */
 function reachedOverTcpBy(tally: Tally, member: string): string[] {
   return targetsOf(tally.all("tcpOnly").filter(({ from }) => from === member));
 }

@@ -3,7 +3,14 @@
  * nothing, and in a large pool a member's next turn is minutes away. Follow-ups take the place of other
  * requests, so the guest sends no more than without them.
  */
-import type { Target } from "./rounds.ts";
+import type { Endpoint } from "./guestTransport.ts";
+
+/** A member that may be pinged, by its exact name: a wrong one leaves a warning in its log. */
+export interface Target {
+  readonly name: string;
+  readonly endpoint: Endpoint;
+  readonly incarnation: number;
+}
 
 interface FollowUp {
   readonly target: Target;
@@ -24,7 +31,7 @@ const IN_ROW_MAX = 2;
 export class FollowUps {
   private queue: FollowUp[] = [];
   private inRow = 0;
-  /** The incarnations in the latest alive messages. */
+  /** The latest incarnations of the members whose incarnation has risen. */
   private readonly incarnations = new Map<string, number>();
 
   add(target: Target, reason: keyof typeof PINGS): void {
@@ -47,7 +54,7 @@ export class FollowUps {
   }
 
   /** Follows up on a member that announces one new incarnation after another, as it does to refute. */
-  recordAlive(target: Target, incarnation: number): void {
+  recordIncarnation(target: Target, incarnation: number): void {
     if (incarnation > (this.incarnations.get(target.name) ?? Infinity)) this.add(target, "doubted");
     if (this.incarnations.size >= INCARNATIONS_MAX) this.incarnations.clear();
     this.incarnations.set(target.name, incarnation);

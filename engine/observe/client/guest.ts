@@ -41,7 +41,8 @@ import {
 import { Probes, type ProbeAnswered } from "./probes.ts";
 import { Reading } from "./answer.ts";
 import { summarizeRings, type RingSummary } from "./ringSummary.ts";
-import { Rounds, type Target } from "./rounds.ts";
+import type { Target } from "./followUps.ts";
+import { Rounds } from "./rounds.ts";
 
 export type GuestCommand =
   /** A probe that the user asked for; answered by `probed` with the same id. */

@@ -146,7 +146,10 @@ export class LiveHealth {
     })).filter(({ state }) => state !== "reaped");
   }
 
-  /** The latest list, and the latest one that contradicts it: each of the two reporters calls the other failed. */
+  /**
+   * The latest list, and the latest one that contradicts it: each of the two reporters calls the other
+   * failed.
+   */
   private opposingLists(): Listing[] {
     const [latest, ...others] = this.viewBuilder
       .get("reporters")

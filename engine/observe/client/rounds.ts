@@ -9,14 +9,8 @@ import type { Instant } from "../../base/time.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import { FollowUps } from "./followUps.ts";
+import { FollowUps, type Target } from "./followUps.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
-
-/** A member that may be pinged, by its exact name: a wrong one leaves a warning in its log. */
-export interface Target {
-  readonly name: string;
-  readonly endpoint: Endpoint;
-}
 
 interface Asked {
   readonly endpoint: Endpoint;
@@ -144,10 +138,11 @@ export class Rounds {
     const listed = this.targets.find(({ name }) => name === message.node);
     if (message.kind === "suspect") {
       if (listed !== undefined) this.followUps.add(listed, "doubted");
-    } else if (listed !== undefined) this.followUps.recordAlive(listed, message.incarnation);
+    } else if (listed !== undefined) this.followUps.recordIncarnation(listed, message.incarnation);
     else {
       const endpoint = this.transport.admit(message);
-      if (endpoint instanceof Endpoint) this.followUps.add({ name: message.node, endpoint }, "doubted");
+      if (endpoint instanceof Endpoint)
+        this.followUps.add({ name: message.node, endpoint, incarnation: message.incarnation }, "doubted");
     }
   }
 
@@ -188,7 +183,7 @@ export class Rounds {
   learn(rows: PushPullColumns, left: ReadonlySet<string> = new Set()): void {
     const targets: Target[] = [];
     const addresses = new Map<string, Address>();
-    const wasAlive = new Set(this.targets.map(({ name }) => name));
+    const before = new Map(this.targets.map(({ name, incarnation }) => [name, incarnation]));
     let newcomers = 0;
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
@@ -202,9 +197,12 @@ export class Rounds {
       if (!(endpoint instanceof Endpoint)) continue;
       const isNew = this.addresses.size > 0 && !this.addresses.has(name) && newcomers < NEWCOMERS_MAX;
       if (this.remember(endpoint, isNew) && isNew) newcomers += 1;
-      targets.push({ name, endpoint });
-      const isBack = this.addresses.size > 0 && !wasAlive.has(name);
-      if (state === "suspect" || isBack) this.followUps.add({ name, endpoint }, "doubted");
+      const target = { name, endpoint, incarnation: rows.incarnations[row] ?? 0 };
+      targets.push(target);
+      if (target.incarnation > (before.get(name) ?? Infinity))
+        this.followUps.recordIncarnation(target, target.incarnation);
+      const isBack = this.addresses.size > 0 && !before.has(name);
+      if (state === "suspect" || isBack) this.followUps.add(target, "doubted");
     }
     const listed = new Set(targets.map(({ endpoint }) => endpoint.text));
     for (const [text, { hasAnswered, failures }] of this.asked) {

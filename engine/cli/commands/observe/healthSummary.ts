@@ -1,4 +1,6 @@
-/** The summary that `observe` prints when it ends: the health findings that last, and those that have ended. */
+/**
+ * The summary that `observe` prints when it ends: the health findings that last, and those that have ended.
+ */
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { headline, wrapped, type Terminal } from "../../../base/terminal.ts";

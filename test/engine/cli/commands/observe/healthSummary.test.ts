@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { PIPE } from "../../../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
 import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
-import { barAlarm } from "../../../../../extension/mergeNotices.ts";
+import { barAlarm } from "../../../../../extension/mergeAlarm.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
 
