@@ -105,6 +105,7 @@ const MEMBERS_MAX = 100_000;
 export function requestSchemas() {
   const index = v.pipe(v.number(), v.integer(), v.minValue(0));
   const memberIds = v.pipe(v.array(index), v.maxLength(MEMBERS_MAX), v.readonly());
+  const sides = v.strictObject({ a: memberIds, b: memberIds });
   const nothing = v.strictObject({});
   /** For ids, titles and addresses that the page has from the extension. */
   const shortText = v.pipe(v.string(), v.maxLength(400));
@@ -112,10 +113,7 @@ export function requestSchemas() {
     snapshot: nothing,
     /** Shows another pool's dashboard, or with `ALL_POOLS` the page of all pools. */
     openPool: v.strictObject({ pool: shortText, page: v.exactOptional(v.picklist(PAGES)) }),
-    openFirewallRules: v.strictObject({
-      edge: v.exactOptional(v.string()),
-      sides: v.exactOptional(v.strictObject({ a: memberIds, b: memberIds })),
-    }),
+    openFirewallRules: v.strictObject({ edge: v.exactOptional(v.string()), sides: v.exactOptional(sides) }),
     /** Saves the rules for both sides of an edge in a new folder of the workspace. */
     saveFirewallRules: v.strictObject({ edge: v.string() }),
     forceLeaveCommands: v.strictObject({ members: memberIds }),
