@@ -8,6 +8,8 @@ import type { CheckedPair, Results } from "./results.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
 const MISSED_SHARE_MAX = 0.1;
+/** So many pings between a member and its peers may get lost by chance, however few there were. */
+const LOST_PINGS_MAX = 4;
 /** A screened member that missed this many pings has missed its second chance too. */
 const SCREENING_MISSES = 2;
 
@@ -82,7 +84,12 @@ export function unexplained(
   const isAnswering = (name: string): boolean => answering.some((peer) => peer.name === name);
   const open = pairs.filter(({ from, to }) => isAnswering(from) && isAnswering(to));
   const broken = open.filter(({ result }) => result !== "reached");
-  const retried = open.filter(({ result, pings, answered }) => result === "reached" && answered < pings);
+  const losesPings = ({ name }: Peer): boolean => {
+    const own = open.filter(({ from, to, result }) => result === "reached" && (from === name || to === name));
+    const pings = own.reduce((sum, pair) => sum + pair.pings, 0);
+    const lost = own.reduce((sum, pair) => sum + pair.pings - pair.answered, 0);
+    return lost > Math.max(LOST_PINGS_MAX, MISSED_SHARE_MAX * pings);
+  };
   const pairNames = (some: readonly CheckedPair[]): Named[] =>
     some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
   return [
@@ -94,10 +101,7 @@ export function unexplained(
     ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
     ...about(answering.filter(isDoubted), (names) => msg`Running, but not alive in every list: ${names}.`),
     ...about(pairNames(broken), (names) => msg`Not shown to reach each other: ${names}.`),
-    ...about(
-      retried.length > Math.max(1, MISSED_SHARE_MAX * open.length) ? pairNames(retried) : [],
-      (names) => msg`Some pings between members got lost: ${names}.`,
-    ),
+    ...about(answering.filter(losesPings), (names) => msg`Pings between other members and ${names} got lost.`),
   ];
 }
 

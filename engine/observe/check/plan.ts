@@ -13,8 +13,8 @@ export const SCREENED_MAX = 1_000;
 /** Rounds of pings to each member. They alternate, which tells a blocked port from a restart. */
 const ROUNDS = 4;
 const ROUND = ["udp", "paddedUdp", "udp", "tcp"] as const;
-/** Further pings to a member that answers only some, and to all such members together. */
-const REPEATS = 48;
+/** A longer round, for a member that answers only some pings, and the limit for all such members together. */
+const LONG_ROUND = [...repeat(12, ["udp"] as const), "paddedUdp", "tcp"] as const;
 const REPEATS_MAX = 400;
 /** Further tries of a pair whose ping failed, and of all such pairs together. */
 const RETRIES = 4;
@@ -46,8 +46,17 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
       .filter((target) => results.mayPing(to, target))
       .map((target) => ({ kind: "indirect" as const, to, target })),
   );
-  results = yield [...direct, ...pairs];
-  if (!isRing) yield [...retryPairs(results, pairs), ...repeatPings(results, peers)];
+  // In a small pool, each pair is tried several times, so that every member has enough pings to show loss.
+  const tries = Math.floor((CHECKED_MAX - 1) / Math.max(1, peers.length - 1));
+  results = yield [...direct, ...repeat(tries, pairs)];
+  if (isRing) return;
+  results = yield [...retryPairs(results, pairs, RETRIES), ...repeatPings(results, peers)];
+  // A member that has restarted meanwhile must not look as if only some could reach it.
+  const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
+  yield [
+    ...retryPairs(results, pairs.filter(({ target }) => reached.includes(target)), 1),
+    ...reached.filter((to) => !answersUdp(results, to)).flatMap((to) => ROUND.map((kind) => ({ kind, to }))),
+  ];
 }
 
 function reachable(results: Results): { member: KnownMember; peer: Peer }[] {
@@ -88,11 +97,11 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
     .map(({ peer }) => peer);
 }
 
-function retryPairs(results: Results, pairs: readonly Extract<Request, { kind: "indirect" }>[]): Request[] {
+function retryPairs(results: Results, pairs: readonly Extract<Request, { kind: "indirect" }>[], times: number): Request[] {
   const open = pairs.filter(
     ({ to, target }) => answersUdp(results, to) && results.pairOf(to, target).result !== "reached",
   );
-  return repeat(RETRIES, open).slice(0, RETRIES_MAX);
+  return repeat(times, open).slice(0, RETRIES_MAX);
 }
 
 /** It takes many pings to tell packet loss or a slow member from chance. */
@@ -100,8 +109,8 @@ function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
   const isUnreliable = (peer: Peer): boolean =>
     results.sentTo(peer).some((exchange) => exchange.request.kind !== "tcp" && isMissed(results, exchange));
   const unreliable = peers.filter((peer) => answersUdp(results, peer) && isUnreliable(peer));
-  const pings = unreliable.map((to) => ({ kind: "udp" as const, to }));
-  return repeat(REPEATS, pings).slice(0, REPEATS_MAX);
+  const round = LONG_ROUND.flatMap((kind) => unreliable.map((to) => ({ kind, to })));
+  return repeat(ROUNDS, round).slice(0, REPEATS_MAX);
 }
 
 function isMissed(results: Results, exchange: Exchange): boolean {

@@ -95,10 +95,11 @@ function checkedMember(results: Results, peer: Peer): CheckedMember {
 
 function scopeOf(results: Results, checked: number, pairsTried: number): Message[] {
   const size = results.members.length;
-  const asked = new Set(results.exchanges.map(({ request }) => request.to.endpoint.text)).size;
+  const pinged = results.exchanges.filter(({ request }) => request.to.name !== "");
+  const asked = new Set(pinged.map(({ request }) => request.to.name)).size;
   const members = joinMessages([
     msg`Checked ${checked} of ${size}{1 member|# members}.`,
-    asked > checked && size > checked ? msg`${asked - checked} more got only a first ping.` : "",
+    asked > checked ? msg`${asked - checked} more got only a first ping.` : "",
   ]);
   if (results.kind === "ring")
     return [members, msg`A ring gossips over TCP only, so the paths between its members weren't tested.`];

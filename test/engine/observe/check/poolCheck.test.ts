@@ -154,7 +154,7 @@ it("prints the answer first, and then who reaches whom", () => {
     Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
       Do first  Check routes and firewall rules between the two hosts, in both directions, for port 7946.
       Confirm   Try to connect from each of the two hosts to the other.
-      Evidence  10 pings between the two got no answer.
+      Evidence  20 pings between the two got no answer.
 
        MEMBER        ADDRESS          STATE  TCP  UDP  LARGE  1 2 3 4
     1  dc1-client-1  127.90.1.1:7946  alive  5/5  8/8  4/4    . + + +
@@ -166,7 +166,7 @@ it("prints the answer first, and then who reaches whom", () => {
     Numbered columns: whether the row's member reaches that member (+ reaches it, X doesn't reach it).
     Checked 4 of 4 members. Tried 12 of 12 pairs, counting each direction.
     TCP and large packets were tested only from this machine. Pairs were tested with small UDP packets.
-    Sent 88 requests (26 kB) in 7 s.
+    Sent 138 requests (29 kB) in 11 s.
     "
   `);
 });
@@ -244,6 +244,25 @@ it.each<Fault>([
     expect(report.findings.flatMap(({ members }) => members).filter((name) => name !== n(3))).toEqual([]);
     expect(checkReportText(report).split("MEMBER")[0]).toContain(n(3));
   }
+});
+
+it("blames neither a link nor this machine when a member restarts during the check", () => {
+  for (const downMs of [4_000, 9_500, 10_000, 10_500, 12_000]) {
+    const scene = new Scene(8);
+    scene.cluster.inject({ fault: { kind: "kill", targets }, forMs: downMs });
+    const report = scene.check();
+    expect([report.verdict, ...causes(report)], `down for ${downMs} ms`).toEqual(["unknown"]);
+  }
+});
+
+it("waits for the slower answers of a WAN pool", () => {
+  const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 0 }));
+  const scene = new Scene(0, { product: "consul", datacenters });
+  scene.after({ kind: "delay", delayMs: 400, jitterMs: 0, from: ["dc1"], to: ["dc2"], isOneWay });
+  const wan = { seeds: [{ ...scene.address("dc1-server-1"), port: 8302 }], poolType: "wan" } as const;
+  expect(scene.check([], wan)).toMatchObject({ verdict: "healthy", pairsTried: 30 });
+  scene.after({ kind: "partition", from: ["dc1-server-2"], to: ["dc2-server-3"], isOneWay });
+  expect(causes(scene.check([], wan))).toEqual(["linkCut dc1-server-2.dc1 dc2-server-3.dc2"]);
 });
 
 it("calls a pool healthy after a member has left, and with 1 % loss everywhere", () => {
