@@ -94,7 +94,7 @@ export function linkCut(tally: Tally): Found[] {
   );
   return links.flatMap((link): Found[] => {
     const { ends, probes, isDown } = link;
-    if (!isDown) return [];
+    if (!isDown || ends.some((end) => tally.wasStopped(end))) return [];
     const othersOf = (end: string) =>
       (linksOf.get(end) ?? []).flatMap((each) => (each.link === link ? [] : each.link.probes));
     const isProven = probes.length >= 3 && ends.every((end) => othersOf(end).some(isAnswered));

@@ -64,6 +64,11 @@ export class Tally {
     ).length;
   }
 
+  /** Whether its host refused a connection. Its agent was down then, which explains missed pings. */
+  wasStopped(member: string): boolean {
+    return this.ownProbes(member).some(({ outcome }) => outcome === "refused");
+  }
+
   /** Whether the pool had doubts about the member. */
   isDoubted(member: string): boolean {
     const state = this.members.get(member)?.state;

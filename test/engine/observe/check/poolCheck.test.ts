@@ -255,6 +255,15 @@ it("blames neither a link nor this machine when a member restarts during the che
   }
 });
 
+it("blames no healthy member, and not this machine, for a member that flaps", () => {
+  for (const afterMs of [20_000, 23_200, 26_300, 29_400]) {
+    const flap = { kind: "flap", targets, stoppedMs: 15_000, runningMs: 10_000 } as const;
+    const report = new Scene(8).after(flap, afterMs).check();
+    expect([report.verdict, ...causes(report)], `after ${afterMs} ms`).toEqual(["unknown"]);
+    expect(gapsOf(report)).toContain(n(3));
+  }
+});
+
 it("waits for the slower answers of a WAN pool", () => {
   const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 0 }));
   const scene = new Scene(0, { product: "consul", datacenters });
