@@ -52,10 +52,8 @@ function thisMachine(affected: readonly string[], sentence: Message, evidence: M
 }
 
 export function udpBlocked(tally: Tally): Found[] {
+  const silent = answeringOnly(tally, "tcp", "udp", 3);
   const isReachedByPeers = (member: string): boolean => tally.peerProbes(member, "udp").some(isAnswered);
-  const silent = answeringOnly(tally, "tcp", "udp", 3).filter(
-    (member) => !(isReachedByPeers(member) && tally.wasStopped(member)),
-  );
   const isMissedByPeers = (member: string): boolean =>
     !isReachedByPeers(member) && sendersOf(tally.peerProbes(member, "udp")).length >= 2;
   const isMost = isMostOfPool(tally, silent, "udp");
@@ -234,7 +232,8 @@ export function unreachableFromHere(tally: Tally): Found[] {
   const members = tally.subjects.filter((member) => {
     const probes = tally.ownProbes(member);
     if (probes.length < 3 || !probes.every(isUnanswered)) return false;
-    if (tally.peerProbes(member).some(isAnswered)) return !tally.wasStopped(member);
+    const fromPeers = tally.peerProbes(member);
+    if (fromPeers.length > 0) return fromPeers.some(isAnswered) && !tally.wasStopped(member);
     const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
     const decisive = probes[UNNOTICED_MISSES - 1];
     if (!isAlive || decisive === undefined || tally.ownProbes(member, "tcp").length < 2) return false;

@@ -9,7 +9,7 @@ export const CHECKED_MAX = 16;
 /** Suspects leave room for some healthy members, which they are compared with. */
 const SUSPECTS_MAX = 12;
 /** In a larger pool, so many members are pinged once to find the suspects. */
-export const SCREENED_MAX = 1_000;
+const SCREENED_MAX = 1_000;
 /** Rounds of pings to each member. They alternate, which tells a blocked port from a restart. */
 const ROUNDS = 4;
 const ROUND = ["udp", "paddedUdp", "udp", "tcp"] as const;

@@ -19,11 +19,13 @@ export const REQUESTS_PER_SECOND = 50;
 /** Each answer over UDP carries gossip, and uses up one of the member's retransmits for it. */
 export const REQUESTS_PER_MEMBER_SECOND = 4;
 /** Longer than the probe timeout on a WAN, so that late acks and all nacks arrive. */
-export const ANSWER_TIMEOUT_MS = 5_000;
+const ANSWER_TIMEOUT_MS = 5_000;
 /** For a list that has begun to arrive. Source: memberlist config.go, TCPTimeout. */
 const LIST_TIMEOUT_MS = 10_000;
 /** Stands for a gossip key that the user didn't give, or for no encryption where we expected it. */
-export const UNKNOWN_KEY = -1;
+const UNKNOWN_KEY = -1;
+/** Stands for a usable answer that wasn't encrypted. */
+const NO_KEY = -2;
 
 /** A member that may be contacted. The name is "" for an address that the user gave. */
 export interface Peer {
@@ -44,7 +46,7 @@ export interface Exchange {
   result: "silent" | "refused" | "answered" | "notReached";
   rttMs?: number;
   list?: MemberList;
-  /** The position of the answer's gossip key among the user's keys, or `UNKNOWN_KEY`. */
+  /** The position of the answer's gossip key among the user's keys, `UNKNOWN_KEY` or `NO_KEY`. */
   key?: number;
   problem?: PoolProblem;
 }
@@ -192,6 +194,7 @@ export class Requests {
     else if (!acceptAnswer(open, plain.value)) exchange.problem = noState(address, plain.value, hasKey);
     if (key === undefined) {
       if (exchange.problem !== undefined && isAboutKey(exchange.problem)) exchange.key = UNKNOWN_KEY;
+      else if (exchange.problem === undefined) exchange.key = NO_KEY;
       return;
     }
     // A member that can't decrypt a request encrypts its error with its own key, so that key gets one try.

@@ -76,7 +76,7 @@ function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
   const { datacenter, id, lan: address, role } = plan;
   const name = plan.nodeName ?? plan.name;
   const common = { swim: lan(SWIM), disableCoordinates: sizeOf(spec) > COORDINATES_MAX };
-  if (spec.product === "serf" || role === "rogue")
+  if (spec.product === "serf" || isPlainRogue(plan))
     return { name, address, config: serfAgent(common), tags: serfTags(plan) };
   const guard = lanGuard({ node: name, datacenter, id, segment: "" });
   const tags = role === "server" ? serverLanTags(serverOf(plan)) : clientTags(identityOf(plan));
@@ -103,9 +103,14 @@ function wanOptions(plan: AgentPlan, spec: ClusterSpec): Options | undefined {
   return { name: nameIn(plan, "wan"), address: plan.wan, config, tags, guard: wanGuard() };
 }
 
-/** A rogue is a plain Serf agent: it has no tag that says where it belongs. */
-function serfTags({ role, datacenter }: AgentPlan): Tags {
-  if (role === "rogue") return [];
+/** A rogue is a plain Serf agent without tags, unless it is there to duplicate a member's name. */
+function isPlainRogue({ role, nodeName }: AgentPlan): boolean {
+  return role === "rogue" && nodeName === undefined;
+}
+
+function serfTags(plan: AgentPlan): Tags {
+  const { role, datacenter } = plan;
+  if (isPlainRogue(plan)) return [];
   return [
     ["dc", datacenter],
     ["role", role === "server" ? "db" : "web"],

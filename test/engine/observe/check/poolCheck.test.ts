@@ -217,6 +217,10 @@ it("finds the member that missed a key rotation, whichever keys it is given", ()
   }
 });
 
+it("finds the one member that encrypts in a pool that doesn't", () => {
+  expect(causes(new Scene().after({ kind: "wrongKey", targets }).check())).toEqual([`missingKey ${n(3)}`]);
+});
+
 it("sends one request to a pool whose key it lacks", () => {
   const report = new Scene(6, { isEncrypted: true }).check();
   expect(report).toMatchObject({ verdict: "unknown", cost: { requests: 1 } });
@@ -241,6 +245,7 @@ it.each<Fault>([
   for (const afterMs of [0, 20_000, 120_000]) {
     const report = new Scene().after(fault, afterMs).check();
     expect(report.verdict).not.toBe("healthy");
+    expect(causes(report)).not.toContain("thisMachine");
     expect(report.findings.flatMap(({ members }) => members).filter((name) => name !== n(3))).toEqual([]);
     expect(checkReportText(report).split("MEMBER")[0]).toContain(n(3));
   }
@@ -259,7 +264,7 @@ it("blames no healthy member, and not this machine, for a member that flaps", ()
   for (const afterMs of [20_000, 23_200, 26_300, 29_400]) {
     const flap = { kind: "flap", targets, stoppedMs: 15_000, runningMs: 10_000 } as const;
     const report = new Scene(8).after(flap, afterMs).check();
-    expect([report.verdict, ...causes(report)], `after ${afterMs} ms`).toEqual(["unknown"]);
+    expect([report.verdict, ...causes(report)], checkReportText(report)).toEqual(["unknown"]);
     expect(gapsOf(report)).toContain(n(3));
   }
 });
