@@ -69,7 +69,7 @@
       <p class="remedy">
         <Button
           label={t`Check Pool Health…`}
-          title={t`Finds cut links, splits and dropped large packets with extra pings. Asks before it sends.`}
+          title={t`Finds blocked links, splits and dropped large packets with extra pings. Asks before it sends.`}
           onclick={() => dashboard.send("poolCommand", { command: "checkHealth" })}
         />
       </p>

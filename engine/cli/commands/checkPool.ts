@@ -28,7 +28,7 @@ export function addCommand(program: Command): void {
   program
     .command("check-pool")
     .argument("<host:port...>", "gossip addresses of one or more members of one pool")
-    .description("find blocked ports, cut links and splits, by pings to and between the members")
+    .description("find blocked ports and links, and splits, by pings to and between the members")
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
     )
