@@ -101,7 +101,10 @@ export function unexplained(
     ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
     ...about(answering.filter(isDoubted), (names) => msg`Running, but not alive in every list: ${names}.`),
     ...about(pairNames(broken), (names) => msg`Not shown to reach each other: ${names}.`),
-    ...about(answering.filter(losesPings), (names) => msg`Pings between other members and ${names} got lost.`),
+    ...about(
+      answering.filter(losesPings),
+      (names) => msg`Pings between other members and ${names} got lost.`,
+    ),
   ];
 }
 

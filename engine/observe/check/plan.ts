@@ -54,7 +54,11 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   // A member that has restarted meanwhile must not look as if only some could reach it.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
   yield [
-    ...retryPairs(results, pairs.filter(({ target }) => reached.includes(target)), 1),
+    ...retryPairs(
+      results,
+      pairs.filter(({ target }) => reached.includes(target)),
+      1,
+    ),
     ...reached.filter((to) => !answersUdp(results, to)).flatMap((to) => ROUND.map((kind) => ({ kind, to }))),
   ];
 }
@@ -97,7 +101,11 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
     .map(({ peer }) => peer);
 }
 
-function retryPairs(results: Results, pairs: readonly Extract<Request, { kind: "indirect" }>[], times: number): Request[] {
+function retryPairs(
+  results: Results,
+  pairs: readonly Extract<Request, { kind: "indirect" }>[],
+  times: number,
+): Request[] {
   const open = pairs.filter(
     ({ to, target }) => answersUdp(results, to) && results.pairOf(to, target).result !== "reached",
   );

@@ -154,7 +154,10 @@ export class Cluster implements FaultTarget {
     if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
     const plan = this.planExtraAgent();
     if (!plan.ok) return plan;
-    const agent = this.add({ ...plan.value, ...(nodeName === undefined ? {} : { nodeName, datacenter }) }, datacenter);
+    const agent = this.add(
+      { ...plan.value, ...(nodeName === undefined ? {} : { nodeName, datacenter }) },
+      datacenter,
+    );
     this.restart(agent);
     return ok(agent);
   }

@@ -7,7 +7,7 @@ import { selectorFor } from "../../../diagnose/census/selector.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
-import type { Handlers, SidesRequest } from "../../../../webview/protocol.ts";
+import type { Handlers, PoolCommand, SidesRequest } from "../../../../webview/protocol.ts";
 
 export interface PageHandlersOptions {
   readonly pool: PoolSource;
@@ -70,16 +70,18 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
         `unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`,
       );
     },
-    poolCommand: ({ command }) =>
-      command === "checkHealth"
-        ? referToTerminal(`check-pool ${words.checking(pool.snapshot())}`)
-        : refuse(
-            command === "saveReport"
-              ? "Only VS Code saves a report. Copy the incident summary instead."
-              : "This page shows only the pool that the command was started for.",
-          ),
+    poolCommand: ({ command }) => poolCommand(command, words.checking(pool.snapshot())),
     ...STATIC_HANDLERS,
   };
+}
+
+function poolCommand(command: PoolCommand, checkArguments: string): Promise<never> {
+  if (command === "checkHealth") return referToTerminal(`check-pool ${checkArguments}`);
+  return refuse(
+    command === "saveReport"
+      ? "Only VS Code saves a report. Copy the incident summary instead."
+      : "This page shows only the pool that the command was started for.",
+  );
 }
 
 const cluster = (): Promise<never> => referToTerminal("cluster --help");
