@@ -88,6 +88,9 @@ class Scene {
       this.sent.push({ at: world.now, to: formatAddress(to) });
       return dial(to);
     };
+    // Without the first byte of a ring's stream, our own members can stand in for those of a ring.
+    const write = node.write.bind(node);
+    if (options.isRing === true) node.write = (stream, bytes) => write(stream, bytes.subarray(1));
     const reports: CheckReport[] = [];
     node.onEvent = (report) => reports.push(report);
     if (options.stopAfterMs !== undefined) world.after(options.stopAfterMs, () => node.command("stop"));
@@ -219,6 +222,17 @@ it("finds the member that missed a key rotation, whichever keys it is given", ()
 
 it("finds the one member that encrypts in a pool that doesn't", () => {
   expect(causes(new Scene().after({ kind: "wrongKey", targets }).check())).toEqual([`missingKey ${n(3)}`]);
+});
+
+it("sends no UDP to a ring, and says that it tested no pairs", () => {
+  const scene = new Scene();
+  const report = scene.check([n(1)], { isRing: true });
+  expect(report).toMatchObject({ verdict: "healthy", pairs: [], pairsTried: 0 });
+  expect(scene.sent.filter(({ bytes }) => bytes !== undefined)).toEqual([]);
+  expect(checkReportText(report)).toContain("paths between its members weren't tested");
+  expect(scene.after({ kind: "blockTcp", targets }, 0).check([n(1)], { isRing: true }).verdict).toBe(
+    "unknown",
+  );
 });
 
 it("sends one request to a pool whose key it lacks", () => {
