@@ -6,4 +6,4 @@
   entry: lanekeeper lint .
   language: node
   pass_filenames: false
-  files: \.(hcl|json|ya?ml|service|conf|tpl|tftpl|j2|ctmpl)$
+  always_run: true

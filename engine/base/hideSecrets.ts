@@ -10,7 +10,7 @@ const SECRET_NAME = String.raw`(?<name>(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]
 
 /** Name endings whose value is no secret despite a secret word: a file, a switch, a name, a count. */
 const HARMLESS_NAME =
-  /(?:file|path|dir|name|names|ref|verify\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address)$/i;
+  /(?:file|path|dir|name|names|ref|verify\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address|existing[_-]?secret)$/i;
 
 /**
  * Values that are no secrets even after a secret name: switches, short numbers, paths, and placeholders of

@@ -21,7 +21,7 @@ import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
-import { sitesOf } from "./model/site.ts";
+import { refineByNamespace, sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
@@ -252,7 +252,7 @@ export class FleetSession {
 
   private agentsOf(facts: ListIndex<FileFacts>, ansible: Evaluation): LintResult["agents"] {
     const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
-    const sites = this.sitesOf(sitePaths, this.paths());
+    const sites = refineByNamespace(this.sitesOf(sitePaths, this.paths()), drafts);
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
       const site = sites[at] ?? "";
@@ -315,6 +315,8 @@ function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
     one.nameScope === other.nameScope &&
     one.host === other.host &&
     JSON.stringify(one.names) === JSON.stringify(other.names) &&
+    one.namespace === other.namespace &&
+    one.isInstalledWithoutLabel === other.isInstalledWithoutLabel &&
     areSame(one.files, other.files) &&
     areSame(one.assignments, other.assignments)
   );

@@ -105,8 +105,7 @@ class Walk {
       else if (isNamed || (stats.isFIFO() && mayMatter(this.relative(file))))
         this.unreadable.push({
           path: isNamed ? file : this.relative(file),
-          reason:
-            "it is a pipe or device, whose name doesn't show the format. Use `lanekeeper lint - --stdin-filename NAME`",
+          reason: "it is a pipe or device. To read it, use `lanekeeper lint - < NAME`",
         });
     } catch (cause) {
       const isDangling = ["ENOENT", "ELOOP"].includes(String((cause as { code?: unknown }).code));

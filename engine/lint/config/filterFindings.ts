@@ -62,7 +62,12 @@ const hiddenOnce = memoizeByText(20_000, hideSecrets);
 function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   const locations = [finding, ...finding.related];
   const sources = new Set(locations.flatMap(({ path }) => sourceOf(path) ?? []));
-  const hide = secretHider([...sources].flatMap(secretsOf), hiddenOnce);
+  const hideAll = secretHider([...sources].flatMap(secretsOf), hiddenOnce);
+  // A path may begin like a secret. It stays whole, since the finding shows it anyway.
+  const hide = (text: string): string => {
+    const path = [...sources].find((source) => text.includes(`${source.path}:`))?.path;
+    return path === undefined ? hideAll(text) : text.split(`${path}:`).map(hide).join(`${path}:`);
+  };
   const titled = (fix: ResolvedFix): ResolvedFix => ({ ...fix, title: hide(fix.title) });
   return {
     ...finding,

@@ -5,6 +5,7 @@
  */
 import { unreachable } from "../../base/assert.ts";
 import type { Fix, SettingChange, TextEdit } from "../finding.ts";
+import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { ipOfHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
@@ -150,7 +151,7 @@ type JoinKey = "retry_join" | "retry_join_wan";
 export function moveJoin(
   join: Join,
   to: JoinKey,
-  { port, beside }: { readonly port?: number | undefined; readonly beside?: Join | undefined },
+  { port, beside }: { readonly port?: number | undefined; readonly beside?: Location | undefined },
   texts: Texts,
 ): TextEdit[] {
   const { path } = join.at;
@@ -166,7 +167,7 @@ export function moveJoin(
     case "flag":
       return [{ ...rename(join, to, texts, to.replaceAll("_", "-")), changes: moved(to) }, ...ported];
     case "setting": {
-      const list = beside?.inList;
+      const list = beside;
       if (list === undefined || list.path !== path) {
         if (isAllOfEntry(join, texts)) return [{ ...rename(join, to, texts), changes: moved(to) }, ...ported];
         return [addList(join, to, address, texts), removeJoin(join, texts)];
@@ -175,12 +176,22 @@ export function moveJoin(
       const changes: SettingChange[] = [{ kind: "values", from: [], to: [address], key: to }];
       // If the other items are on separate lines, the new one gets its own line too.
       const line = /^\n[ \t]*/.exec(texts.text(path).slice(start))?.[0];
-      const text = line === undefined ? `${JSON.stringify(address)}, ` : `${line}${JSON.stringify(address)},`;
+      const item = JSON.stringify(address);
+      const isEmpty = /^\[\s*\]$/.test(texts.text(path).slice(list.span.start, list.span.end));
+      const text = isEmpty ? item : line === undefined ? `${item}, ` : `${line}${item},`;
       return [{ path, span: { start, end: start }, text, changes }, removeJoin(join, texts)];
     }
     default:
       return unreachable(join.source);
   }
+}
+
+/** The agent's list of that name in the join's file, even if it is empty. */
+export function listBeside(join: Join, key: JoinKey, { settings }: Agent): Location | undefined {
+  return settings
+    .history(key)
+    .filter(({ node, at }) => node.kind === "list" && at.path === join.at.path)
+    .at(-1)?.at;
 }
 
 function addList(origin: SettingLocation, key: string, address: string, texts: Texts): TextEdit {

@@ -43,6 +43,10 @@ export interface Agent {
    * `hosts/NAME`.
    */
   readonly host: string | undefined;
+  /** Its Kubernetes namespace, if a file names it. */
+  readonly namespace: string | undefined;
+  /** Whether some `helm` command installs its file of values, and nothing in that command sets a label. */
+  readonly isInstalledWithoutLabel: boolean;
 
   /** Consul: datacenter; Nomad: region; Serf: the tag that names the cluster; memberlist: the label. */
   readonly cluster: ClusterName;

@@ -385,9 +385,9 @@ function isFollower(agent: Agent): boolean {
   return nameOf(agent) === undefined;
 }
 
-/** A Compose project or a Helm release counts as a folder of its own, whatever files are beside it. */
-function folderKey({ nameScope, home }: Agent): string {
-  return `folder ${nameScope === "" ? folderOf(home.path) : nameScope}`;
+/** A Compose project, a Helm release or a namespace counts as a folder of its own, whatever files are beside it. */
+function folderKey({ nameScope, namespace = "", home }: Agent): string {
+  return `folder ${namespace} ${nameScope === "" ? folderOf(home.path) : nameScope}`;
 }
 
 /** The node name without its number, such as `mail` for `mail-2`. Members of one pool usually share it. */

@@ -102,16 +102,28 @@ export function mountedFiles(dir: string, mounts: readonly Mount[], index: Confi
   const inside = dir.replace(/\/+$/, "");
   const found: Fragment[] = [];
   let isWhole = true;
-  for (const { from, to, isVolume } of mounts) {
+  for (const mount of mounts) {
+    const { to, isVolume } = mount;
     const isFileInside = to.slice(0, to.lastIndexOf("/")) === inside && /\.(?:hcl|json)$/.test(to);
     const isOverIt = to === inside || to === inside.replace(/\/[^/]*$/, "");
     if (!isFileInside && !isOverIt) continue;
+    const from = behindVariable(mount.from, index) ?? mount.from;
     const file = index.byPath.get(from);
     if (file !== undefined) found.push(file);
     else if (to === inside && index.folders.has(from)) found.push(...filesIn(from, index));
     else if (isVolume || to === inside || (isFileInside && !index.paths.has(from))) isWhole = false;
   }
   return { files: found.sort((a, b) => (a.path < b.path ? -1 : 1)), isWhole };
+}
+
+/** For `${ROOT}/north/consul.json`, the only path of the workspace that ends like it. */
+function behindVariable(from: string, index: ConfigIndex): string | undefined {
+  const wanted = segments(/^\$[^/]+\/(.+)$/.exec(from)?.[1] ?? "");
+  if (wanted.length === 0) return undefined;
+  const [only, other] = (index.byName.get(wanted.at(-1) ?? "") ?? []).filter(
+    ({ parts }) => commonEnd(parts, wanted) === wanted.length,
+  );
+  return other === undefined ? only?.path : undefined;
 }
 
 /**

@@ -7,7 +7,8 @@ import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
-import type { FileFacts, Fragment, Launch } from "./facts.ts";
+import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
+import { installsByFile, withInstalls } from "./installs.ts";
 import { withoutReplacedBases } from "./overlay.ts";
 import { hostFolderOf } from "./relation.ts";
 import type { Location } from "./source.ts";
@@ -25,6 +26,8 @@ export interface AgentDraft {
   readonly nameScope: string;
   readonly host: string | undefined;
   readonly mounts: readonly Mount[];
+  readonly namespace?: string | undefined;
+  readonly isInstalledWithoutLabel?: boolean;
 }
 
 /** An agent that is started somewhere, with the config files that were found for it. */
@@ -38,7 +41,9 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
     // Compose services may share a command line by an anchor, and machines may share their first file.
     id: `${product}:${launch.path}@${launch.lines.length > 0 ? launch.home.span.start : 0}:${files.map(({ id }) => id).join()}:${launch.names[0]?.host ?? ""}`,
     product,
-    system: line?.system ?? product,
+    // The flags of a custom image don't name the program, but its config may.
+    system: (line?.system === "memberlist" ? files[0]?.system : undefined) ?? line?.system ?? product,
+    namespace: launch.namespace ?? files[0]?.namespace,
     files: unique([launch.path, ...files.map(({ path }) => path)]),
     home: launch.home,
     assignments: inOrder(product, launch, files),
@@ -79,6 +84,7 @@ export function fileDraft(
       !isTemplate && (files.some(({ alone }) => alone === "closedAgent") || isComplete(product, assignments)),
     names: files.flatMap((file) => file.names ?? []),
     nameScope: first.nameScope,
+    namespace: first.namespace,
     host,
     mounts: [],
   };
@@ -116,10 +122,12 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
+  const installs = installsByFile(files);
+  drafts.push(...installedDefaults(all, drafts, installs));
   drafts.push(...chartDefaults(all, drafts));
-  return withoutReplacedBases(drafts, files).sort(
-    (a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start,
-  );
+  return withoutReplacedBases(drafts, files)
+    .map((draft) => withInstalls(draft, installs.get(draft.home.path)))
+    .sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
 }
 
 /**
@@ -139,6 +147,21 @@ function separateVariants(launches: readonly Launch[]): Launch[] {
     const scope = `${nameScope}#${path}`;
     return { ...launch, nameScope: scope, host: scope, names: names.map((name) => ({ ...name, scope })) };
   });
+}
+
+/** Adds the chart's own ring for each `helm` command whose files of values describe none, and set no label. */
+function installedDefaults(
+  fragments: readonly Fragment[],
+  drafts: readonly AgentDraft[],
+  installs: ReadonlyMap<string, readonly Install[]>,
+): AgentDraft[] {
+  if (installs.size === 0) return [];
+  const describing = new Set(drafts.flatMap(({ files }) => files));
+  const defaults = fragments.filter(({ isChartDefault }) => isChartDefault === true);
+  const chosen = unique([...installs.values()].flat())
+    .filter(({ maySetLabel, valueFiles }) => !maySetLabel && !valueFiles.some((path) => describing.has(path)))
+    .flatMap(({ valueFiles }) => defaults.find(({ path }) => valueFiles.includes(path)) ?? []);
+  return unique(chosen).flatMap((fragment) => fileDraft("memberlist", [fragment], undefined) ?? []);
 }
 
 /**
@@ -201,17 +224,21 @@ function draftsOf(
   used: Set<string>,
 ): AgentDraft[] {
   const paths = launch.lines.flatMap((line) => line.configPaths.map(({ path }) => path));
-  const mapped = fragments.filter(
-    ({ path, configMap, writtenTo }) =>
-      (configMap !== undefined && launch.configMaps.includes(configMap)) ||
-      (writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read))),
-  );
+  const mapped = [
+    ...unique(launch.configMaps).flatMap((name) => configMapEntries(name, launch, fragments)),
+    ...fragments.filter(
+      ({ path, writtenTo }) =>
+        writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read)),
+    ),
+  ];
   const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
   const mounted = unique(inImage.flatMap(({ files }) => files));
   const matches =
     mounted.length > 0 || mapped.length > 0
       ? []
       : paths.map((path) => {
+          // A file of the same name elsewhere in the workspace isn't the one that is mounted there.
+          if (launch.mounts.some(({ from, to }) => to === path && from.startsWith("$"))) return [];
           const copied = copiedFiles(path, launch.path, index);
           return (copied.length > 0 ? [copied] : findConfigFiles(path, launch.path, index)).flatMap(
             splitByMachine,
@@ -230,6 +257,20 @@ function draftsOf(
     for (const { id } of files) used.add(id);
     return launchedDraft(withHost(launch, files), files, foundAll);
   });
+}
+
+/** The entries of the pod's ConfigMap. Of several with its name, those nearest to the pod's own file count. */
+function configMapEntries(name: string, launch: Launch, fragments: readonly Fragment[]): readonly Fragment[] {
+  const isRing = launch.lines[0]?.product === "memberlist";
+  const named = fragments.filter(
+    ({ configMap, namespace = launch.namespace, products }) =>
+      configMap === name &&
+      products.includes("memberlist") === isRing &&
+      (launch.namespace === undefined || namespace === launch.namespace),
+  );
+  const inFile = named.filter(({ path }) => path === launch.path);
+  const inFolder = named.filter(({ path }) => folderOf(path) === folderOf(launch.path));
+  return [inFile, inFolder].find(({ length }) => length > 0) ?? named;
 }
 
 /**

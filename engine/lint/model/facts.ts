@@ -20,6 +20,17 @@ export interface FileFacts {
   readonly copies?: readonly Mount[];
   /** For a `kustomization.yaml`. */
   readonly overlay?: Overlay;
+  readonly installs?: readonly Install[];
+}
+
+/** A `helm install` or `helm upgrade`. */
+export interface Install {
+  /** The file that has the command. */
+  readonly path: string;
+  readonly namespace: string | undefined;
+  readonly valueFiles: readonly string[];
+  /** Whether it may give a ring a label. */
+  readonly maySetLabel: boolean;
 }
 
 export interface Overlay {
@@ -65,6 +76,8 @@ export interface Fragment {
   readonly nameScope: string;
   /** The ConfigMap it is an entry of. */
   readonly configMap?: string;
+  /** Its Kubernetes namespace, if a file names it. */
+  readonly namespace?: string | undefined;
   /** The file of the machine that a script writes it to. */
   readonly writtenTo?: string;
   /** Whether a template engine runs over it, which may add settings. */
@@ -82,6 +95,8 @@ export interface Launch {
   /** Directories that the image reads by default. */
   readonly configDirs: readonly string[];
   readonly mounts: readonly Mount[];
+  /** Its Kubernetes namespace, if a file names it. */
+  readonly namespace?: string | undefined;
   /** ConfigMaps that the pod reads. */
   readonly configMaps: readonly string[];
   readonly names: readonly AgentAddress[];

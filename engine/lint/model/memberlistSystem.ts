@@ -3,7 +3,8 @@ import { t } from "../../base/message.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
-import { exampleOfSite } from "./site.ts";
+import { namespaceIn } from "./namespaces.ts";
+import { environmentWord, exampleOfSite } from "./site.ts";
 import { known, type Known } from "./source.ts";
 
 /** Agents with a `memberlist` block, in path order. */
@@ -23,27 +24,36 @@ export function clusterLabel({ settings }: Agent): Known<string> | undefined {
 
 /**
  * True if the two are certainly different systems: two programs, or one program in two environments or in two
- * namespaces, by the full names in their join lists.
+ * namespaces, by the names in their join lists.
  */
 export function areTwoSystems(one: Agent, other: Agent): boolean {
   if (one.system === UNKNOWN || other.system === UNKNOWN) return false;
+  if (spanClusters(one, other)) return false;
   if (one.system !== other.system || one.site !== other.site) return true;
   const [here, there] = [namespacesOf(one), namespacesOf(other)];
   return here.size > 0 && there.size > 0 && ![...here].some((namespace) => there.has(namespace));
 }
 
-/** `loki` of `memberlist.loki.svc.cluster.local`. */
-function namespacesOf({ joins }: Agent): ReadonlySet<string> {
-  return new Set(joins.flatMap(({ text }) => /\.([\w-]+)\.svc(?:[.:]|$)/.exec(text)?.[1] ?? []));
+/** Operators get `additionalPeers` to span Kubernetes clusters, so only an environment's name separates them. */
+function spanClusters(one: Agent, other: Agent): boolean {
+  const hasPeers = ({ joins }: Agent): boolean => joins.some(({ written }) => written === "additionalPeers");
+  return hasPeers(one) && hasPeers(other) && environmentWord(one.site) === environmentWord(other.site);
+}
+
+/** The namespaces that the agent's joins lead into. A name without a dot stays in the agent's own. */
+function namespacesOf({ joins, namespace }: Agent): ReadonlySet<string> {
+  return new Set(
+    joins.flatMap((join) => namespaceIn(join) ?? (join.text.includes(".") ? [] : (namespace ?? []))),
+  );
 }
 
 /** The value of `agent.system` if the program is unknown. */
 const UNKNOWN = "memberlist";
 
-/** `Tempo`, with its environment where it has one. */
-export function systemName({ system, site }: Agent): string {
+/** `Tempo`, with its environment, or else its namespace, where it has one. */
+export function systemName({ system, site, namespace = "" }: Agent): string {
   const name = system === UNKNOWN ? t`This pool` : capitalize(system);
-  const environment = site.slice(exampleOfSite(site).length);
+  const environment = site.slice(exampleOfSite(site).length) || namespace;
   return environment === "" ? name : t`${name} of ${environment}`;
 }
 

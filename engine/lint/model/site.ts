@@ -57,6 +57,18 @@ export function sitesOf(agentPaths: readonly string[], paths: readonly string[])
   return agentPaths.map(siteAt);
 }
 
+/** Where no folder names an environment, namespaces may: `logs-prod` and `logs-dev` are two, but one alone isn't. */
+export function refineByNamespace(
+  sites: readonly string[],
+  agents: readonly { readonly namespace?: string | undefined }[],
+): readonly string[] {
+  const words = agents.map(({ namespace }) =>
+    namespace === undefined ? undefined : environmentWord(namespace),
+  );
+  if (new Set(words.filter((word) => word !== undefined)).size < 2) return sites;
+  return sites.map((site, at) => (site === exampleOfSite(site) ? site + (words[at] ?? "") : site));
+}
+
 /** Whether the sites are two environments of one fleet, which must stay separate. */
 export function areTwoEnvironments(one: string, other: string): boolean {
   return (

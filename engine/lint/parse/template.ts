@@ -144,9 +144,11 @@ function closeRegion(open: number[], end: number, conditional: Span[]): void {
 
 /** Whether the tag is alone on its line: then it produces whole entries or items. */
 function standsAlone(text: string, { start, end }: Span): boolean {
-  const before = text.slice(text.lastIndexOf("\n", start - 1) + 1, start);
-  const newline = text.indexOf("\n", end);
-  return before.trim() === "" && text.slice(end, newline === -1 ? undefined : newline).trim() === "";
+  const isBlank = (at: number): boolean => text[at] === " " || text[at] === "\t" || text[at] === "\r";
+  let [before, after] = [start - 1, end];
+  while (isBlank(before)) before -= 1;
+  while (isBlank(after)) after += 1;
+  return (text[before] ?? "\n") === "\n" && (text[after] ?? "\n") === "\n";
 }
 
 /** Restores the original text in the tree of a masked text. Values that a tag touches become unknown. */

@@ -39,6 +39,6 @@ function rendererOf(path: string, text: string): string | undefined {
   if (!/\.ya?ml$/.test(path)) return undefined;
   if (/^services:/m.test(text)) return `docker compose -f ${file} config`;
   if (/^releases:/m.test(text)) return `helmfile -f ${file} template`;
-  if (/^apiVersion:/m.test(text)) return "kubectl get cm,sts,deploy,ds,svc -A -o yaml";
+  if (/^kind: *(?:HelmRelease|Application)/m.test(text)) return "kubectl get cm,sts,deploy,ds,svc -A -o yaml";
   return /values[^/]*$|(?:^|\/)values\//.test(path) ? `helm template RELEASE CHART -f ${file}` : undefined;
 }

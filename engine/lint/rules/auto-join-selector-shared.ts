@@ -1,11 +1,12 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
 import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin, clusterNoun, type Agent } from "../model/agent.ts";
-import { dependsOnHost, isIncomparable, type AutoJoin } from "../model/autoJoin.ts";
+import { dependsOnHost, isIncomparable, selectingValues, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import type { Join } from "../model/join.ts";
-import type { Rule } from "../rule.ts";
+import { areTwoEnvironments, environmentWord } from "../model/site.ts";
+import type { Report, Rule } from "../rule.ts";
 import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 
 export const autoJoinSelectorShared: Rule = {
@@ -21,9 +22,12 @@ export const autoJoinSelectorShared: Rule = {
     for (const use of uses) {
       // `auto-join-wan-selector-in-lan` reports these.
       if (use.agent.product === "consul" && federationWide.has(use.autoJoin.selector)) continue;
-      const rivals = bySelector.get(use.autoJoin.selector)?.values() ?? [];
-      const other = [...rivals].find((candidate) => clash(use, candidate));
-      if (other === undefined) continue;
+      const rivals = [...(bySelector.get(use.autoJoin.selector)?.values() ?? [])];
+      const other = rivals.find((candidate) => clash(use, candidate));
+      if (other === undefined) {
+        yield* acrossEnvironments(use, rivals, fleet);
+        continue;
+      }
       const noun = clusterNoun(use.agent.product);
       yield {
         at: use.join.at,
@@ -34,6 +38,35 @@ export const autoJoinSelectorShared: Rule = {
     }
   },
 };
+
+/** Keys that fix the cloud account, so that a selector finds the same machines wherever it is used. */
+const ACCOUNT_KEYS = ["project_name", "project", "project_id", "subscription_id"];
+
+/**
+ * Environments in separate cloud accounts may share a selector. So it is a warning only if it names the
+ * account, or another environment.
+ */
+function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): Iterable<Report> {
+  const { agent, join, autoJoin } = use;
+  const named = selectingValues(autoJoin).flatMap(([, value]) => environmentWord(value) ?? []);
+  if (named.includes(environmentWord(agent.site) ?? "")) return;
+  const others = rivals.filter(
+    (rival) =>
+      rival.agent.product === agent.product &&
+      rival.join.list === join.list &&
+      areTwoEnvironments(rival.agent.site, agent.site),
+  );
+  const owner = others.find((rival) => named.includes(environmentWord(rival.agent.site) ?? ""));
+  const other = owner ?? (autoJoin.provider === "k8s" ? undefined : others[0]);
+  if (other === undefined) return;
+  const isOneAccount = ACCOUNT_KEYS.some((key) => autoJoin.values.has(key));
+  yield {
+    at: join.at,
+    severity: owner !== undefined || isOneAccount ? "warning" : "information",
+    message: t`Auto-join selector \`${autoJoin.selector}\` is also used by ${other.agent.site} (${fleet.describe(other.join.at)}). In one cloud account, it finds the machines of both environments. Give ${agent.site} its own selector.`,
+    related: [{ at: other.join.at, message: t`the same selector in ${other.agent.site}` }],
+  };
+}
 
 interface Use {
   readonly agent: Agent;

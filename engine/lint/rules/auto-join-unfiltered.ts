@@ -59,13 +59,14 @@ function* missing(join: Join, autoJoin: AutoJoin, texts: Texts): Iterable<Report
     return;
   }
   const filters = keys.map((key) => `${key}=${key.toUpperCase()}`);
+  const kept = join.text.split(" ").filter((word) => !keys.includes(word.replace(/=(?:"")?$/, "")));
   const names = listed(keys.map((key) => `\`${key}\``));
   yield {
     at: join.at,
     message: t`This auto-join string has no ${names}, so it may find machines of other clusters. Add ${names}.`,
     fix: {
       title: t`Add ${listed(keys)} to fill in`,
-      edits: [setValue(join, [join.text, ...filters].join(" "), texts)],
+      edits: [setValue(join, [...kept, ...filters].join(" "), texts)],
       isSafe: false,
     },
   };

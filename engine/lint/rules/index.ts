@@ -32,6 +32,7 @@ import { lanJoinOtherEnvironment } from "./lan-join-other-environment.ts";
 import { lanJoinSecondCluster } from "./lan-join-second-cluster.ts";
 import { lanJoinSharedSeed } from "./lan-join-shared-seed.ts";
 import { lanJoinWanPort } from "./lan-join-wan-port.ts";
+import { memberlistCannotForm } from "./memberlist-cannot-form.ts";
 import { memberlistJoinOtherSystem } from "./memberlist-join-other-system.ts";
 import { memberlistLabelMissing } from "./memberlist-label-missing.ts";
 import { memberlistLabelShared } from "./memberlist-label-shared.ts";
@@ -118,4 +119,5 @@ export const RULES: readonly Rule[] = [
   memberlistLabelVerificationOff,
   memberlistJoinOtherSystem,
   memberlistServiceSelectsOtherSystem,
+  memberlistCannotForm,
 ];

@@ -1,6 +1,6 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
+import { listBeside, moveJoin, removeJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { clusterNoun, clusterOf, clusterLocation, isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -21,7 +21,7 @@ export const lanJoinOtherDatacenter: Rule = {
       const target = foreignOwner(owners, own);
       const other = target === undefined ? datacenterInName(join, agent, own) : clusterOf(target);
       if (other === undefined) continue;
-      const fix = fixOf(join, agent, target, fleet);
+      const [fix, ...choices] = fixesOf(join, agent, target, fleet);
       const noun = clusterNoun(agent.product);
       const where = target === undefined ? t`by its name` : fleet.describe(clusterLocation(target));
       yield {
@@ -33,6 +33,7 @@ export const lanJoinOtherDatacenter: Rule = {
             ? []
             : [{ at: clusterLocation(target), message: t`an agent of ${noun} "${other}"` }],
         ...(fix === undefined ? {} : { fix }),
+        choices,
       };
     }
   },
@@ -78,23 +79,29 @@ function advice({ product, isServer }: Agent, own: string): string {
     : t`Use a server of "${own}".`;
 }
 
-function fixOf(join: Join, agent: Agent, target: Agent | undefined, fleet: Fleet): Fix | undefined {
-  if (isRightForAnother(join, target, fleet)) return undefined;
+function fixesOf(join: Join, agent: Agent, target: Agent | undefined, fleet: Fleet): Fix[] {
+  if (isRightForAnother(join, target, fleet)) return [];
   const isWan = join.source === "command" || (agent.product === "consul" && agent.isServer === true);
   // Don't offer to remove the agent's last join address.
-  if (!isWan && agent.joins.every((other) => other === join || other.list !== "lan")) return undefined;
-  if (!isWan)
-    return {
-      title: t`Remove ${join.text} from the LAN join list`,
-      edits: [removeJoin(join, fleet)],
-      isSafe: false,
-    };
-  const beside = agent.joins.find(({ list, inList }) => list === "wan" && inList?.path === join.at.path);
+  const removals = agent.joins.every((other) => other === join || other.list !== "lan")
+    ? []
+    : [
+        {
+          title: t`Remove ${join.text} from the LAN join list`,
+          edits: [removeJoin(join, fleet)],
+          isSafe: false,
+        },
+      ];
+  if (!isWan) return removals;
+  const beside = listBeside(join, "retry_join_wan", agent);
   const port = target?.ports.wan;
-  return {
+  const move = {
     title: t`Join ${join.text} over the WAN pool instead`,
     edits: moveJoin(join, "retry_join_wan", { port: port === 8302 ? undefined : port, beside }, fleet),
     isSafe: false,
     reveals: REVEALED_BY_WAN_JOIN,
   };
+  // An empty WAN list says that the agent isn't meant to federate.
+  const isAlone = beside !== undefined && agent.joins.every(({ list }) => list !== "wan");
+  return isAlone ? [...removals, move] : [move];
 }

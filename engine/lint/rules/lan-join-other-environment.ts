@@ -1,9 +1,10 @@
 /** GM106: a LAN join into another environment, which only the network can block. */
 import { joinMessages, msg, t, textOf } from "../../base/message.ts";
-import { clusterNoun, clusterOf } from "../model/agent.ts";
+import { clusterNoun, clusterOf, type Agent } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { acceptsJoin } from "../model/gossip.ts";
+import { foreignNamespaceOf, namespaceIn } from "../model/namespaces.ts";
 import { areTwoEnvironments } from "../model/site.ts";
 import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -16,7 +17,7 @@ export const lanJoinOtherEnvironment: Rule = {
   scope: "fleet",
   *check(fleet) {
     const reported = new Set<string>();
-    for (const crossing of fleet.clusters.crossings) {
+    for (const crossing of [...fleet.clusters.crossings, ...namespaceCrossings(fleet)]) {
       const { agent, join, other } = crossing;
       const pair = `${agent.product}|${clusterOf(agent) ?? ""}|${agent.site}|${other.site}`;
       if (reported.has(pair) || !areTwoEnvironments(agent.site, other.site) || !mayMerge(crossing)) continue;
@@ -38,6 +39,20 @@ export const lanJoinOtherEnvironment: Rule = {
     }
   },
 };
+
+/** Joins by the name of a service in another environment's namespace. */
+function namespaceCrossings(fleet: Fleet): Crossing[] {
+  return fleet.index.filter(joinsService).flatMap((agent) =>
+    agent.joins.flatMap((join) => {
+      const other = join.list === "lan" ? foreignNamespaceOf(join, agent, fleet)?.other : undefined;
+      return other === undefined ? [] : [{ agent, join, other, isDescribed: true }];
+    }),
+  );
+}
+
+function joinsService({ product, joins }: Agent): boolean {
+  return product !== "memberlist" && joins.some((join) => namespaceIn(join) !== undefined);
+}
 
 /** Consul compares names; `nomad-region-name-collision` reports servers of one region. */
 function mayMerge({ agent, other }: Crossing): boolean {

@@ -1,6 +1,6 @@
 /** GM201: a LAN join to the WAN port. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../fixes/edits.ts";
+import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
@@ -51,7 +51,7 @@ function choicesOf(join: Join, port: number, agent: Agent, fleet: Fleet): Fix[] 
     isSafe: false,
   };
   if (agent.isServer !== true) return [own];
-  const beside = agent.joins.find(({ list, inList }) => list === "wan" && inList?.path === join.at.path);
+  const beside = listBeside(join, "retry_join_wan", agent);
   const edits = moveJoin(join, "retry_join_wan", { beside }, fleet);
   const other = {
     title: t`It is a server of another datacenter: join it over the WAN pool`,

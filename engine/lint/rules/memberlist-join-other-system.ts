@@ -14,6 +14,7 @@ import {
   systemInName,
   systemName,
 } from "../model/memberlistSystem.ts";
+import { foreignNamespaceOf, staysInEnvironment } from "../model/namespaces.ts";
 import type { Report, Rule } from "../rule.ts";
 
 export const memberlistJoinOtherSystem: Rule = {
@@ -40,6 +41,18 @@ function* reportsOf(
   agents: readonly Agent[],
   fleet: Fleet,
 ): Iterable<Report> {
+  const foreign = foreignNamespaceOf(join, agent, fleet);
+  if (foreign !== undefined) {
+    const { namespace, other } = foreign;
+    yield {
+      at: join.at,
+      // If no file names the agent's namespace, it may have the same name in another Kubernetes cluster.
+      severity: agent.namespace === undefined ? "warning" : "error",
+      message: t`\`${join.text}\` is a service in namespace "${namespace}", which belongs to another environment. This join can merge the two pools. Use the service in the namespace of ${systemName(agent)}.`,
+      related: other === undefined ? [] : [{ at: other.home, message: systemName(other) }],
+    };
+    return;
+  }
   const named = systemInName(host);
   // A host named after this agent's system belongs here; if another system names it too, that list is wrong.
   if (named === agent.system) return;
@@ -66,6 +79,8 @@ function* reportsOf(
       ? undefined
       : sharedSeed(agent, host, portOf(join) ?? agent.ports.lan, agents);
   if (twin === undefined) return;
+  // Each Kubernetes cluster answers the name with its own pods, or else the other list is the wrong one.
+  if (twin.agent.system === agent.system && staysInEnvironment(join, agent)) return;
   yield {
     at: join.at,
     message: t`\`${join.text}\` is also in the join list of ${systemName(twin.agent)} (${fleet.describe(twin.join.at)}). This merges the two pools. Remove it from the list where it doesn't belong.`,

@@ -14,6 +14,7 @@ import {
 } from "../model/memberlistSystem.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
+import { MISPLACED_LABEL } from "../sources/charts.ts";
 
 export const memberlistLabelMissing: Rule = {
   code: "GM1001",
@@ -33,7 +34,8 @@ export const memberlistLabelMissing: Rule = {
 
 /** Whether another values file of the same chart, without a join list of its own, sets the label. */
 function hasOverlay(agent: Agent, fleet: Fleet): boolean {
-  if (!agent.joins.every(({ target }) => target.kind === "unknown")) return false;
+  if (agent.isInstalledWithoutLabel || !agent.joins.every(({ target }) => target.kind === "unknown"))
+    return false;
   return memberlistAgents(fleet).some(
     (other) =>
       other.system === agent.system &&
@@ -53,6 +55,14 @@ function hasTwin(agent: Agent, fleet: Fleet): boolean {
 function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterable<Report> {
   const list = agent.settings.history("join_members").at(-1);
   if (list === undefined) return;
+  const misplaced = agent.settings.history(MISPLACED_LABEL).at(-1);
+  if (misplaced !== undefined) {
+    yield {
+      at: misplaced.at,
+      message: t`The chart ignores a \`cluster_label\` at this place, so ${systemName(agent)} has none. Move it to \`${misplaced.written}\`.`,
+    };
+    return;
+  }
   yield {
     at: agent.joins[0]?.at ?? list.at,
     severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",

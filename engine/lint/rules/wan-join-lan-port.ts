@@ -1,6 +1,6 @@
 /** GM202: a WAN join to the LAN port. */
 import { msg, t } from "../../base/message.ts";
-import { moveJoin, setPort } from "../fixes/edits.ts";
+import { listBeside, moveJoin, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { whyNoWanPool, type Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
@@ -39,7 +39,7 @@ export const wanJoinLanPort: Rule = {
 
 /** The port may be wrong, or the list. */
 function choicesOf(join: Join, port: number, agent: Agent, fleet: Fleet): Fix[] {
-  const beside = agent.joins.find(({ list, inList }) => list === "lan" && inList?.path === join.at.path);
+  const beside = listBeside(join, "retry_join", agent);
   const other = {
     title: t`It is a server of another datacenter: use the WAN port ${port}`,
     edits: [setPort(join, port)],

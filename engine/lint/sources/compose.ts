@@ -1,7 +1,7 @@
 /** Reads Compose files: each service that runs an agent, with its names on the project's networks. */
 import { folderOf, resolvePath } from "../fileNames.ts";
 import type { AgentAddress, Mount } from "../model/agent.ts";
-import type { Document } from "../model/assignments.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import { launchOf, type Launch, type NameRecord } from "../model/facts.ts";
 import { canonicalHost } from "../model/host.ts";
 import type { Source, Location } from "../model/source.ts";
@@ -14,6 +14,7 @@ import {
   type ConfigNode,
   type ObjectNode,
 } from "../parse/tree.ts";
+import { wordAssignment } from "./commandLine.ts";
 import { bridgedPort, startedBy, variablesOf } from "./containers.ts";
 import { readExtraHosts } from "./hostNames.ts";
 import { containerCommands } from "./shellWords.ts";
@@ -70,6 +71,7 @@ function readService(
       embedded: [
         ...embedded,
         ...ports.flatMap((port) => bridgedPort(stringOf(port), document.locate(port.span))),
+        ...(line.system === "alertmanager" ? portWithoutUdp(document, service) : []),
       ],
       configDirs: line.product === "consul" ? ["/consul/config"] : [],
       mounts,
@@ -78,6 +80,20 @@ function readService(
       host: project,
     },
   ];
+}
+
+/** A synthetic setting: Alertmanager's gossip port, if it is published for TCP only. */
+export const WITHOUT_UDP = "port without udp";
+
+function portWithoutUdp(document: Document, service: ObjectNode): Assignment[] {
+  const ports = itemsOf(entryOf(service, "ports")?.value);
+  const hasUdp = ports.some(({ span }) => document.text.slice(span.start, span.end).includes("udp"));
+  if (hasUdp || entryOf(service, "network_mode") !== undefined) return [];
+  return ports.flatMap((port) => {
+    const published = /^(.*:9094)(?:\/tcp)?$/.exec(stringOf(port) ?? "")?.[1];
+    const at = document.locate(port.span);
+    return published === undefined ? [] : wordAssignment(WITHOUT_UDP, published, at, at, "ports", "flag");
+  });
 }
 
 function namesOf(
@@ -137,7 +153,8 @@ function mountsOf(source: Source, document: Document, service: ObjectNode): Moun
 export function mountOf(folder: string, [from, to]: readonly (string | undefined)[], at: Location): Mount[] {
   if (from === undefined || to === undefined) return [];
   const isVolume = !/^[./~$]/.test(from);
-  const path = from.startsWith(".") ? resolvePath(folder, from) : from;
+  const relative = from.replace(/^\$(?:PWD|\{PWD\}|\(pwd\))(?=\/|$)/, ".");
+  const path = relative.startsWith(".") ? resolvePath(folder, relative) : from;
   return [{ from: path, isVolume, to: to.replace(/\/+$/, ""), at }];
 }
 

@@ -22,17 +22,31 @@ export function embeddedText(source: Source, { span }: StringNode): EmbeddedText
   // The last line of a heredoc is its terminator.
   const isHeredoc = source.text.startsWith("<<", span.start);
   const raw = isHeredoc ? source.slice(inner).replace(/[^\n]*$/, "") : source.slice(inner);
-  if (source.text[span.start] === '"') return unescaped(raw, inner.start);
+  if (source.text[span.start] === '"') return unescaped(raw, inner.start, /\.ya?ml$/.test(source.path));
   return { text: raw, offsetOf: (index) => inner.start + index };
 }
 
 /** A carriage return becomes a space, as in files. */
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: " " };
 
-export function unescaped(raw: string, start: number): EmbeddedText {
+/** A line break in a quoted string of YAML. `kubectl get` and Kustomize wrap long strings like this. */
+const FOLD = /\\?\n[ \t]*/y;
+
+export function unescaped(raw: string, start: number, isFolded = false): EmbeddedText {
   let text = "";
   const offsets: number[] = [];
   for (let i = 0; i < raw.length; i += 1) {
+    FOLD.lastIndex = i;
+    const fold = isFolded ? FOLD.exec(raw)?.[0] : undefined;
+    if (fold !== undefined) {
+      // A break counts as a space, unless it is escaped.
+      if (raw[i] === "\n") {
+        offsets.push(start + i);
+        text += " ";
+      }
+      i += fold.length - 1;
+      continue;
+    }
     offsets.push(start + i);
     if (raw[i] !== "\\") {
       text += raw.charAt(i);

@@ -37,6 +37,36 @@ export function isManifest(root: ObjectNode): boolean {
   return entryOf(root, "apiVersion") !== undefined && entryOf(root, "kind") !== undefined;
 }
 
+/** The deepest nesting of wrappers that is searched. */
+const DEPTH_MAX = 12;
+
+/**
+ * The object and all objects inside it, such as the items of a `List` or the `objects` of an OpenShift
+ * Template. One whose owner is among them is left out, because it repeats the owner's settings.
+ */
+export function objectsIn(root: ObjectNode): ObjectNode[] {
+  const below = (node: ConfigNode, depth: number): ObjectNode[] => {
+    if (depth > DEPTH_MAX) return [];
+    const children = objectOf(node)?.entries.map(({ value }) => value) ?? itemsOf(node);
+    const inside = children.flatMap((child) => below(child, depth + 1));
+    const isObject = node.kind === "object" && isManifest(node) && entryOf(node, "metadata") !== undefined;
+    return isObject ? [node, ...inside] : inside;
+  };
+  const objects = [...new Set([root, ...below(root, 0)])];
+  const uids = new Set(objects.flatMap((object) => stringOf(nodeAt(object, "metadata", "uid")) ?? []));
+  const isOwned = (object: ObjectNode): boolean =>
+    itemsOf(nodeAt(object, "metadata", "ownerReferences")).some((owner) =>
+      uids.has(stringOf(nodeAt(owner, "uid")) ?? ""),
+    );
+  return objects.filter((object) => !isOwned(object));
+}
+
+/** Undefined if the object names none, or a template computes it. */
+export function namespaceOf(object: ObjectNode): string | undefined {
+  const node = nodeAt(object, "metadata", "namespace");
+  return node?.kind === "string" && !hasPlaceholder(node.value) ? node.value : undefined;
+}
+
 /** The agents that the object's pods start. */
 export function readWorkload(source: Source, document: Document): Launch[] {
   const spec = nodeAt(document.root, "spec", "template", "spec") ?? nodeAt(document.root, "spec");
@@ -53,6 +83,7 @@ export function readWorkload(source: Source, document: Document): Launch[] {
     const own = {
       embedded,
       configMaps: configMapsOf(spec, container),
+      namespace: namespaceOf(document.root),
       names: namesOf(document, nameScope),
       nameScope,
     };
@@ -66,8 +97,8 @@ function scopeOf(source: Source): string {
 }
 
 function configMapsOf(spec: ConfigNode | undefined, container: ConfigNode): string[] {
-  const volumes = itemsOf(entryOf(spec, "volumes")?.value).map((volume) =>
-    nodeAt(volume, "configMap", "name"),
+  const volumes = itemsOf(entryOf(spec, "volumes")?.value).map(
+    (volume) => nodeAt(volume, "configMap", "name") ?? nodeAt(volume, "secret", "secretName"),
   );
   const variables = itemsOf(entryOf(container, "env")?.value).map((item) =>
     nodeAt(item, "valueFrom", "configMapKeyRef", "name"),
@@ -112,7 +143,8 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
     return [
       {
         ...fragment,
-        id: `${source.path}#${name}/${key}`,
+        id: `${source.path}#${name}/${key}@${root.span.start}`,
+        namespace: namespaceOf(root),
         configMap: name,
         alone: isAgent ? ("agent" as const) : ("part" as const),
         home: document.locate(keys[0]?.span ?? value.span),
@@ -126,13 +158,19 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
 export function readMemberlistMap(source: Source, document: Document): Fragment[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name")) ?? "";
-  const entries = objectOf(entryOf(root, "data")?.value)?.entries ?? [];
+  const entries = objectOf(nodeAt(root, "data") ?? nodeAt(root, "stringData"))?.entries ?? [];
   return entries.flatMap(({ keys, value }) => {
     const key = keys[0]?.text ?? "";
     if (value.kind !== "string" || !/\.ya?ml$/.test(key) || !value.value.includes("memberlist")) return [];
     const embedded = embeddedText(source, value);
     const inside = documentIn(source, embedded, parseConfig("", embedded.text, "yaml").root);
-    return readMemberlist(source, inside, false, `${source.path}#${name}/${key}`);
+    const rings = readMemberlist(source, inside, { within: `${source.path}#${name}/${key}` });
+    return rings.map((ring) => ({
+      ...ring,
+      id: `${ring.id}@${root.span.start}`,
+      configMap: name,
+      namespace: namespaceOf(root),
+    }));
   });
 }
 

@@ -2,14 +2,15 @@
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
 import { RING_SYSTEMS } from "../../view/ring.ts";
-import { readAssignments, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
-import { entryOf, type ConfigEntry, type ObjectNode } from "../parse/tree.ts";
+import { entryOf, stringOf, type ConfigEntry, type ObjectNode } from "../parse/tree.ts";
+import { chartOfValues, MISPLACED_LABEL, ofChart, placeInsteadOf, readLabelFlag } from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 
 const KEYS =
-  /^(?:join_members|cluster_label|cluster_label_verification_disabled|bind_port|bind_addr|advertise_addr|advertise_port|abort_if_cluster_join_fails|node_name|gossip_interval|rejoin_interval|max_join_retries|randomize_node_name|memberlist)$/;
+  /^(?:join_members|rejoin_seed_nodes|cluster_label|cluster_label_verification_disabled|bind_port|bind_addr|advertise_addr|advertise_port|abort_if_cluster_join_fails|node_name|gossip_interval|rejoin_interval|max_join_retries|randomize_node_name|memberlist)$/;
 
 /** `memberlist`, and what Loki's chart calls it in its values. */
 const BLOCK = /^(?:memberlist|memberlistConfig|extraMemberlistConfig)$/;
@@ -23,35 +24,55 @@ interface Block {
   readonly entry: ConfigEntry;
   readonly path: readonly string[];
   readonly system: string;
+  /** The values of the chart that it is in, or else the whole document. */
+  readonly values: ObjectNode;
+  /** If the chart ignores the block: the place to use instead. */
+  readonly instead: string | undefined;
 }
 
-/**
- * One fragment for each ring in the document. `within` names its container, such as a ConfigMap entry, and
- * may identify the system. `isOpen`: more settings come from elsewhere.
- */
-export function readMemberlist(
-  source: Source,
-  document: Document,
-  isOpen = false,
-  within = source.path,
-): Fragment[] {
-  const blocks = blocksOf(source, within, document.root, document.root, []);
-  const lists = blocks.filter(({ block }) => entryOf(block, "join_members") !== undefined);
-  return (lists.length > 0 ? lists : blocks).map((own) => {
-    const { block, entry, path, system } = own;
-    // A chart takes some settings, such as the label, under a separate key.
-    const beside = blocks.filter((each) => each.system === system && !lists.includes(each) && each !== own);
+interface RingContext {
+  /** Names the container, such as a ConfigMap entry, and may identify the system. */
+  readonly within?: string;
+  /** Whether more settings come from elsewhere. */
+  readonly isOpen?: boolean;
+  /** The system whose chart gets the document as its values. */
+  readonly chart?: string | undefined;
+}
+
+/** One fragment for each ring in the document. */
+export function readMemberlist(source: Source, document: Document, context: RingContext = {}): Fragment[] {
+  const { within = source.path, isOpen = false } = context;
+  const blocks = blocksOf(source, document.root, context);
+  const lists = blocks.filter(
+    ({ block, instead }) => instead === undefined && entryOf(block, "join_members"),
+  );
+  // A chart takes some settings, such as the label, under a separate key.
+  const isFirstOfChart = (own: Block): boolean =>
+    !lists.some(({ system }) => system === own.system) &&
+    own === blocks.find(({ system }) => system === own.system);
+  const rings = blocks.filter((own) => lists.includes(own) || isFirstOfChart(own));
+  return rings.map((own) => {
+    const { block, entry, path, system, values } = own;
+    const beside = blocks.filter((each) => each.system === system && !rings.includes(each));
     const text = document.text.slice(entry.span.start, entry.span.end);
     // The config text in a chart's values adds only blocks of those values, and `beside` has them.
     const isOwn = path.includes("config") && /\.Values\.(?:loki\.)?\w*[mM]emberlist/.test(text);
     const isTemplate = isOpen || (!isOwn && ADDS.test(text));
+    const home = document.locate(block.span);
+    const settings = [...beside, own].flatMap((each) => settingsOf(each, document));
+    const usesChartList = !lists.includes(own) && settings.some(({ key }) => key === MISPLACED_LABEL);
     return {
       path: source.path,
       id: `${within}#${path.join(".")}`,
       products: ["memberlist"],
       system,
-      assignments: [...beside, own].flatMap((each) => readAssignments({ ...document, root: each.block })),
-      home: document.locate(block.span),
+      assignments: [
+        ...(usesChartList ? [ofChart("join_members", "the chart's own members", home)] : []),
+        ...settings,
+        ...readLabelFlag(document, values),
+        ...(path.length === 1 ? readReplicas(document) : []),
+      ],
+      home,
       alone: isTemplate ? "agent" : "closedAgent",
       nameScope: "",
       isTemplate,
@@ -59,30 +80,56 @@ export function readMemberlist(
   });
 }
 
+/** Of a block that the chart ignores, only the label is kept, to be reported. */
+function settingsOf({ block, instead }: Block, document: Document): Assignment[] {
+  const settings = readAssignments({ ...document, root: block });
+  if (instead === undefined) return settings;
+  return settings
+    .filter(({ key }) => key === "cluster_label")
+    .map((label) => ({ ...label, key: MISPLACED_LABEL, written: instead }));
+}
+
+/** A synthetic setting: the replication factor of a ring that is kept in memberlist. */
+export const RING_REPLICAS = "ring replicas";
+
+function readReplicas(document: Document): Assignment[] {
+  const settings = readAssignments(document);
+  const isInMemberlist = settings.some(
+    ({ key, node }) => key.endsWith("ring.kvstore.store") && stringOf(node) === "memberlist",
+  );
+  const replicas = settings.filter(({ key }) =>
+    /^(?:common|ingester)\.(?:.*\.)?replication_factor$/.test(key),
+  );
+  return isInMemberlist ? replicas.map((setting) => ({ ...setting, key: RING_REPLICAS })) : [];
+}
+
 /** A tag alone on its line, which may add settings. */
 const ADDS = /\n[ \t]*(?:\{\{|\{%|<%|%\{)/;
 
 /** Finds the blocks in a tree, and in strings that hold a ring's config. */
-function blocksOf(
-  source: Source,
-  within: string,
-  root: ObjectNode,
-  object: ObjectNode,
-  path: readonly string[],
-): Block[] {
-  if (path.length > DEPTH_MAX) return [];
-  return object.entries.flatMap((entry) => {
-    const { keys, value } = entry;
-    const below = [...path, ...keys.map(({ text }) => text)];
-    const isBlock = value.kind === "object" && BLOCK.test(keys[0]?.text ?? "");
-    if (isBlock && value.entries.some((each) => KEYS.test(each.keys[0]?.text ?? ""))) {
-      const system = systemOf(within, [root, object], below);
-      return [{ block: value, entry, path: below, system }];
-    }
-    const isText = value.kind === "string" && value.value.includes("memberlist:");
-    const inside = value.kind === "object" ? [value] : isText ? valuesIn(source, value) : [];
-    return inside.flatMap((each) => blocksOf(source, within, root, each, below));
-  });
+function blocksOf(source: Source, root: ObjectNode, { within = source.path, chart }: RingContext): Block[] {
+  // A config text of the user's own may take settings from any place.
+  const hasOwnPlaces = /\.Values\.(?:memberlist|loki\.extraMemberlistConfig)\b/.test(source.text);
+  const search = (object: ObjectNode, path: readonly string[], outer: ObjectNode): Block[] => {
+    if (path.length > DEPTH_MAX) return [];
+    const own = (object === root ? chart : undefined) ?? chartOfValues(object);
+    return object.entries.flatMap((entry) => {
+      const { keys, value } = entry;
+      const key = keys[0]?.text ?? "";
+      const below = [...path, ...keys.map(({ text }) => text)];
+      const values = own !== undefined || RING_SYSTEMS.includes(key) ? object : outer;
+      const isBlock = value.kind === "object" && BLOCK.test(key);
+      if (isBlock && value.entries.some((each) => KEYS.test(each.keys[0]?.text ?? ""))) {
+        const system = own ?? systemOf(within, [root, object], below);
+        const instead = hasOwnPlaces ? undefined : placeInsteadOf(key, object, own);
+        return [{ block: value, entry, path: below, system, values, instead }];
+      }
+      const isText = value.kind === "string" && value.value.includes("memberlist:");
+      const inside = value.kind === "object" ? [value] : isText ? valuesIn(source, value) : [];
+      return inside.flatMap((each) => search(each, below, values));
+    });
+  };
+  return search(root, [], root);
 }
 
 /** `mimir` for `mimir` and for `mimir-distributed`, its chart. */

@@ -153,6 +153,7 @@ const NOMAD: Readonly<Record<string, Flag>> = {
  */
 const MEMBERLIST: Readonly<Record<string, Flag>> = {
   "memberlist.join": list("join_members"),
+  "memberlist.rejoin-seed-nodes": list("rejoin_seed_nodes"),
   "memberlist.cluster-label": value("cluster_label"),
   "memberlist.cluster-label-verification-disabled": toggle("cluster_label_verification_disabled"),
   "memberlist.bind-addr": list("bind_addr"),

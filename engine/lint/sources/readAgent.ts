@@ -16,6 +16,7 @@ import {
   nameAddress,
   numberSetting,
   portBehind,
+  ringJoinsOf,
   switchSetting,
   textSetting,
 } from "./settings.ts";
@@ -40,6 +41,7 @@ type OfProduct = Partial<Agent> & Pick<Agent, "cluster" | "joins" | "ports" | "a
 /** All agents have their fields in one order, which keeps the rules' loops over them fast. */
 function agentOf(draft: AgentDraft, site: string, own: OfProduct): Agent {
   const { id, product, system, files, home, nameScope, host, mounts } = draft;
+  const { namespace, isInstalledWithoutLabel = false } = draft;
   const { isClosed = draft.isClosed, isDev = false, hasKeyElsewhere = false, cluster, isServer } = own;
   const { serverSetting, segment, partition, nodeName, nodeId, bootstrap, bootstrapExpect, primary } = own;
   const { joins, key, ports, addresses, settings } = own;
@@ -47,7 +49,7 @@ function agentOf(draft: AgentDraft, site: string, own: OfProduct): Agent {
   return {
     id, product, system, files, home, isClosed, isDev, site, nameScope, host, cluster, isServer, serverSetting, segment,
     partition, nodeName, nodeId, bootstrap, bootstrapExpect, primary, joins, key, hasKeyElsewhere, ports, addresses,
-    mounts, settings,
+    mounts, settings, namespace, isInstalledWithoutLabel,
   };
 }
 
@@ -310,7 +312,7 @@ function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
     cluster: clusterName(textSetting(settings, "cluster_label"), false, undefined),
     isServer: true,
     nodeName,
-    joins: joinsOf(settings, "join_members", "lan", true),
+    joins: ["join_members", "rejoin_seed_nodes"].flatMap((key) => ringJoinsOf(settings, key)),
     ports: {
       lan: effective(numberSetting(settings, "bind_port"), LAN_PORT[draft.product]),
       wan: undefined,

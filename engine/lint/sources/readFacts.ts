@@ -37,14 +37,10 @@ import { readCompose, readComposeHosts } from "./compose.ts";
 import { readFragment, productsOf } from "./fragment.ts";
 import { readHelmValues } from "./helm.ts";
 import { readNames, readYamlInventory } from "./hostNames.ts";
-import {
-  isManifest,
-  readConfigMap,
-  readHeadlessService,
-  readLabelledPods,
-  readMemberlistMap,
-  readWorkload,
-} from "./kubernetes.ts";
+import { isManifest } from "./kubernetes.ts";
+import { readManifests } from "./manifests.ts";
+import { readPeerValues } from "./clusterPeers.ts";
+import { readInstalls } from "./helmCommands.ts";
 import { readOverlay } from "./kustomize.ts";
 import { mentionsJoin, unreadCode } from "./programCode.ts";
 import { readMemberlist } from "./memberlist.ts";
@@ -118,6 +114,14 @@ function kindIn(text: string): Language | "script" {
   return YAML_START.test(text) ? "yaml" : "hcl";
 }
 
+/** The ending for a text that has no file name, such as standard input. */
+export function endingByContent(text: string): string {
+  const content = text.replace(/^\uFEFF/, "");
+  if (/^\s*\{(?![{%#])/.test(content)) return "json";
+  const kind = kindIn(content);
+  return kind === "script" ? "sh" : kind;
+}
+
 /**
  * Whether a file without an extension is a script, a unit or cloud-init data, and whether program code has a
  * join list.
@@ -166,7 +170,7 @@ export function readFacts(source: Source, isAgents = false, context: FileContext
 }
 
 const JOIN_LIST =
-  /-retry-join(?:-wan)?(?:=| +\\?["'$])|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*[:=][ \t]*\[(?!\s*[\]{])|\bjoin_members:|\/v1\/agent\/join\b/;
+  /-retry-join(?:-wan)?(?:=| +\\?["'$])|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*[:=][ \t]*\[(?!\s*[\]{])|\bjoin_members:(?![ \t]*\[\s*\])|\/v1\/agent\/join\b/;
 
 /** Reports a join list as unread if the readers found none in a file that has one. */
 function unreadJoin(source: Source): Unread[] {
@@ -267,7 +271,7 @@ function readScriptFile(source: Source): ReadFile {
   const launches = isImage ? readDockerfile(filled) : readScript(filled);
   return readAs(
     source,
-    { fragments, launches, copies: isImage ? readCopies(filled) : [] },
+    { fragments, launches, copies: isImage ? readCopies(filled) : [], installs: readInstalls(filled) },
     hashComments(source.text),
   );
 }
@@ -318,6 +322,11 @@ function readConfig(
   { isJson, isAgents }: { readonly isJson: boolean; readonly isAgents: boolean },
 ): ReadFile {
   const document = fileDocument(source, parsed.root);
+  if (isJson && isManifest(parsed.root))
+    return readAs(source, {
+      ...readManifests(source, document),
+      problems: isAgents ? parsed.problems.slice(0, 1) : [],
+    });
   const isFilledIn = parsed.problems.length > 0 && isFilledInByScript(source.text);
   const filled = parsed.problems.filter(({ span }) => {
     const word = source.slice(span);
@@ -392,7 +401,7 @@ function onePerLine(problems: readonly SyntaxProblem[], source: Source): SyntaxP
 
 /** A YAML file without any of these words is not about an agent, and need not be parsed. */
 const YAML_HINT =
-  /\b(?:agent|consul|nomad|serf|memberlist|gossipEncryption|join|joinWan|joinPeers|DatacenterName|ansible_host|loki|tempo|mimir|cortex|connectInject|cluster\.peer|chart|helmCharts)\b|\b(?:consul|nomad|serf)_|ALERTING_HA_PEERS|lgtm-distributed|(?:retry|start)_join/;
+  /\b(?:agent|consul|nomad|serf|memberlist|gossipEncryption|join|joinWan|joinPeers|DatacenterName|ansible_host|loki|tempo|mimir|cortex|connectInject|cluster\.peer|chart|helmCharts|Alertmanager|alertmanagerSpec|clustering)\b|\b(?:consul|nomad|serf)_|ALERTING_HA_PEERS|lgtm-distributed|(?:retry|start)_join/;
 
 /**
  * Signs that a file starts or configures an agent. If such a file isn't valid YAML, the error must be
@@ -418,11 +427,11 @@ function readYaml(written: Source, context: FileContext): ReadFile {
   for (const root of parsed.roots) {
     const document = fileDocument(source, root);
     if (isManifest(root)) {
-      launches.push(...readWorkload(source, document));
-      fragments.push(...readConfigMap(source, document), ...readMemberlistMap(source, document));
-      fragments.push(...readReleases(source, document, context.withoutRing));
-      headlessServices.push(...readHeadlessService(document));
-      labelledPods.push(...readLabelledPods(document));
+      const found = readManifests(source, document, context.withoutRing);
+      launches.push(...found.launches);
+      fragments.push(...found.fragments);
+      headlessServices.push(...found.headlessServices);
+      labelledPods.push(...found.labelledPods);
     } else if (entryOf(root, "services") !== undefined) {
       launches.push(...readCompose(source, document));
       records.push(...readComposeHosts(source, document));
@@ -437,7 +446,7 @@ function readYaml(written: Source, context: FileContext): ReadFile {
           ...readChartValues(source, document),
           ...readMemberlist(source, document),
         );
-      fragments.push(...readFileContents(source, document));
+      fragments.push(...readFileContents(source, document), ...readPeerValues(source, document));
       records.push(...readYamlInventory(document));
     }
   }
@@ -453,6 +462,7 @@ function readYaml(written: Source, context: FileContext): ReadFile {
     records,
     headlessServices,
     labelledPods,
+    installs: readInstalls(source),
     ...(isOverlay ? { overlay: readOverlay(source, parsed.root) } : {}),
   };
   return readAs(source, facts, parsed.comments, !parsed.isTemplate && parsed.problems.length > 0);

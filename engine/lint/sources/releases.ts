@@ -1,6 +1,7 @@
 /** Reads Helm releases in Argo CD, Flux, Helmfile and Terraform: a chart's name and its values. */
-import type { Assignment, Document } from "../model/assignments.ts";
+import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
+import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source, Location } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";
 import {
@@ -16,7 +17,7 @@ import {
   type Span,
   type StringNode,
 } from "../parse/tree.ts";
-import { wordAssignment } from "./commandLine.ts";
+import { hasComponents, ofChart, readLabelFlag } from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 import { readHelmValues } from "./helm.ts";
 import { readMemberlist } from "./memberlist.ts";
@@ -42,7 +43,13 @@ export function readReleases(
 ): readonly Fragment[] {
   return findBelow(document.root, (node) => {
     const chart = chartOf(node);
-    return chart === undefined ? undefined : readRelease(source, document, node, chart, withoutRing);
+    if (chart === undefined) return undefined;
+    const namespace = nodeAt(node, "targetNamespace") ?? nodeAt(node, "namespace");
+    return readRelease(source, document, node, chart, withoutRing).map((fragment) =>
+      namespace?.kind === "string" && !hasPlaceholder(namespace.value)
+        ? { ...fragment, namespace: namespace.value }
+        : fragment,
+    );
   });
 }
 
@@ -66,13 +73,15 @@ function readRelease(
 ): Fragment[] {
   const name = /[^/]*$/.exec(chart.value)?.[0] ?? "";
   const ring = RING_CHARTS.get(name);
-  if (ring === undefined && !/consul|grafana|loki|tempo|mimir|cortex|pyroscope|alloy/.test(name)) return [];
+  // A chart of any other name may have these as sub-charts.
+  if (!/consul|loki|tempo|mimir|cortex|pyroscope|memberlist/.test(document.text)) return [];
   const given = givenValues(source, release, withoutRing);
   const root: ObjectNode = { kind: "object", span: release.span, entries: merged(given.objects) };
   const within = `${source.path}#${chart.span.start}`;
   const inside: Document = { ...document, root };
-  const rings = readMemberlist(source, inside, given.hasOthers, within);
-  const found = [...readHelmValues(source, inside, within), ...rings];
+  const rings = readMemberlist(source, inside, { isOpen: given.hasOthers, within, chart: ring });
+  const isOfConsul = name.includes("consul") || entryOf(root, "consul") !== undefined;
+  const found = [...(isOfConsul ? readHelmValues(source, inside, within) : []), ...rings];
   if (ring === undefined) return found;
   // Without its own join list, the ring uses the chart's.
   const at = document.locate(chart.span);
@@ -91,7 +100,7 @@ function readRelease(
     id: `${within}#defaults`,
     products: ["memberlist"],
     system: ring,
-    assignments: [join, ...label, ...(own?.assignments ?? [])],
+    assignments: [join, ...label, ...(own?.assignments ?? readLabelFlag(inside, root))],
     home: at,
     alone: given.hasOthers ? "agent" : "closedAgent",
     nameScope: "",
@@ -103,14 +112,6 @@ function readRelease(
 /** Source: grafana/helm-charts, tempo-distributed 1.21.0. Without a version, Helm takes the newest. */
 function setsLabel(chart: string, version = ""): boolean {
   return chart === "tempo-distributed" && !/^[v~=]?(?:0\.|1\.(?:1?\d|20)\.)/.test(version);
-}
-
-/** A setting whose value the chart computes. */
-function ofChart(key: string, text: string, at: Location): Assignment {
-  return {
-    ...wordAssignment(key, text, at, at, "chart", "file"),
-    node: { kind: "unknown", span: at.span, text },
-  };
 }
 
 /** The ring of a chart whose release is in no file that was read. */
@@ -150,17 +151,12 @@ export function readChartMentions(source: Source): Fragment[] {
   );
 }
 
-/** Blocks that only the values of a chart with a ring have. */
-const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary", "write"];
-
 /**
  * Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in
  * `Chart.yaml`.
  */
 export function readChartValues(source: Source, document: Document): Fragment[] {
   const { root } = document;
-  const hasComponents = (node: ConfigNode): boolean =>
-    COMPONENTS.some((name) => entryOf(node, name) !== undefined);
   const isRootOfChart = hasComponents(root);
   const byValues = root.entries.flatMap(({ keys: [key], value }) => {
     const system = /^(loki|mimir|tempo)(?:-distributed)?$/.exec(key?.text ?? "")?.[1];

@@ -57,11 +57,26 @@ export function clusterName(
 }
 
 /** All entries of a join list; a scalar in place of the list gives one malformed entry. */
-export function joinsOf(settings: Assignments, key: string, list: JoinList, mayBeString = false): Join[] {
+export function joinsOf(settings: Assignments, key: string, list: JoinList): Join[] {
   const items = settings.list(key);
-  return items.map((item) =>
-    readJoin(item, list, !mayBeString && item.from === "file" && item.inList === undefined),
-  );
+  return items.map((item) => readJoin(item, list, item.from === "file" && item.inList === undefined));
+}
+
+/** The entries of a ring's join list, which are also split at commas. Source: dskit flagext/stringslicecsvmulti.go. */
+export function ringJoinsOf(settings: Assignments, key: string): Join[] {
+  return settings.list(key).flatMap((item) => {
+    const { value } = item;
+    if (!value.known || !String(value.value).includes(",")) return [readJoin(item, "lan", false)];
+    const text = String(value.value);
+    const { path, span } = value.at;
+    // Escapes and variables move the parts, so then each is reported at the whole value.
+    const isAsWritten = span.end - span.start === text.length;
+    return [...text.matchAll(/[^\s,]+/g)].map(({ 0: part, index }) => {
+      const start = span.start + index;
+      const at = isAsWritten ? { path, span: { start, end: start + part.length } } : value.at;
+      return readJoin({ ...item, value: { ...value, value: part, at } }, "lan", false);
+    });
+  });
 }
 
 /** A literal address of the agent, without its port. Empty for templates, placeholders and `0.0.0.0`. */

@@ -8,6 +8,7 @@ import type { Source, Location } from "../model/source.ts";
 import { entryOf, findBelow, nodeAt, stringOf } from "../parse/tree.ts";
 import { embeddedDocument, embeddedText, unescaped, type EmbeddedText } from "./embedded.ts";
 import { readFragment } from "./fragment.ts";
+import { withoutCommentLines } from "./shellWords.ts";
 
 const OPENING = /<<[-~]?[ \t]*(["']?)([A-Za-z_]\w*)\1/g;
 /** `> /etc/consul.d/consul.hcl`, `| sudo tee -a "$DIR/server.json"`. */
@@ -32,6 +33,7 @@ export function readHeredocs(source: Source): Fragment[] {
       continue;
     }
     const line = text.slice(lineStart, start);
+    if (withoutCommentLines(line).trim() === "") continue;
     const named = TARGET.exec(line)?.[1];
     const target = named ?? computedTarget(line, text, start);
     if (target === undefined) continue;
@@ -57,7 +59,9 @@ function computedTarget(line: string, text: string, start: number): string | und
 
 /** A fragment with unknown settings, for config that consul-template or Vault Agent renders later. */
 function rendered(source: Source): Fragment[] {
-  const targets = source.text.matchAll(/\bdestination[ \t]*=[ \t]*"([^"\n]+\.(?:hcl|json))"/g);
+  const targets = withoutCommentLines(source.text).matchAll(
+    /\bdestination[ \t]*=[ \t]*"([^"\n]+\.(?:hcl|json))"/g,
+  );
   return [...targets].map(({ 0: whole, 1: target = "", index }) => ({
     path: source.path,
     id: `${source.path}#${target}@${index}`,
@@ -74,7 +78,7 @@ function rendered(source: Source): Fragment[] {
 
 /** `echo '{ … }' > /etc/consul.d/join.json`, or through `tee`. */
 export function readEchoes(source: Source): Fragment[] {
-  const echoes = source.text.matchAll(
+  const echoes = withoutCommentLines(source.text).matchAll(
     /\b(?:echo|printf)[ \t]+(?:-\w+[ \t]+)*('[^']*'|"[^"\\]*(?:\\[^][^"\\]*)*"|\{ *\\"[^\n>|]*\})([^\n]*)/g,
   );
   return [...echoes].flatMap(({ 0: whole, 1: quoted = "", 2: rest = "", index }) => {

@@ -36,6 +36,11 @@ export function restartCommands({ names, members }: RunbookCase, round: RestartR
       isPeers
         ? t`\`--cluster.peer\` must lead only to members of the same side.`
         : t`\`join_members\` and \`rejoin_seed_nodes\` must lead only to members of the same side.`,
+      ...(isPeers
+        ? []
+        : [
+            t`In Helm values, put the block below \`loki.structuredConfig\` or \`mimir.structuredConfig\`. Only Tempo's chart reads it at the top.`,
+          ]),
       t`By hand: restart a member, and wait until it is ready before the next one.`,
       t`In Kubernetes: deploy the change, and wait for \`kubectl rollout status\` of each StatefulSet and Deployment. If only a ConfigMap changed, run \`kubectl rollout restart\` first.`,
       ...(round === "verifyLabels"

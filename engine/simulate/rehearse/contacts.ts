@@ -12,8 +12,10 @@ import { encryptionOf, canGossipTogether } from "../../lint/model/gossip.ts";
 import { isLoopbackHost, isShortName, isUnspecified } from "../../lint/model/host.ts";
 import type { Join } from "../../lint/model/join.ts";
 import { capitalize, joinMemberHost, systemInName } from "../../lint/model/memberlistSystem.ts";
+import { foreignNamespaceOf } from "../../lint/model/namespaces.ts";
 import { discoverEachOther, registrationsOf } from "../../lint/model/nomadDiscovery.ts";
 import { isPlaceholderName } from "../../lint/model/placeholder.ts";
+import { areTwoEnvironments } from "../../lint/model/site.ts";
 import { snapshotPaths, snapshotsOf } from "../../lint/model/snapshot.ts";
 import { known } from "../../lint/model/source.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
@@ -31,6 +33,11 @@ const PRODUCT_OF_PORT: ReadonlyMap<number, GossipProduct> = new Map([
 ]);
 /** Ports without gossip: RPC, HTTP, gRPC, DNS. */
 const OTHER_PORTS = new Set([8300, 8500, 8501, 8502, 8503, 8600, 4646, 4647, 7373]);
+
+interface AgentJoin {
+  readonly agent: Agent;
+  readonly join: Join;
+}
 
 /** A seed that no file describes, and who named it first. */
 interface NamedSeed {
@@ -62,9 +69,10 @@ class Planner {
       all.filter((agent) => this.pools.isCertain(agent) === isCertain),
     );
     // LAN joins go first: they imply an unknown seed's datacenter, while a WAN join only implies another one.
-    for (const poolType of ["lan", "wan"] as const)
-      for (const agent of agents)
-        for (const join of agent.joins) if (join.list === poolType) this.follow(agent, join, poolType);
+    const joins = agents.flatMap((agent) => agent.joins.map((join) => ({ agent, join })));
+    for (const { agent, join } of this.majorityFirst(joins.filter(({ join }) => join.list === "lan")))
+      this.follow(agent, join, "lan");
+    for (const { agent, join } of joins) if (join.list === "wan") this.follow(agent, join, "wan");
     for (const agent of agents) this.discover(agent);
     this.snapshots();
     this.registrations();
@@ -82,6 +90,23 @@ class Planner {
     const { members, contacts } = splitWanPools(this.members.members, this.contacts, this.fleet);
     const crossings = contacts.filter(({ from, to }) => from.pool !== to.pool);
     return { members, crossings, skipped: this.skipped, assumptions: [...this.assumptions] };
+  }
+
+  /** Puts a join last if more agents of another pool name its seed, because the seed is then likelier theirs. */
+  private majorityFirst(joins: readonly AgentJoin[]): AgentJoin[] {
+    const counts = new Map<string | undefined, Map<PlannedPool, number>>();
+    for (const { agent, join } of joins.filter(({ agent }) => this.pools.isCertain(agent))) {
+      const [seed, pool] = [seedOf(join, agent), this.pools.of(agent)];
+      const byPool = counts.get(seed) ?? new Map<PlannedPool, number>();
+      // One server outweighs one client.
+      counts.set(seed, byPool.set(pool, (byPool.get(pool) ?? 0) + (agent.isServer === true ? 1.5 : 1)));
+    }
+    const most = new Map([...counts].map(([seed, byPool]) => [seed, Math.max(...byPool.values())]));
+    const isOutnumbered = ({ agent, join }: AgentJoin): boolean => {
+      const seed = seedOf(join, agent);
+      return seed !== undefined && (counts.get(seed)?.get(this.pools.of(agent)) ?? 0) < (most.get(seed) ?? 0);
+    };
+    return [...joins.filter((each) => !isOutnumbered(each)), ...joins.filter(isOutnumbered)];
   }
 
   private follow(agent: Agent, join: Join, poolType: "lan" | "wan"): void {
@@ -118,6 +143,12 @@ class Planner {
       for (const member of to) this.add(from, member, join);
       if (to.length === 0) this.leaveOut(join, t`no agent there gossips at port ${port}`);
       return;
+    }
+    const foreign = foreignNamespaceOf(join, agent, this.fleet);
+    if (foreign !== undefined) {
+      const to = foreign.other && this.members.side(foreign.other, from.pool.poolType);
+      if (to !== undefined) return this.add(from, to, join);
+      return this.leaveOut(join, t`no file describes the pool in namespace ${foreign.namespace}`);
     }
     if (isLoopbackHost(host) || isUnspecified(host))
       return this.leaveOut(join, t`it is a loopback address, which no file describes`);
@@ -208,17 +239,18 @@ class Planner {
     const { autoJoin } = join.target;
     if (isIncomparable(autoJoin)) return this.leaveOut(join, t`only the running agent knows what it finds`);
     if (dependsOnHost(autoJoin)) return this.leaveOut(join, t`what it finds depends on where the agent runs`);
-    const found = this.fleet.agents.filter(
+    const users = this.fleet.agents.filter(
       (other) =>
         other !== agent &&
         other.product === agent.product &&
-        other.site === agent.site &&
         other.joins.some(
           ({ target, list }) =>
             list !== "rpc" && target.kind === "autoJoin" && target.autoJoin.selector === autoJoin.selector,
         ),
     );
-    for (const other of found) {
+    if (users.some(({ site }) => areTwoEnvironments(site, agent.site)))
+      this.leaveOut(join, t`another environment has the same selector, and may be in the same cloud account`);
+    for (const other of users.filter(({ site }) => site === agent.site)) {
       const to = this.members.side(other, join.list === "wan" ? "wan" : "lan");
       if (to !== undefined) this.add(from, to, join);
     }

@@ -39,7 +39,7 @@ export function addCommand(program: Command): void {
     .addOption(poolTypeOption("with --against: which gossip pool uses that address"))
     .option("--key-file <file>", "with --against: file with gossip keys in base64, one per line")
     .option("--label <label>", "with --against: memberlist label of the pool")
-    .option("--stdin-filename <path>", "file name to use for standard input", "stdin.hcl")
+    .option("--stdin-filename <path>", "file name to use for standard input (default: by its content)")
     .addHelpText("after", EXAMPLES)
     .action(async (places: string[], options: GivenOptions) => {
       const show = options.show ?? (options.format === "json" ? "information" : "warning");
@@ -55,6 +55,7 @@ Examples:
   lanekeeper lint . --write-baseline lanekeeper-baseline.json
   lanekeeper lint . --baseline lanekeeper-baseline.json
   lanekeeper lint . --fix --dry-run
+  helm template loki grafana/loki -f values.yaml | lanekeeper lint -
   lanekeeper lint . - --stdin-filename consul.d/join.hcl < edited.hcl
 
   lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt

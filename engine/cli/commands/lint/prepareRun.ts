@@ -14,16 +14,8 @@ import { Source } from "../../../lint/model/source.ts";
 import { parseYaml } from "../../../lint/parse/yaml.ts";
 import { RULES } from "../../../lint/rules/index.ts";
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
-import { readStream } from "../../../io/files/decodeText.ts";
-import {
-  decodeConfig,
-  discover,
-  foldersAbove,
-  NOT_TEXT,
-  rootOf,
-  statOf,
-  type Workspace,
-} from "../../../io/files/workspaceFiles.ts";
+import { discover, foldersAbove, rootOf, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import { isPiped, withPipedInput } from "./pipedInput.ts";
 import type { Format } from "./render.ts";
 import { RULE_NAMES } from "../../../io/files/rulePages.ts";
 
@@ -40,8 +32,8 @@ export interface LintArguments {
   /** With `fix`: print the differences, and write nothing. */
   readonly dryRun?: boolean | undefined;
   readonly config?: string | undefined;
-  /** The path that standard input stands for. */
-  readonly stdinFilename: string;
+  /** The path that standard input stands for. Without one, its content shows the format. */
+  readonly stdinFilename?: string | undefined;
   /** Gossip address of a member of a live pool to compare with, and how to read it. */
   readonly against?: string | undefined;
   readonly poolType?: "lan" | "wan" | undefined;
@@ -63,7 +55,7 @@ export interface LintRun {
 /** Reads the places as the linter does, for commands that need the fleet and no findings. */
 export function prepareReading(places: readonly string[], config?: string): Promise<Result<LintRun, string>> {
   const quiet = { format: "stylish", failOn: "error", show: "error", fix: false } as const;
-  return prepareRun({ places, config, ...quiet, stdinFilename: "", resolve: false }, process);
+  return prepareRun({ places, config, ...quiet, resolve: false }, process);
 }
 
 /** Reads everything; the error says what could not be used, and why. */
@@ -71,9 +63,10 @@ export async function prepareRun(
   args: LintArguments,
   streams: { readonly stdin: Readable },
 ): Promise<Result<LintRun, string>> {
-  const places = args.places.filter((place) => place !== "-");
-  const readsStdin = places.length < args.places.length;
-  if (readsStdin && args.fix) return fail("--fix has no file to write to when it reads standard input");
+  const piped = args.places.filter(isPiped);
+  const places = args.places.filter((place) => !piped.includes(place));
+  if (piped.length > 0 && args.fix)
+    return fail("--fix has no file to write to when it reads standard input or a pipe");
   if (args.dryRun === true && !args.fix) return fail("--dry-run shows what --fix would do; give both");
   const root = rootOf(places);
   const config = await loadConfig(args.config, root);
@@ -84,7 +77,7 @@ export async function prepareRun(
   const ignoresPath = compileIgnore(config.value.config);
   const isIgnored = (name: string): boolean => ignoresPath(globPath(name));
   const found = discover(places, isIgnored);
-  const workspace = readsStdin ? await withStdin(found, args.stdinFilename, streams.stdin) : found;
+  const workspace = await withPipedInput(found, piped, streams.stdin, args.stdinFilename);
   const { texts } = workspace;
   const options = { rules: RULES, settings: config.value.config.settings, named: found.named };
   return ok({
@@ -120,16 +113,6 @@ async function loadBaseline(file: string | undefined): Promise<Result<readonly B
   if (typeof text !== "string") return fail(`cannot read the baseline ${file}: ${reasonOf(text)}`);
   const entries = readBaseline(text);
   return entries.ok ? entries : fail(`${file}: ${entries.error}`);
-}
-
-/** Adds standard input as one file, in place of the one on disk: an editor may send an unsaved text. */
-async function withStdin(workspace: Workspace, filename: string, stdin: Readable): Promise<Workspace> {
-  const text = decodeConfig(await readStream(stdin));
-  const { texts, root, named, unreadable } = workspace;
-  const name = path.relative(root, path.resolve(filename)).split(path.sep).join("/");
-  if (text === undefined)
-    return { ...workspace, unreadable: [...unreadable, { path: name, reason: NOT_TEXT }] };
-  return { ...workspace, texts: new Map([...texts, [name, text]]), named: new Set([...named, name]) };
 }
 
 const NAMES = ["lanekeeper.yaml", "lanekeeper.yml"];

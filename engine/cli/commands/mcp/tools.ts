@@ -21,6 +21,7 @@ import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { isPiped } from "../lint/pipedInput.ts";
 import { runLint } from "../lint/lint.ts";
 import { censusText, findingLines, poolText, verdictLines } from "../../poolOutput.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
@@ -145,10 +146,11 @@ async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
     failOn: "error",
     show: "information",
     fix: false,
-    stdinFilename: "",
     resolve: false,
   } as const;
+  // Standard input carries the protocol, and a pipe may never end.
   const places = [paths].flat().filter((path) => path !== "-");
+  if (places.some(isPiped)) return refusal("Name files or folders, not pipes.");
   if (places.length === 0) return refusal("Name at least one file or folder.");
   const streams = { stdin: Readable.from([]), stdout: out, stderr: errors };
   const code = await runLint({ places, format: "json", ...quiet }, streams);

@@ -286,18 +286,31 @@ it("--dry-run hides a secret in a line that changes", async () => {
   expect(out).not.toContain("ZqMadeUp7x");
 });
 
-it.skipIf(process.platform === "win32")(
-  "neither lint nor rehearse passes a pipe, which they don't read",
-  () => {
-    const folder = new ShellFolder({ "consul.hcl": configWithErrors(1) });
-    expect(folder.run("lanekeeper lint <(cat consul.hcl)")).toMatchObject({
-      code: 2,
-      out: expect.stringMatching(/^Not read: /m),
-      err: expect.stringContaining("--stdin-filename"),
-    });
-    expect(folder.run("lanekeeper rehearse <(cat consul.hcl)").code).toBe(2);
-  },
-);
+it.skipIf(process.platform === "win32")("lint and rehearse read pipes, but don't pass an empty one", () => {
+  const folder = new ShellFolder({ "consul.hcl": configWithErrors(1) });
+  expect(folder.run("lanekeeper lint <(cat consul.hcl)")).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^pipe-1\.hcl$/m),
+  });
+  expect(folder.run("lanekeeper rehearse - < consul.hcl").out).toContain("stdin.hcl:");
+  expect(folder.run("lanekeeper lint <(true)").code).toBe(2);
+  expect(folder.run("lanekeeper rehearse <(true)")).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/^Can't tell/),
+  });
+});
+
+it.each([
+  [
+    "yaml",
+    '---\n# Source: a.yaml\napiVersion: v1\nkind: Pod\nspec:\n  containers: [{ args: [consul, agent, "-join=a:8302"] }]\n',
+  ],
+  ["json", '{ "datacenter": "a", "retry_join": ["10.1.0.1:8302"] }'],
+  ["hcl", 'datacenter = "a"\nretry_join = ["10.1.0.1:8302"]\n'],
+])("recognizes %s on standard input", async (ending, text) => {
+  const found = findingsIn(await lint({ places: ["-"], stdinFilename: undefined }, text));
+  expect(found).toEqual([expect.stringContaining(`GM201 stdin.${ending}:`)]);
+});
 
 it("does not pass standard input that is no text", async () => {
   expect((await lint({ places: ["-"] }, "\u001f\u008b\0\0\0")).code).toBe(2);

@@ -1,0 +1,55 @@
+/** GM1006: settings with which the members of a memberlist system never form one working pool. */
+import { msg, t } from "../../base/message.ts";
+import type { Agent } from "../model/agent.ts";
+import type { Fleet } from "../model/fleet.ts";
+import { isLoopbackHost, isShortName } from "../model/host.ts";
+import { memberlistAgents, systemName } from "../model/memberlistSystem.ts";
+import { known } from "../model/source.ts";
+import type { Report, Rule } from "../rule.ts";
+import { WITHOUT_UDP } from "../sources/compose.ts";
+import { RING_REPLICAS } from "../sources/memberlist.ts";
+
+export const memberlistCannotForm: Rule = {
+  code: "GM1006",
+  id: "memberlist-cannot-form",
+  summary: msg`The members of a memberlist system can't form one working pool`,
+  severity: "warning",
+  scope: "fleet",
+  *check(fleet) {
+    const agents = memberlistAgents(fleet);
+    for (const agent of agents) {
+      yield* withoutJoins(agent, agents);
+      yield* withoutUdp(agent, fleet);
+    }
+  },
+};
+
+function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<Report> {
+  const replicas = agent.settings.scalar(RING_REPLICAS);
+  const count = Number(known(replicas) ?? 1);
+  if (replicas === undefined || !(count > 1) || !agent.isClosed) return;
+  // Another file may start this config with a flag, or join this member.
+  const mayBeSame = ({ system }: Agent): boolean =>
+    [system, agent.system].includes("memberlist") || system === agent.system;
+  if (agents.some((other) => other.joins.length > 0 && mayBeSame(other))) return;
+  yield {
+    at: replicas.at,
+    message: t`${systemName(agent)} needs ${count} members in its ring, but has no \`join_members\`. Each instance stays alone, unless a flag sets the list. Add \`memberlist.join_members\`.`,
+  };
+}
+
+function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<Report> {
+  const port = agent.settings.scalar(WITHOUT_UDP);
+  const outside = agent.joins.find(
+    (join) =>
+      join.target.kind === "host" &&
+      !isShortName(join.target.host) &&
+      !isLoopbackHost(join.target.host) &&
+      !fleet.ownersOf(join, agent).some((owner) => owner.nameScope === agent.nameScope),
+  );
+  if (port?.known !== true || outside === undefined) return;
+  yield {
+    at: port.at,
+    message: t`The gossip port is published for TCP only, but the peer \`${outside.text}\` is on another host and also needs UDP. Add \`${String(port.value)}/udp\`.`,
+  };
+}

@@ -1,0 +1,78 @@
+/** What the Helm charts of Loki, Mimir and Tempo take from their values, and what they ignore. */
+import type { Assignment, Document } from "../model/assignments.ts";
+import type { Location } from "../model/source.ts";
+import {
+  entryOf,
+  itemsOf,
+  nodeAt,
+  objectOf,
+  stringOf,
+  type ConfigNode,
+  type ObjectNode,
+} from "../parse/tree.ts";
+import { wordAssignment } from "./commandLine.ts";
+
+/** A synthetic setting for a label at a place that the chart ignores. Its `written` is the right place. */
+export const MISPLACED_LABEL = "misplaced label";
+
+/** Blocks that only the values of a chart with a ring have. */
+const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary", "write"];
+/** Keys below `loki` or `mimir` that only a chart's values have. */
+const CHART_KEYS = ["structuredConfig", "commonConfig", "schemaConfig", "auth_enabled"];
+
+export function hasComponents(node: ConfigNode): boolean {
+  return COMPONENTS.some((name) => entryOf(node, name) !== undefined);
+}
+
+/** `loki`, `mimir` or `tempo`, if these are the values of its chart. */
+export function chartOfValues(values: ObjectNode): string | undefined {
+  return ["tempo", "loki", "mimir"].find((system) => {
+    const own = objectOf(nodeAt(values, system));
+    return own !== undefined && (hasComponents(values) || CHART_KEYS.some((key) => entryOf(own, key)));
+  });
+}
+
+/**
+ * If the chart ignores the block `key` of `parent`, the place to use instead. `chart`: the chart whose values
+ * `parent` is. Source: the `config` in values.yaml of the charts loki, mimir-distributed and
+ * tempo-distributed.
+ */
+export function placeInsteadOf(
+  key: string,
+  parent: ObjectNode,
+  chart: string | undefined,
+): string | undefined {
+  if (key === "memberlist" && (chart === "loki" || chart === "mimir"))
+    return `${chart}.structuredConfig.memberlist`;
+  const isReplaced = (objectOf(nodeAt(parent, "memberlistConfig"))?.entries.length ?? 0) > 0;
+  return key === "extraMemberlistConfig" && isReplaced ? "loki.memberlistConfig" : undefined;
+}
+
+const LABEL_FLAG = /^--?memberlist\.cluster-label=(.*)$/;
+
+/** The label in the `extraArgs` of `global` or of a component: a list of flags, or for Mimir a map. */
+export function readLabelFlag(document: Document, values: ObjectNode): Assignment[] {
+  const components = values.entries.filter(({ keys }) => !/^(?:loki|mimir|tempo)-/.test(keys[0]?.text ?? ""));
+  return components
+    .flatMap(({ value }) => {
+      const args = nodeAt(value, "extraArgs");
+      const inMap = nodeAt(args, "memberlist.cluster-label");
+      if (inMap !== undefined) return [{ node: inMap, label: stringOf(inMap) }];
+      return itemsOf(args).map((node) => ({ node, label: LABEL_FLAG.exec(stringOf(node) ?? "")?.[1] }));
+    })
+    .flatMap(({ node, label }) => {
+      const at = document.locate(node.span);
+      return label === undefined
+        ? []
+        : wordAssignment("cluster_label", label, at, at, "-memberlist.cluster-label", "flag");
+    })
+    .slice(0, 1);
+}
+
+/** A setting whose value the chart computes. */
+export function ofChart(key: string, text: string, at: Location): Assignment {
+  return {
+    ...wordAssignment(key, text, at, at, "chart", "file"),
+    node: { kind: "unknown", span: at.span, text },
+  };
+}

@@ -1,0 +1,34 @@
+/** Reads a document of Kubernetes objects, in YAML or JSON, with the reader of each kind. */
+import type { Document } from "../model/assignments.ts";
+import type { FileFacts } from "../model/facts.ts";
+import type { Source } from "../model/source.ts";
+import { readAlertmanagerResource, readPeerValues } from "./clusterPeers.ts";
+import {
+  objectsIn,
+  readConfigMap,
+  readHeadlessService,
+  readLabelledPods,
+  readMemberlistMap,
+  readWorkload,
+} from "./kubernetes.ts";
+import { readReleases } from "./releases.ts";
+
+type Found = Pick<FileFacts, "fragments" | "launches" | "headlessServices" | "labelledPods">;
+
+export function readManifests(source: Source, document: Document, withoutRing?: ReadonlySet<string>): Found {
+  const objects = objectsIn(document.root).map((root) => ({ ...document, root }));
+  return {
+    fragments: [
+      ...objects.flatMap((object) => [
+        ...readConfigMap(source, object),
+        ...readMemberlistMap(source, object),
+        ...readAlertmanagerResource(source, object),
+      ]),
+      ...readReleases(source, document, withoutRing),
+      ...readPeerValues(source, document),
+    ],
+    launches: objects.flatMap((object) => readWorkload(source, object)),
+    headlessServices: objects.flatMap(readHeadlessService),
+    labelledPods: objects.flatMap(readLabelledPods),
+  };
+}
