@@ -158,8 +158,10 @@ describe("Consul datacenters", () => {
       await s1.command("join", `${LOOPBACK}.14.1`);
       const finding = await watch.finding("raft");
       noteTime("R: from first sight to finding", watch.delayMs(finding));
-      expect(finding.certainty).not.toBe("certain");
-      expect(worded(finding.evidence).join()).toContain("may be merged too");
+      const evidence = worded(finding.evidence).join();
+      // The tags alone prove nothing. The pool's clock does, and either may be seen first.
+      expect(finding.certainty === "certain").toBe(evidence.includes("joined another pool first"));
+      expect(evidence).toContain("may be merged too");
       expect(worded(finding.firstStep)).not.toMatch(/(?<!Don't )apply firewall rules/);
       expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
       await lists(s1, "c2");

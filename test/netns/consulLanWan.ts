@@ -65,7 +65,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
       async ({ host, flags }) => {
         const roster = await fleetOf(host, ...flags);
         const policy = buildPolicy(roster, datacenterSides("dc1", "dc2"), CAREFUL);
-        expect(policy).toMatchObject({ ok: false, error: { kind: "mingled" } });
+        expect(policy).toMatchObject({ ok: false, error: { kind: "lanWanMerge" } });
         expect(worded(policy.ok ? "" : policy.error.advice)).toContain("Stop all agents of the datacenter");
         const split = { ...splitMembers(roster.members, datacenterSides("dc2", "dc1")), apart: [] };
         const plan = planForceLeave(roster, split, { a: "dc2", b: "dc1" }, LEAVE_DEFAULTS);
