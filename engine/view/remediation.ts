@@ -198,10 +198,10 @@ export interface IsolationView {
   readonly holes: readonly string[];
   readonly unproven: readonly string[];
   /** The nine ways in which an isolation can look right but not hold; empty before the first verification. */
-  readonly cuts: readonly CutView[];
+  readonly faults: readonly IsolationFaultView[];
 }
 
-export interface CutView {
+export interface IsolationFaultView {
   readonly name: string;
   readonly standing: "shown" | "possible" | "excluded" | "unknown";
   readonly why: string;

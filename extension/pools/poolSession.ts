@@ -94,7 +94,7 @@ export class PoolSession {
   private readonly probes = new Questions<ProbeAnswer>(NOT_ASKED);
   private readonly metrics = new Questions<AgentMetricsAnswer>(NOT_OBSERVED);
   private readonly keyrings = new Questions<KeyringAnswer>(NOT_OBSERVED);
-  private readonly wishes = new Questions<WireAnswer>(NOT_OBSERVED);
+  private readonly wireRequests = new Questions<WireAnswer>(NOT_OBSERVED);
   private readonly listeners = new Set<(update: SessionUpdate) => void>();
 
   /**
@@ -146,7 +146,7 @@ export class PoolSession {
       case "keyring":
         return this.keyrings.answer(reply.id, reply.answer);
       case "wireMessages":
-        return this.wishes.answer(reply.id, reply.answer);
+        return this.wireRequests.answer(reply.id, reply.answer);
       case "problem":
         this.state = { kind: "failing", problem: reply.problem };
         return this.emit(reply);
@@ -173,7 +173,7 @@ export class PoolSession {
 
   /** The messages since the last call. The worker records messages only while these calls keep coming. */
   wireMessages(request: WireRequest): Promise<WireAnswer> {
-    return this.wishes.ask((id) => this.worker.send({ kind: "wireMessages", id, request }));
+    return this.wireRequests.ask((id) => this.worker.send({ kind: "wireMessages", id, request }));
   }
 
   ended(reason: string | undefined): void {
@@ -183,7 +183,7 @@ export class PoolSession {
       kind: "ended",
       problem: reason === undefined ? this.problem : { kind: "internal", message, advice },
     };
-    for (const questions of [this.probes, this.metrics, this.keyrings, this.wishes]) questions.end();
+    for (const questions of [this.probes, this.metrics, this.keyrings, this.wireRequests]) questions.end();
     this.emit({ kind: "ended", reason });
   }
 

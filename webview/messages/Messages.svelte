@@ -49,7 +49,7 @@
       listen(
         {
           ask: (request) => dashboard.ask("wireMessages", request),
-          hear: (answer) => {
+          onAnswer: (answer) => {
             problem = answer.kind === "unknown" ? answer.reason : "";
             if (answer.kind === "unknown") return;
             leftOut += answer.leftOut;

@@ -37,7 +37,7 @@ export function withMessages(
   return [...lines, ...more].slice(-LINES_MAX);
 }
 
-export interface LineWish {
+export interface LineFilter {
   readonly group: MessageGroup;
   /** Text that the line must contain, in upper or lower case. */
   readonly text: string;
@@ -45,7 +45,7 @@ export interface LineWish {
   readonly isShown: ((id: MemberId) => boolean) | undefined;
 }
 
-export function chosenLines(lines: readonly Line[], { group, text, isShown }: LineWish): readonly Line[] {
+export function chosenLines(lines: readonly Line[], { group, text, isShown }: LineFilter): readonly Line[] {
   const wanted = text.trim().toLowerCase();
   const isAbout = ({ member }: MessageEnd): boolean =>
     isShown === undefined || (member !== undefined && isShown(member));
@@ -120,8 +120,8 @@ export class Endpoints {
 const PAUSE_MS = 500;
 
 export interface Listening {
-  readonly ask: (wish: WireRequest) => Promise<WireAnswer>;
-  readonly hear: (answer: WireAnswer) => void;
+  readonly ask: (request: WireRequest) => Promise<WireAnswer>;
+  readonly onAnswer: (answer: WireAnswer) => void;
   readonly fail: (error: unknown) => void;
   /** Runs `action` after `ms`. */
   readonly later: (action: () => void, ms: number) => void;
@@ -130,18 +130,21 @@ export interface Listening {
 }
 
 /** Listens from now on, only to the member at the address `only` if given. Returns a function that stops it. */
-export function listen({ ask, hear, fail, later, isSeen }: Listening, only: string | undefined): () => void {
+export function listen(
+  { ask, onAnswer, fail, later, isSeen }: Listening,
+  only: string | undefined,
+): () => void {
   let isOver = false;
-  let wish: WireRequest = only === undefined ? {} : { only };
+  let request: WireRequest = only === undefined ? {} : { only };
   const heard = (answer: WireAnswer): void => {
     if (isOver) return;
-    if (answer.kind === "known") wish = { ...wish, after: answer.latest };
-    hear(answer);
+    if (answer.kind === "known") request = { ...request, after: answer.latest };
+    onAnswer(answer);
     later(next, PAUSE_MS);
   };
   const next = (): void => {
     if (isOver) return;
-    if (isSeen()) ask(wish).then(heard).catch(fail);
+    if (isSeen()) ask(request).then(heard).catch(fail);
     else later(next, PAUSE_MS);
   };
   next();

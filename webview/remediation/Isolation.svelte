@@ -108,14 +108,14 @@
       {#each isolation.unproven as line (line)}<li><Sentence text={line} /></li>{/each}
     </ul>
   {/if}
-  {#if isolation.cuts.length > 0}
-    <details class="cuts">
+  {#if isolation.faults.length > 0}
+    <details class="faults">
       <summary>{t`Nine firewall rules that look right but don't isolate`}</summary>
       <Table
         caption={t`What this verification shows for each rule`}
         heads={[t`Firewall rule`, t`Result`, t`Why`]}
       >
-        {#each isolation.cuts as { name, standing, why } (name)}
+        {#each isolation.faults as { name, standing, why } (name)}
           <tr>
             <th scope="row">{name}</th>
             <td class="standing-{standing}">{STANDING_LABELS[standing]}</td>

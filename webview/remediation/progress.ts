@@ -67,7 +67,7 @@ export const VERDICTS: Readonly<
 };
 
 /** Whether this pool has one of the rules that look right but don't isolate. */
-export const STANDING_LABELS: Readonly<Record<IsolationView["cuts"][number]["standing"], string>> = {
+export const STANDING_LABELS: Readonly<Record<IsolationView["faults"][number]["standing"], string>> = {
   shown: t`seen here`,
   possible: t`possible`,
   excluded: t`ruled out`,

@@ -161,7 +161,7 @@ export interface Coverage {
   /** Lines that were not understood. Each may be a row: where there is one, nothing follows from who is absent. */
   readonly unread: readonly TextLine[];
   /** Rows whose end is missing, and with it a state or a datacenter. */
-  readonly cut: readonly TextLine[];
+  readonly truncated: readonly TextLine[];
 }
 
-export const ALL_READ: Coverage = { unread: [], cut: [] };
+export const ALL_READ: Coverage = { unread: [], truncated: [] };

@@ -127,5 +127,5 @@ export function showsMembers({ product, facts, coverage }: AgentLog): boolean {
   const events = facts.filter(({ kind }) => !kind.startsWith("ring"));
   const distinct = new Set(events.map((fact) => (fact.kind === "memberJoined" ? fact.name : fact.kind)));
   const ownJoin = product === "ring" && events[0]?.kind === "memberJoined" ? 1 : 0;
-  return distinct.size > ownJoin || coverage.cut.length + coverage.unread.length > 0;
+  return distinct.size > ownJoin || coverage.truncated.length + coverage.unread.length > 0;
 }

@@ -135,7 +135,7 @@ export class AgentLogs {
       symptoms: oldestFirst(
         log.symptoms.map(({ symptom, time, poolType }) => ({ ...symptom, atMs: timeIn(time), poolType })),
       ),
-      coverage: { unread: log.unread, cut: [] },
+      coverage: { unread: log.unread, truncated: [] },
       ...(this.isShortened ? { isShortened: true } : {}),
     }));
   }

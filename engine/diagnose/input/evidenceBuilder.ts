@@ -161,7 +161,7 @@ export class EvidenceBuilder {
     const between = unreadAt.map((at) => cursor.moveTo(at).quote());
     const coverageOf = (values: readonly string[]): Coverage => ({
       unread: [...values.map((text) => cursor.quote(text)), ...between],
-      cut: [],
+      truncated: [],
     });
     for (const { members, unread, command, isCatalog, ring } of lists) {
       this.hasListOfCommand = true;
@@ -190,9 +190,9 @@ export class EvidenceBuilder {
       lines.map((line) => ({ ...line, from: this.from, line: cursor.line.number }));
     for (const text of texts) {
       const { lists, raft } = this.readOutput(text, from);
-      const coverageOf = ({ unread, cut }: Coverage): Coverage => ({
+      const coverageOf = ({ unread, truncated }: Coverage): Coverage => ({
         unread: [...placed(unread), ...unreadAt.map((at) => cursor.moveTo(at).quote())],
-        cut: placed(cut),
+        truncated: placed(truncated),
       });
       for (const list of lists)
         this.keep({ ...list, from, reporter: this.agent, coverage: coverageOf(list.coverage) });

@@ -167,7 +167,7 @@ export class OpenTable<Value> implements TableHead {
   }
 
   get coverage(): Coverage {
-    return { unread: this.unread, cut: this.truncated };
+    return { unread: this.unread, truncated: this.truncated };
   }
 }
 

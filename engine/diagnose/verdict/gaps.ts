@@ -59,7 +59,7 @@ export function* unreadLines(given: Case): Generator<Gap> {
 }
 
 function damagedLines(parts: readonly { readonly coverage: Coverage }[]): TextLine[] {
-  return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.cut]);
+  return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.truncated]);
 }
 
 /** Beside a list, an address counts only with a port of gossip or Raft, or with one of these words. */

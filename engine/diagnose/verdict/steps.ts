@@ -135,7 +135,7 @@ export function askStartTime(product: Product, [first]: readonly SeenMember[]): 
 /** For users who ask for what only Serf has. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
 
-/** First steps that can do no harm. Where Raft could be merged, nothing is cut before Raft was read. */
+/** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
   cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
   confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,

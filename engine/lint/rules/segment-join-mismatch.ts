@@ -34,7 +34,7 @@ function* joinReports(agent: Agent, segment: string, fleet: Fleet): Iterable<Rep
     const [right] = ports;
     yield {
       at: join.at,
-      message: t`This client is in segment "${segment}", but joins ${doorText(servers, port)}. Use port ${either([...ports].map(String))}.`,
+      message: t`This client is in segment "${segment}", but joins ${listenerText(servers, port)}. Use port ${either([...ports].map(String))}.`,
       ...(right === undefined || ports.size > 1
         ? {}
         : { fix: { title: t`Use port ${right}`, edits: [setPort(join, right)], isSafe: true } }),
@@ -54,7 +54,7 @@ function portsOf(servers: readonly Agent[], segment: string): ReadonlySet<number
   return new Set(doors.filter(({ name }) => name === segment).map(({ port }) => port.value));
 }
 
-function doorText(servers: readonly Agent[], port: number): string {
+function listenerText(servers: readonly Agent[], port: number): string {
   const other = servers
     .flatMap((server) => segmentsOf(server))
     .find((segment) => segment.port.value === port);
@@ -67,12 +67,12 @@ function doorText(servers: readonly Agent[], port: number): string {
 /** Reports segments that share a port on one address. */
 function* portReports(agent: Agent): Iterable<Report> {
   const taken = new Map<string, string>();
-  const door = (bind: string | undefined, port: number): string => `${bind ?? ""}:${port}`;
-  if (agent.ports.lan !== undefined) taken.set(door(undefined, agent.ports.lan), "`ports.serf_lan`");
-  if (agent.ports.wan !== undefined) taken.set(door(undefined, agent.ports.wan), "`ports.serf_wan`");
+  const listener = (bind: string | undefined, port: number): string => `${bind ?? ""}:${port}`;
+  if (agent.ports.lan !== undefined) taken.set(listener(undefined, agent.ports.lan), "`ports.serf_lan`");
+  if (agent.ports.wan !== undefined) taken.set(listener(undefined, agent.ports.wan), "`ports.serf_wan`");
   const own = new Set(agent.addresses.map(({ host }) => host));
   for (const { name, bind, port } of segmentsOf(agent)) {
-    const location = door(bind === undefined || own.has(bind) ? undefined : bind, port.value);
+    const location = listener(bind === undefined || own.has(bind) ? undefined : bind, port.value);
     const other = taken.get(location);
     if (other !== undefined) {
       yield {

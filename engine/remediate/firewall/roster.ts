@@ -108,7 +108,7 @@ function placedByName(member: RosterMember): RosterMember {
     : { ...member, datacenter: name.slice(at + 1), isServer: true };
 }
 
-/** After a cut, gossip soon has only the names of the other side's members. `others`, lists of that side, have the rest. */
+/** Once the sides are isolated, gossip soon keeps only the names of the other side. Its own lists have the rest. */
 export function placed(roster: Roster, others: readonly Roster[]): Roster {
   const known = new Map(
     others.flatMap(({ members }) => members.flatMap((one) => (one.ip === "" ? [] : [[one.name, one]]))),
@@ -134,16 +134,16 @@ export function rosterOfEvidence(
   );
   const poolType = chosen ?? (pools.some((pool) => pool.poolType === "lan") ? "lan" : "wan");
   const ofPoolType = pools.filter((pool) => pool.poolType === poolType);
-  const told = ofPoolType.filter((pool) => pool.members.length > 0);
+  const withMembers = ofPoolType.filter((pool) => pool.members.length > 0);
   const unread = ofPoolType.flatMap(({ coverage }) => coverage.unread);
-  if (told.length + unread.length === 0) return undefined;
+  if (withMembers.length + unread.length === 0) return undefined;
   const members = new Map<string, RosterMember>();
-  const addressed = addressedOf(told);
-  const lists = told.map((pool) => reportedList(pool, members, addressed));
+  const addressed = addressedOf(withMembers);
+  const lists = withMembers.map((pool) => reportedList(pool, members, addressed));
   const kind: PoolKind =
-    told.find(({ product }) => product !== "serf")?.product ??
-    (told.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
-  const notes = told.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
+    withMembers.find(({ product }) => product !== "serf")?.product ??
+    (withMembers.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
+  const notes = withMembers.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
   const roster = { name, kind, poolType, members: [...members.values()], unread, notes, raft: evidence.raft };
   return { roster, lists };
 }
@@ -170,8 +170,9 @@ function reportedList(
   addressed: ReadonlyMap<string, SeenMember | undefined>,
 ): ReportedList {
   const states = new Map<number, MemberState>();
-  for (const told of pool.members) {
-    const seen = told.ip === "" ? { ...(addressed.get(told.name) ?? told), state: told.state } : told;
+  for (const listed of pool.members) {
+    const seen =
+      listed.ip === "" ? { ...(addressed.get(listed.name) ?? listed), state: listed.state } : listed;
     const key = [seen.name, seen.ip, seen.port].join("\n");
     const known = members.get(key);
     const id = known?.id ?? members.size;

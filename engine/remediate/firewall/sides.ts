@@ -20,7 +20,7 @@ export interface SidesRule {
   readonly b: SideRule;
   /** The side of all other members, if the user chose one ("these and the rest"). */
   readonly rest?: SideKey;
-  /** Ids that somebody left out by hand: in neither side, not cut. */
+  /** Ids that somebody left out by hand: on neither side, and not blocked. */
   readonly apart: readonly number[];
 }
 
@@ -94,7 +94,7 @@ export function splitMembers(members: readonly RosterMember[], rule: SidesRule):
 
 /**
  * The members of a side that may run. Who left does not; but if all of them left, they were forced out, and may run on
- * behind a cut.
+ * behind the firewall rules.
  */
 export function mayRun<Member extends Pick<RosterMember, "state">>(
   side: readonly Member[],

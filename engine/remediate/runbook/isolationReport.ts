@@ -11,7 +11,13 @@ import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
 import type { PoolType } from "../../view/view.ts";
 import type { IsolationRow, SidedList } from "./observation.ts";
-import { brokenCuts, forgottenMembers, type BrokenCut, type ListsSay, type SideSays } from "./brokenCuts.ts";
+import {
+  isolationFaults,
+  forgottenMembers,
+  type IsolationFault,
+  type ListsSay,
+  type SideSays,
+} from "./isolationFaults.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
 import { agentsToRead, isActive } from "./checks.ts";
 import type { PairResult } from "./isolation.ts";
@@ -34,12 +40,12 @@ export interface IsolationReport {
   /** What a ping can't prove, and which check can. */
   readonly unproven: readonly string[];
   /** The known ways in which rules look right but don't isolate, each judged by these results. */
-  readonly cuts: readonly BrokenCut[];
+  readonly faults: readonly IsolationFault[];
 }
 
 /** `lists` is what the agents' lists show, if they were read late enough. */
 export function reportIsolation(results: readonly PairResult[], lists?: ListsSay): IsolationReport {
-  const cuts = brokenCuts(results, lists);
+  const faults = isolationFaults(results, lists);
   const count = (kind: PairResult["verdict"]["kind"]): number =>
     results.filter(({ verdict }) => verdict.kind === kind).length;
   const [blocked, open, unknown] = [count("blocked"), count("open"), count("unknown")];
@@ -51,15 +57,15 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
     unknown,
     holds,
     summary: t`${blocked} of ${results.length} pairs are blocked, ${open} open, ${unknown} unknown.`,
-    holes: open === 0 && isStillActive ? [stillActiveText(cuts)] : holesOf(results, cuts),
+    holes: open === 0 && isStillActive ? [stillActiveText(faults)] : holesOf(results, faults),
     unproven: unprovenOf(results),
-    cuts,
+    faults,
   };
 }
 
 /** The result as Markdown, every pair in a table. */
 export function isolationMarkdown(results: readonly PairResult[], lists?: ListsSay): string {
-  const { summary, holds, holes, unproven, cuts } = reportIsolation(results, lists);
+  const { summary, holds, holes, unproven, faults } = reportIsolation(results, lists);
   return `${[
     `# ${holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`}`,
     "",
@@ -71,7 +77,7 @@ export function isolationMarkdown(results: readonly PairResult[], lists?: ListsS
     "",
     t`| rules | here | why |`,
     "| --- | --- | --- |",
-    ...cuts.map(
+    ...faults.map(
       ({ name, standing, why }) => `| ${markdownText(name)} | ${standing} | ${markdownSentence(why)} |`,
     ),
     "",
@@ -92,26 +98,26 @@ function section(title: string, lines: readonly string[]): string[] {
     : [`## ${title}`, "", ...lines.map((line) => `- ${markdownSentence(line)}`), ""];
 }
 
-function stillActiveText(cuts: readonly BrokenCut[]): string {
-  return t`No ping passes, but members of the other side aren't marked as failed. This is one of: ${possibleNames(cuts)}.`;
+function stillActiveText(faults: readonly IsolationFault[]): string {
+  return t`No ping passes, but members of the other side aren't marked as failed. This is one of: ${possibleNames(faults)}.`;
 }
 
-function possibleNames(cuts: readonly BrokenCut[]): string {
-  return cuts
+function possibleNames(faults: readonly IsolationFault[]): string {
+  return faults
     .filter(({ standing }) => standing === "possible")
     .map(({ name }) => name)
     .join(", ");
 }
 
-function holesOf(results: readonly PairResult[], cuts: readonly BrokenCut[]): string[] {
+function holesOf(results: readonly PairResult[], faults: readonly IsolationFault[]): string[] {
   const open = results.filter(({ verdict }) => verdict.kind === "open");
   if (open.length === 0) return [];
   if (open.length === results.filter(({ verdict }) => verdict.kind !== "unknown").length) {
     return [
-      t`Nothing is blocked: every pair that answered reaches each other. The rules are not applied, or this is one of: ${possibleNames(cuts)}.`,
+      t`Nothing is blocked: every pair that answered reaches each other. The rules are not applied, or this is one of: ${possibleNames(faults)}.`,
     ];
   }
-  const family = cuts.find(({ id, standing }) => id === "ipv4Only" && standing === "shown");
+  const family = faults.find(({ id, standing }) => id === "ipv4Only" && standing === "shown");
   const forgotten = forgottenMembers(results);
   if (family !== undefined) return [`${capital(family.name)}: ${family.why}`];
   if (forgotten.length > 0)

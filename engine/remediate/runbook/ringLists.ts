@@ -90,7 +90,7 @@ export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, a
   return lists
     .filter(
       ({ ring, isPartial, coverage }) =>
-        ring !== "instances" && !isPartial && coverage.unread.length + coverage.cut.length === 0,
+        ring !== "instances" && !isPartial && coverage.unread.length + coverage.truncated.length === 0,
     )
     .map(({ from, members }) => ({
       from,

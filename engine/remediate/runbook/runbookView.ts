@@ -196,7 +196,7 @@ function isolationView({ journal, seen, running }: RunbookFacts): IsolationView 
     summary: rows.length === 0 ? "" : report.summary,
     holes: report.holes,
     unproven: report.unproven,
-    cuts: rows.length === 0 ? [] : report.cuts,
+    faults: rows.length === 0 ? [] : report.faults,
   };
 }
 

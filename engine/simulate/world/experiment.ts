@@ -64,7 +64,7 @@ const KILL_RUN_MS = 40_000;
 const THRESHOLD_EXTRA_MS = 20_000;
 const INTERVAL_RUN_MS = 120_000;
 const MERGE_RUN_MS = 40_000;
-const CUT_RUN_MS = 600_000;
+const PARTITION_RUN_MS = 600_000;
 
 /** Runs one cell once. */
 export function runCell(cell: GridCell, seed: number): CellSample {
@@ -104,7 +104,7 @@ function disturb(world: World<SwimCommand, SwimEvent>, victims: readonly Node[],
       const here = [...world.nodes.values()].map(({ name }) => name).filter((name) => !there.has(name));
       world.network.partition(here, there);
       world.network.partition(there, here);
-      return wantedMs ?? CUT_RUN_MS;
+      return wantedMs ?? PARTITION_RUN_MS;
     }
     case "kill":
       for (const node of victims) node.mute();

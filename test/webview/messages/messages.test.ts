@@ -6,13 +6,13 @@ import {
   linesJson,
   listen,
   withMessages,
-  type LineWish,
+  type LineFilter,
 } from "../../../webview/messages/lines.ts";
 import { partWords, typeText } from "../../../webview/messages/words.ts";
 import { SAMPLE_MS, samplePool } from "../samplePool.ts";
 
 const view = samplePool(40);
-const ALL: LineWish = { group: "all", text: "", isShown: undefined };
+const ALL: LineFilter = { group: "all", text: "", isShown: undefined };
 
 function message(parts: readonly WirePart[], changed: Partial<WireMessage> = {}): WireMessage {
   return {
@@ -79,8 +79,8 @@ it("finds members by address, or by host alone if a stream has a random port, an
 
 it("chooses by kind, by text, and by the members that the filter of all pages shows", () => {
   const lines = withMessages([], [PING, RUMOURS], view, new Endpoints());
-  const ids = (wish: Partial<LineWish>): number[] =>
-    chosenLines(lines, { ...ALL, ...wish }).map(({ id }) => id);
+  const ids = (filter: Partial<LineFilter>): number[] =>
+    chosenLines(lines, { ...ALL, ...filter }).map(({ id }) => id);
   expect(ids({})).toEqual([1, 2]);
   expect(ids({ group: "rumours" })).toEqual([2]);
   expect(ids({ text: " WEB-9" })).toEqual([2]);
@@ -118,11 +118,11 @@ it("continues after the last answer, pauses while the page is hidden, and stops 
   const answer = { kind: "known", latest: 9, leftOut: 0, messages: [] } as const;
   const end = listen(
     {
-      ask: (wish) => {
-        asked.push(wish);
+      ask: (filter) => {
+        asked.push(filter);
         return Promise.resolve(answer);
       },
-      hear: (each) => heard.push(each),
+      onAnswer: (each) => heard.push(each),
       fail: (error) => expect.fail(String(error)),
       later: (action) => later.push(action),
       isSeen: () => isSeen,

@@ -11,7 +11,7 @@ import type { GuestPool } from "../../../io/network/guestPool.ts";
 import { readScale } from "../../../observe/client/budget.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { observeView, readLists, type SidedList } from "../../../remediate/runbook/observation.ts";
-import type { ListsSay } from "../../../remediate/runbook/brokenCuts.ts";
+import type { ListsSay } from "../../../remediate/runbook/isolationFaults.ts";
 import { caseSplit } from "../../../remediate/runbook/case.ts";
 import {
   planIsolation,

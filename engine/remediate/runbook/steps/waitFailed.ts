@@ -1,6 +1,6 @@
 /** The step that waits, after the rules were applied, until each side shows the other one as failed. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { STILL_HEARD } from "../brokenCuts.ts";
+import { STILL_HEARD } from "../isolationFaults.ts";
 import { largerFirst, type RunbookCase } from "../case.ts";
 import { everyAgentShows, otherSideSightings, isActive, sightingText } from "../checks.ts";
 import type { Check, Context, Step } from "../step.ts";

@@ -226,7 +226,7 @@ describe("lists", () => {
       "6 ...",
       "7 s2      127.85.250.7:8301  ali",
     ]);
-    expect(list?.coverage.cut.map(({ line }) => line)).toEqual([4]);
+    expect(list?.coverage.truncated.map(({ line }) => line)).toEqual([4]);
     expect(readPaste(`${CONSUL}\nThank you,\nbest wishes`, "x").evidence.lists[0]?.coverage.unread).toEqual(
       [],
     );

@@ -10,7 +10,7 @@ import type { RosterMember } from "../firewall/roster.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import type { PairResult } from "./isolation.ts";
 
-export const BROKEN_CUTS = [
+export const ISOLATION_FAULTS = [
   "output",
   "statefulAccept",
   "forgottenMember",
@@ -21,10 +21,10 @@ export const BROKEN_CUTS = [
   "portsOnOneSide",
   "subnetOnOneSide",
 ] as const;
-export type BrokenCutId = (typeof BROKEN_CUTS)[number];
+export type IsolationFaultId = (typeof ISOLATION_FAULTS)[number];
 
-export interface BrokenCut {
-  readonly id: BrokenCutId;
+export interface IsolationFault {
+  readonly id: IsolationFaultId;
   /** Name for people. */
   readonly name: string;
   /** `excluded` is true only of the pairs that were asked; `unknown` means that pings can't tell. */
@@ -43,7 +43,7 @@ const UNREAD: ListsSay = { a: undefined, b: undefined };
 
 export const STILL_HEARD = msg`Either only UDP is blocked, and the fallback over TCP keeps members alive, or packets are dropped on OUTPUT, where agents before memberlist 0.3.0 suspect no member. Their logs show which: \`Was able to connect to … but other probes failed\`, or \`operation not permitted\`.`;
 
-const NAMES: Readonly<Record<BrokenCutId, Sentence>> = {
+const NAMES: Readonly<Record<IsolationFaultId, Sentence>> = {
   output: msg`drop on OUTPUT`,
   statefulAccept: msg`drop behind a stateful accept`,
   forgottenMember: msg`one member missing`,
@@ -58,30 +58,33 @@ const NAMES: Readonly<Record<BrokenCutId, Sentence>> = {
 const COUNTERS = msg`Run \`sh rules.sh verify\` on every host of both sides: its counters must not stay at 0.`;
 const ONE_SIDE = msg`A ping fails as soon as one side drops. \`sh rules.sh verify\` must pass on every host of both sides.`;
 
-/** All nine, in the order of `BROKEN_CUTS`. */
-export function brokenCuts(results: readonly PairResult[], lists: ListsSay = UNREAD): readonly BrokenCut[] {
-  const told = results.filter(({ verdict }) => verdict.kind !== "unknown");
-  const open = told.filter(({ verdict }) => verdict.kind === "open");
+/** All nine, in the order of `ISOLATION_FAULTS`. */
+export function isolationFaults(
+  results: readonly PairResult[],
+  lists: ListsSay = UNREAD,
+): readonly IsolationFault[] {
+  const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
+  const open = decided.filter(({ verdict }) => verdict.kind === "open");
   const judge =
-    told.length === 0
+    decided.length === 0
       ? (): Judgement => ["unknown", t`No answers yet.`]
-      : open.length === told.length
-        ? judgeOpen(told)
+      : open.length === decided.length
+        ? judgeOpen(decided)
         : open.length === 0
           ? judgeBlocked(results, lists)
-          : judgeMerged(told, open);
-  return BROKEN_CUTS.map((id) => {
+          : judgePartlyOpen(decided, open);
+  return ISOLATION_FAULTS.map((id) => {
     const [standing, why] = judge(id);
     return { id, name: textOf(NAMES[id]), standing, why: textOf(why) };
   });
 }
 
-type Judgement = readonly [BrokenCut["standing"], Message];
-type Judge = (id: BrokenCutId) => Judgement;
+type Judgement = readonly [IsolationFault["standing"], Message];
+type Judge = (id: IsolationFaultId) => Judgement;
 
-/** Every ping passes: UDP is cut nowhere. */
-function judgeOpen(told: readonly PairResult[]): Judge {
-  const hasV6 = told.some(isV6);
+/** Every ping passes: UDP is blocked nowhere. */
+function judgeOpen(decided: readonly PairResult[]): Judge {
+  const hasV6 = decided.some(isV6);
   return (id) => {
     switch (id) {
       case "tcpOnly":
@@ -179,9 +182,9 @@ function oneSideText(hearing: readonly SideKey[]): string {
 }
 
 /** Some pings pass. */
-function judgeMerged(told: readonly PairResult[], open: readonly PairResult[]): Judge {
-  const forgotten = forgottenMembers(told);
-  const isByFamily = told.every((pair) => (pair.verdict.kind === "open" ? touchesV6(pair) : !isV6(pair)));
+function judgePartlyOpen(decided: readonly PairResult[], open: readonly PairResult[]): Judge {
+  const forgotten = forgottenMembers(decided);
+  const isByFamily = decided.every((pair) => (pair.verdict.kind === "open" ? touchesV6(pair) : !isV6(pair)));
   const isExplained = forgotten.length > 0 || isByFamily;
   const shown = forgotten.length > 0 && isByFamily ? "possible" : "shown";
 
@@ -200,14 +203,14 @@ function judgeMerged(told: readonly PairResult[], open: readonly PairResult[]): 
           ? ["unknown", t`The pattern has another reason already.`]
           : [
               "possible",
-              t`${open.length} of ${told.length} pairs are open, without a pattern. Existing flows may pass an earlier rule.`,
+              t`${open.length} of ${decided.length} pairs are open, without a pattern. Existing flows may pass an earlier rule.`,
             ];
       case "translated":
         return isExplained
           ? ["unknown", t`The pattern has another reason already.`]
           : [
               "possible",
-              t`${open.length} of ${told.length} pairs are open, without a pattern. Some packets may come from another address. ${COUNTERS}`,
+              t`${open.length} of ${decided.length} pairs are open, without a pattern. Some packets may come from another address. ${COUNTERS}`,
             ];
       case "tcpOnly":
         return ["excluded", t`Some pings fail, and pings are UDP.`];
@@ -224,18 +227,18 @@ function judgeMerged(told: readonly PairResult[], open: readonly PairResult[]): 
   };
 }
 
-/** Members whose judged pairs are all open, two at least. Nobody if every pair is open: then nothing is cut. */
+/** Members whose judged pairs are all open, two at least. Nobody if every pair is open: then nothing is blocked. */
 export function forgottenMembers(results: readonly PairResult[]): RosterMember[] {
-  const told = results.filter(({ verdict }) => verdict.kind !== "unknown");
+  const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
   const tally = new Map<number, { readonly member: RosterMember; pairs: number; open: number }>();
-  for (const { round, verdict } of told)
+  for (const { round, verdict } of decided)
     for (const member of [round.helper, round.target]) {
       const row = tally.get(member.id) ?? { member, pairs: 0, open: 0 };
       row.pairs += 1;
       row.open += verdict.kind === "open" ? 1 : 0;
       tally.set(member.id, row);
     }
-  if (told.every(({ verdict }) => verdict.kind === "open")) return [];
+  if (decided.every(({ verdict }) => verdict.kind === "open")) return [];
   return [...tally.values()]
     .filter(({ pairs, open }) => pairs > 1 && open === pairs)
     .map(({ member }) => member);

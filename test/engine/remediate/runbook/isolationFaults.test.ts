@@ -2,12 +2,12 @@
 import { describe, expect, it } from "vitest";
 import type { Split } from "../../../../engine/remediate/firewall/sides.ts";
 import {
-  BROKEN_CUTS,
-  brokenCuts,
-  type BrokenCutId,
+  ISOLATION_FAULTS,
+  isolationFaults,
+  type IsolationFaultId,
   type ListsSay,
   type SideSays,
-} from "../../../../engine/remediate/runbook/brokenCuts.ts";
+} from "../../../../engine/remediate/runbook/isolationFaults.ts";
 import { planIsolation, runIsolation } from "../../../../engine/remediate/runbook/isolation.ts";
 import type { MemberProbe, ProbeAnswer } from "../../../../engine/view/poolProtocol.ts";
 import { member } from "../firewall/rosters.ts";
@@ -28,7 +28,7 @@ function sides(ipOf: IpOf): Split {
 async function standings(
   passes: (from: string, to: string) => boolean,
   { lists, ipOf = v4 }: { lists?: ListsSay; ipOf?: IpOf } = {},
-): Promise<Record<BrokenCutId, string>> {
+): Promise<Record<IsolationFaultId, string>> {
   const isOpen = (from: string, to: string): boolean => from[0] === to[0] || passes(from, to);
   const ask = (probe: MemberProbe): Promise<ProbeAnswer> => {
     const helper = probe.kind === "pingFrom" ? probe.helper : "";
@@ -40,9 +40,12 @@ async function standings(
     isCancelled: () => false,
     onRound: () => undefined,
   });
-  const cuts = brokenCuts(results, lists);
-  expect(cuts.map(({ id }) => id)).toEqual(BROKEN_CUTS);
-  return Object.fromEntries(cuts.map(({ id, standing }) => [id, standing])) as Record<BrokenCutId, string>;
+  const cuts = isolationFaults(results, lists);
+  expect(cuts.map(({ id }) => id)).toEqual(ISOLATION_FAULTS);
+  return Object.fromEntries(cuts.map(({ id, standing }) => [id, standing])) as Record<
+    IsolationFaultId,
+    string
+  >;
 }
 
 const says = (a: SideSays, b = a): ListsSay => ({ a, b });
@@ -80,19 +83,20 @@ describe("a cut that looks right and does not hold", () => {
         ? ({ kind: "unknown", reason: "gave no answer" } as const)
         : ({ kind: "blocked" } as const),
     }));
-    const of = (lists?: ListsSay) => brokenCuts(results, lists).find(({ id }) => id === "ipv4Only")?.standing;
+    const of = (lists?: ListsSay) =>
+      isolationFaults(results, lists).find(({ id }) => id === "ipv4Only")?.standing;
     expect([of(), of(says("heard")), of(says("failed"))]).toEqual(["unknown", "possible", "excluded"]);
     expect((await standings(isBlocked, { ipOf: v6 })).ipv4Only).toBe("excluded");
   });
 
-  it.each<BrokenCutId>(["tcpOnly", "statefulAccept", "translated"])(
+  it.each<IsolationFaultId>(["tcpOnly", "statefulAccept", "translated"])(
     "%s: possible when every ping passes, and never excluded then",
     async (id) => {
       expect((await standings(() => true))[id]).toBe("possible");
     },
   );
 
-  it.each<BrokenCutId>(["udpOnly", "output"])(
+  it.each<IsolationFaultId>(["udpOnly", "output"])(
     "%s: unknown by pings alone, possible when members are still heard, excluded once all are failed",
     async (id) => {
       const nothing = (): boolean => false;
@@ -102,7 +106,7 @@ describe("a cut that looks right and does not hold", () => {
     },
   );
 
-  it.each<[BrokenCutId, string]>([
+  it.each<[IsolationFaultId, string]>([
     ["portsOnOneSide", "a"],
     ["portsOnOneSide", "b"],
     ["subnetOnOneSide", "a"],
@@ -121,6 +125,6 @@ describe("a cut that looks right and does not hold", () => {
   });
 
   it("claims nothing about any cut when no pair was asked", () => {
-    expect(new Set(brokenCuts([]).map(({ standing }) => standing))).toEqual(new Set(["unknown"]));
+    expect(new Set(isolationFaults([]).map(({ standing }) => standing))).toEqual(new Set(["unknown"]));
   });
 });
