@@ -2,7 +2,7 @@
  * Evaluates the Ansible in a workspace, host by host, and reads the agents from the files that each host would
  * get. Nothing is run. Start here; `plays.ts` finds the hosts, `tasks.ts` their files, `render.ts` the text.
  */
-import { addTo, areSame } from "../../base/collections.ts";
+import { addTo, areSame, memoize } from "../../base/collections.ts";
 import type { AgentAddress } from "../model/agent.ts";
 import { groupFiles, type AgentDraft } from "../model/draft.ts";
 import type { FileFacts, Unread } from "../model/facts.ts";
@@ -11,7 +11,7 @@ import type { Location, Source } from "../model/source.ts";
 import { overlaps } from "../parse/tree.ts";
 import { fileKind, readFacts } from "../sources/readFacts.ts";
 import { findMachines, type Machine } from "./plays.ts";
-import { findRelevant, nameOf, Project } from "./project.ts";
+import { factsOf, findRelevant, nameOf, Project } from "./project.ts";
 import { asConditional } from "./render.ts";
 import { renderedSource } from "./renderedSource.ts";
 import type { WrittenFile } from "./tasks.ts";
@@ -26,8 +26,8 @@ export interface Evaluation {
 const NOTHING: Evaluation = { agents: [], remainderOf: (facts) => facts };
 
 interface LastRun {
-  readonly paths: readonly string[];
-  readonly relevant: readonly string[];
+  /** All that the result takes from the files that weren't used. */
+  readonly outline: readonly string[];
   readonly used: readonly Source[];
   readonly evaluation: Evaluation;
 }
@@ -40,26 +40,26 @@ export class AnsibleEvaluator {
   evaluate(sources: readonly Source[]): Evaluation {
     const relevant = findRelevant(sources);
     if (relevant.length === 0) return NOTHING;
-    const paths = sources.map(({ path }) => path);
+    const outline = [...relevant, ...sources.flatMap((source) => [source.path, ...factsOf(source)])];
     const current = new Set(sources);
     const { last } = this;
-    const isSame = last !== undefined && areSame(last.paths, paths) && areSame(last.relevant, relevant);
+    const isSame = last !== undefined && areSame(last.outline, outline);
     if (isSame && last.used.every((source) => current.has(source))) return last.evaluation;
     const project = new Project(sources, relevant);
     const evaluation = this.readMachines(findMachines(project));
-    this.last = { paths, relevant, used: [...project.used], evaluation };
+    this.last = { outline, used: [...project.used], evaluation };
     return evaluation;
   }
 
   private readMachines(machines: readonly Machine[]): Evaluation {
     const before = this.readings;
     this.readings = new Map();
-    const read = (file: WrittenFile): FileFacts => {
+    const read = memoize((file: WrittenFile): FileFacts => {
       const key = keyOf(file);
       const facts = this.readings.get(key) ?? before.get(key) ?? readWritten(file);
       this.readings.set(key, facts);
       return facts;
-    };
+    });
     const replaced = new Replaced();
     const seen = new Set<string>();
     const ids = new Map<FileFacts, number>();

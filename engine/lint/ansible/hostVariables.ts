@@ -1,5 +1,6 @@
 /** What an inventory gives each host: its variables in Ansible's order, `groups`, `hostvars` and facts. */
 import { HOST_ADDRESS_PREFIX } from "../model/host.ts";
+import { environmentWord } from "../model/site.ts";
 import type { Budget } from "./expressions.ts";
 import type { Host, Inventory } from "./inventory.ts";
 import { nameOf, type Project } from "./project.ts";
@@ -122,22 +123,16 @@ export class HostVariables {
     return this.inventory.isDynamic ? undefined : this.inventory.groups.has(name);
   }
 
-  /** If the user's own variable names the group, that is the place to change its hosts. */
+  /** If the group may be another environment's, the variable that names it is the place to change its hosts. */
   private hostsOf(group: Text | Unknown): Value {
     if (group instanceof Unknown || this.inventory.isDynamic) return UNKNOWN;
     const origin = mainPiece(group.pieces)?.origin;
-    const isChoice = origin !== undefined && !isInRole(origin.path) && !this.isForAll(origin.path);
+    const mayCross = this.project.inventories.length === 1 || environmentWord(group.string) !== undefined;
+    const isChoice = mayCross && origin !== undefined && !isInRole(origin.path);
     const hosts = this.inventory.groups.get(group.string);
     if (hosts === undefined || !this.budget.spend(hosts.length / 10)) return UNKNOWN;
     return hosts.map(({ name, at }) =>
       isChoice ? new Text([{ text: name, origin, kind: "choice" }]) : textOf(name, at),
-    );
-  }
-
-  private isForAll(path: string): boolean {
-    return (
-      path.startsWith(`${this.playFolder}/group_vars/all`.replace(/^\//, "")) &&
-      this.project.inventories.length > 1
     );
   }
 

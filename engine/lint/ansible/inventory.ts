@@ -36,8 +36,9 @@ export interface Inventory {
   readonly isDynamic: boolean;
 }
 
-/** Of a larger range, such as `web[1:5000]`, the inventory counts as dynamic. */
+/** With a larger range, such as `web[1:5000]`, or more entries, the inventory counts as dynamic. */
 const RANGE_MAX = 1_000;
+const ENTRIES_MAX = 50_000;
 
 /** The file's statements; `dynamic` for a plugin's settings, undefined if it is no inventory. */
 export const readInventoryFile = memoize((source: Source): InventoryEntry[] | "dynamic" | undefined => {
@@ -46,8 +47,12 @@ export const readInventoryFile = memoize((source: Source): InventoryEntry[] | "d
   if (isYaml && !/^\s+"?(?:hosts|children)"?:/m.test(source.text)) return undefined;
   const entries = isYaml ? readGroups(rootOf(source)) : readIni(source);
   if (entries === undefined || entries.length === 0) return undefined;
-  const expanded = entries.map(expandRange);
-  return expanded.every((each) => each !== undefined) ? expanded.flat() : "dynamic";
+  const all: InventoryEntry[] = [];
+  for (const entry of entries) {
+    const expanded = expandRange(entry);
+    if (expanded === undefined || all.push(...expanded) > ENTRIES_MAX) return "dynamic";
+  }
+  return all;
 });
 
 function readGroups({ node, source }: Written, parent?: string): InventoryEntry[] {

@@ -1,11 +1,12 @@
 /** Works out which plays run on which hosts, in which environment, and what each host then has. */
+import { memoize } from "../../base/collections.ts";
 import { folderOf } from "../fileNames.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
 import { Budget } from "./expressions.ts";
 import { HostVariables } from "./hostVariables.ts";
 import { buildInventory, matchHosts, type Host, type Inventory } from "./inventory.ts";
-import { classify, joinPath, nameOf, type Project } from "./project.ts";
+import { classify, factsIn, joinPath, nameOf, type Project } from "./project.ts";
 import { TaskWalker, type WrittenFile } from "./tasks.ts";
 import { knownString, Text, textOf, toText, Unknown, UNKNOWN } from "./values.ts";
 import {
@@ -38,7 +39,8 @@ interface Choice {
   readonly environment: string | undefined;
 }
 
-const NO_CHOICE: Choice = { extra: layerOfValues([]), environment: undefined };
+const NO_LAYER = layerOfValues([]);
+const NO_CHOICE: Choice = { extra: NO_LAYER, environment: undefined };
 
 export function findMachines(project: Project): Machine[] {
   const runner = new PlayRunner(project);
@@ -55,6 +57,12 @@ class PlayRunner {
   private readonly budget = new Budget();
   private readonly machines = new Map<string, Machine>();
   private readonly variables = new Map<string, HostVariables>();
+
+  /** Facts outlast a play, so those of the playbook's earlier plays and skipped roles are unknown values. */
+  private readonly earlierFacts = memoize(({ node, source }: Written): Layer => {
+    const names = [...factsIn(source.text.slice(0, node.span.start)), ...this.project.factsOfSkippedRoles(source)];
+    return layerOfValues(names.map((name) => [name, UNKNOWN]));
+  });
 
   constructor(private readonly project: Project) {}
 
@@ -96,7 +104,8 @@ class PlayRunner {
           folder,
           hostScope,
           layers: hostScope.layers,
-          extra: NO_CHOICE.extra,
+          extra: NO_LAYER,
+earlierFacts: NO_LAYER,
         });
         walker.renderAlone(template, classify(template).role);
         const environment = environmentOf(host, variables.inventory);
@@ -170,7 +179,7 @@ class PlayRunner {
         layers.push(source === undefined ? OPAQUE : layerOf(rootOf(source)));
         ofFiles ??= source && environmentWord(source.path);
       }
-      const walker = new TaskWalker({ project, folder, hostScope, layers, extra });
+      const walker = new TaskWalker({ project, folder, hostScope, layers, extra, earlierFacts: this.earlierFacts(play) });
       walker.walkPlay(play);
       if (walker.files.length > 0)
         this.machineOf(host, variables, ofHost ?? ofPlay ?? ofFiles, hasRivals).files.push(...walker.files);

@@ -18,6 +18,7 @@ const INVENTORY_ENDING = /(?:^|\/)[^./]+$|\.(?:ini|ya?ml|cfg|hosts|inventory)$/;
 const OF_TESTS = /(?:^|\/)(?:molecule|roles\/[^/]+\/tests?)\//;
 
 export function joinPath(folder: string, relative: string): string {
+  if (!/^[./]|\/[./]|^$|\/$/.test(relative)) return folder === "" ? relative : `${folder}/${relative}`;
   const parts: string[] = [];
   for (const part of `${folder}/${relative}`.split("/"))
     if (part === ".." && parts.length > 0 && parts.at(-1) !== "..") parts.pop();
@@ -70,13 +71,19 @@ const mentionsOf = memoize(
     text.match(/(?<=(?:role:|name:|[-[,]) ?["']?)[\w.][\w./-]*/g)?.map(nameOf) ?? [],
 );
 
-/** The variables that tasks set while they run. */
-const factsSetBy = memoize(({ text }: Source): readonly string[] => [
-  ...(text.match(/(?<=\bregister: ?)\w+/g) ?? []),
-  ...[...text.matchAll(/^([ -]*)[\w.]*set_fact:(.*(?:\n {1,40}[^-\s].*)*)/gm)].flatMap(
-    ([, , body = ""]) => body.match(/\b\w+(?=[:=])/g) ?? [],
-  ),
-]);
+/** The variables that the tasks in this text set while they run. */
+export function factsIn(text: string): string[] {
+  const bodies = [...text.matchAll(/\b(?:set_fact|add_host):(.*(?:\n {1,40}[^-\s].*)*)/g)];
+  return [
+    ...(text.match(/(?<=\bregister: ?)\w+/g) ?? []),
+    ...bodies.flatMap(([, body = ""]) => body.match(/\b\w+(?=[:=])/g) ?? []),
+  ];
+}
+
+/** `factsIn` of a playbook or a role's tasks. */
+export const factsOf = memoize((source: Source): readonly string[] =>
+  classify(source).hasTasks ? factsIn(source.text) : [],
+);
 
 /** The playbooks, roles and templates that may configure an agent, directly or through a role. */
 export function findRelevant(sources: readonly Source[]): string[] {
@@ -139,7 +146,7 @@ export class Project {
   /** The folder of the role of that name that is nearest to `from`. */
   findRole(name: string, from: string): string | undefined {
     const all = this.roles.get(nameOf(name)) ?? this.roles.get(name.replace(/^\w+\.\w+\./, "")) ?? [];
-    return nearest(all, from, folderOf)[0];
+    return all.length < 2 ? all[0] : nearest(all, from, folderOf)[0];
   }
 
   roleLayers(role: string, part: "defaults" | "vars"): Layer[] {
@@ -171,17 +178,18 @@ export class Project {
     );
   }
 
-  /** Whether a task of a role that configures agents sets or registers the variable. */
+  /** Whether any task sets or registers the variable. */
   isSetByTask(name: string): boolean {
-    this.facts ??= new Set(
-      this.sources.flatMap((source) => {
-        const { role, hasTasks } = classify(source);
-        return hasTasks && this.relevant.has(role ?? source.path)
-          ? factsSetBy(this.read(source.path) ?? source)
-          : [];
-      }),
-    );
-    return this.facts.has(name);
+    return (this.facts ??= new Set(this.sources.flatMap(factsOf))).has(name);
+  }
+
+  /** The variables that are set by those roles of a playbook that aren't evaluated. */
+  factsOfSkippedRoles(playbook: Source): string[] {
+    const names = new Set(mentionsOf(playbook));
+    return this.sources.flatMap((source) => {
+      const { role } = classify(source);
+      return role === undefined || this.relevant.has(role) || !names.has(nameOf(role)) ? [] : factsOf(source);
+    });
   }
 
   private layersOf(paths: readonly string[] = []): Layer[] {

@@ -56,6 +56,7 @@ export interface PlayOnHost {
   readonly folder: string;
   /** The host's own variables, then those of the play and its `vars_files`. */
   readonly layers: readonly Layer[];
+  readonly earlierFacts: Layer;
   readonly extra: Layer;
   readonly hostScope: Scope;
 }
@@ -104,7 +105,7 @@ export class TaskWalker {
   }
 
   private scopeIn({ roles, variables, parameters }: Surroundings): Scope {
-    const { project, layers, extra, hostScope } = this.play;
+    const { project, layers, earlierFacts, extra, hostScope } = this.play;
     return hostScope.withLayers([
       ...this.defaults,
       ...roles.flatMap((role) => project.roleLayers(role, "defaults")),
@@ -113,6 +114,7 @@ export class TaskWalker {
       ...roles.flatMap((role) => project.roleLayers(role, "vars")),
       ...variables,
       ...this.included,
+      earlierFacts,
       { variables: this.facts },
       ...parameters,
       extra,

@@ -59,6 +59,21 @@ describe("what no file gives stays an unknown join", () => {
   it.each<[string, Files]>([
     ["an encrypted file", { "group_vars/all/vault.yml": "$ANSIBLE_VAULT;1.1;AES256\n6162\n" }],
     ["a broken file", { "group_vars/all.yml": "more: [a\nb: }" }],
+    [
+      "a fact of an earlier play",
+      {
+        "group_vars/all.yml": "more: []\n",
+        "site.yml": `- hosts: all\n  tasks:\n    - set_fact: { more: [a] }\n${files["site.yml"]}`,
+      },
+    ],
+    [
+      "a fact of a role that isn't about gossip",
+      {
+        "group_vars/all.yml": "more: []\n",
+        "site.yml": "- hosts: all\n  roles: [base, consul]\n",
+        "roles/base/tasks/main.yml": "- set_fact:\n    more: [a]\n",
+      },
+    ],
     ["an encrypted value", { "group_vars/all.yml": "more: !vault |\n  6162\n" }],
     ["a variable that refers to itself", { "group_vars/all.yml": "more: '{{ more }}'\n" }],
     ["a task's result", { "roles/consul/tasks/main.yml": `- command: seeds\n  register: more\n${task}` }],
