@@ -12,6 +12,7 @@ import { buildSync } from "esbuild";
 const PROGRAMS = [
   "codec",
   "lint",
+  "ansible",
   "startup",
   "activation",
   "simulator",

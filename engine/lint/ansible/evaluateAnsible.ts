@@ -1,6 +1,7 @@
 /**
- * Evaluates the Ansible in a workspace, host by host, and reads the agents from the files that each host would
- * get. Nothing is run. Start here; `plays.ts` finds the hosts, `tasks.ts` their files, `render.ts` the text.
+ * Evaluates the Ansible in a workspace, host by host, and reads the agents from the files that each host
+ * would get. Nothing is run. Start here; `plays.ts` finds the hosts, `tasks.ts` their files, `render.ts` the
+ * text.
  */
 import { addTo, areSame, memoize } from "../../base/collections.ts";
 import type { AgentAddress } from "../model/agent.ts";
@@ -32,7 +33,9 @@ interface LastRun {
   readonly evaluation: Evaluation;
 }
 
-/** Evaluates again only if a file that was used has changed, and reads again only what came out differently. */
+/**
+ * Evaluates again only if a file that was used has changed, and reads again only what came out differently.
+ */
 export class AnsibleEvaluator {
   private last: LastRun | undefined;
   private readings = new Map<string, FileFacts>();
@@ -137,7 +140,9 @@ function keyOf({ destination, content, from }: WrittenFile): string {
   return [destination, place(from), places.join(), content.string].join("\n");
 }
 
-/** Reads the file under its name on the host, which tells its language and the files that are read with it. */
+/**
+ * Reads the file under its name on the host, which tells its language and the files that are read with it.
+ */
 function readWritten({ destination, content, from }: WrittenFile): FileFacts {
   const hasKind = !["unnamed", undefined].includes(fileKind(destination));
   const path = (hasKind ? destination : `${destination}/${nameOf(from.path)}`).replace(/^\/|\.j2$/g, "");
@@ -160,7 +165,9 @@ function addressesOf({ addresses }: Machine): AgentAddress[] {
   });
 }
 
-/** The templates and variables that went into evaluated agents. Read as they stand, they would count twice. */
+/**
+ * The templates and variables that went into evaluated agents. Read as they stand, they would count twice.
+ */
 class Replaced {
   /** By path. Variables replace the settings of one product only. */
   private readonly places = new Map<string, Map<string, { at: Location; product: string | undefined }>>();

@@ -1,4 +1,6 @@
-/** The filters, tests and methods of Jinja and Ansible that are evaluated. Any other gives an unknown value. */
+/**
+ * The filters, tests and methods of Jinja and Ansible that are evaluated. Any other gives an unknown value.
+ */
 import {
   areEqual,
   contains,

@@ -123,7 +123,9 @@ export class HostVariables {
     return this.inventory.isDynamic ? undefined : this.inventory.groups.has(name);
   }
 
-  /** If the group may be another environment's, the variable that names it is the place to change its hosts. */
+  /**
+   * If the group may be another environment's, the variable that names it is the place to change its hosts.
+   */
   private hostsOf(group: Text | Unknown): Value {
     if (group instanceof Unknown || this.inventory.isDynamic) return UNKNOWN;
     const origin = mainPiece(group.pieces)?.origin;

@@ -1,4 +1,6 @@
-/** Reads static inventories, in INI or YAML: hosts, groups, and the variables that are written beside them. */
+/**
+ * Reads static inventories, in INI or YAML: hosts, groups, and the variables that are written beside them.
+ */
 import { memoize } from "../../base/collections.ts";
 import { Source, type Location } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";
@@ -109,7 +111,10 @@ function readIni(source: Source): InventoryEntry[] | undefined {
   return entries;
 }
 
-/** Reads `name=value` as a literal of Python, or else as a string. On a host's line, a shell's quotes come first. */
+/**
+ * Reads `name=value` as a literal of Python, or else as a string. On a host's line, a shell's quotes come
+ * first.
+ */
 function iniLayer(source: Source, pairs: readonly (readonly [string, number])[], isOfHost = false): Layer {
   const variables = pairs.map(([pair, offset]): [string, Written] => {
     const [before = "", name = ""] = /^\s*([^\s=]*)\s*=?\s*/.exec(pair) ?? [];
@@ -128,7 +133,9 @@ function iniLayer(source: Source, pairs: readonly (readonly [string, number])[],
   return { variables: new Map(variables) };
 }
 
-/** The hosts of `web[01:03]` or `db-[a:c]`; undefined if there are too many, or the range has another form. */
+/**
+ * The hosts of `web[01:03]` or `db-[a:c]`; undefined if there are too many, or the range has another form.
+ */
 function expandRange(entry: InventoryEntry): InventoryEntry[] | undefined {
   const { host } = entry;
   if (host === undefined || !host.name.includes("[")) return [entry];

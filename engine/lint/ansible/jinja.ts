@@ -30,7 +30,9 @@ export type Statement =
   | { kind: "set"; span: Span; target: Expression; value: Expression }
   | Block;
 
-/** `if` and `for`; `capture` is `set` with a body, and `other` a block that isn't evaluated, such as a macro. */
+/**
+ * `if` and `for`; `capture` is `set` with a body, and `other` a block that isn't evaluated, such as a macro.
+ */
 export interface Block {
   kind: "if" | "for" | "capture" | "other";
   span: Span;

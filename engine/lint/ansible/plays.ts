@@ -28,7 +28,9 @@ export interface Machine {
   readonly host: Host;
   /** A path whose folders name its environment. */
   readonly sitePath: string;
-  /** The names and addresses at which it is reached; none if it isn't certain that the files are this host's. */
+  /**
+   * The names and addresses at which it is reached; none if it isn't certain that the files are this host's.
+   */
   addresses: readonly Text[];
   readonly files: WrittenFile[];
 }
@@ -60,7 +62,10 @@ class PlayRunner {
 
   /** Facts outlast a play, so those of the playbook's earlier plays and skipped roles are unknown values. */
   private readonly earlierFacts = memoize(({ node, source }: Written): Layer => {
-    const names = [...factsIn(source.text.slice(0, node.span.start)), ...this.project.factsOfSkippedRoles(source)];
+    const names = [
+      ...factsIn(source.text.slice(0, node.span.start)),
+      ...this.project.factsOfSkippedRoles(source),
+    ];
     return layerOfValues(names.map((name) => [name, UNKNOWN]));
   });
 
@@ -105,7 +110,7 @@ class PlayRunner {
           hostScope,
           layers: hostScope.layers,
           extra: NO_LAYER,
-earlierFacts: NO_LAYER,
+          earlierFacts: NO_LAYER,
         });
         walker.renderAlone(template, classify(template).role);
         const environment = environmentOf(host, variables.inventory);
@@ -179,7 +184,14 @@ earlierFacts: NO_LAYER,
         layers.push(source === undefined ? OPAQUE : layerOf(rootOf(source)));
         ofFiles ??= source && environmentWord(source.path);
       }
-      const walker = new TaskWalker({ project, folder, hostScope, layers, extra, earlierFacts: this.earlierFacts(play) });
+      const walker = new TaskWalker({
+        project,
+        folder,
+        hostScope,
+        layers,
+        extra,
+        earlierFacts: this.earlierFacts(play),
+      });
       walker.walkPlay(play);
       if (walker.files.length > 0)
         this.machineOf(host, variables, ofHost ?? ofPlay ?? ofFiles, hasRivals).files.push(...walker.files);
@@ -238,7 +250,9 @@ earlierFacts: NO_LAYER,
 
 const PARAMETER = /^(?:\{\{ *playbook_dir *\}\}\/)?([^{]*)\{\{\s*(\w+)[^{}]*\}\}([^{]*)$/;
 
-/** The values of the one variable in a string that make it one of `names`, as far as they name environments. */
+/**
+ * The values of the one variable in a string that make it one of `names`, as far as they name environments.
+ */
 function choicesFor({ node }: Written, names: readonly string[], folder: string): Choice[] | undefined {
   const [, start, variable = "", suffix = ""] =
     (node.kind === "string" ? PARAMETER.exec(node.value) : null) ?? [];
@@ -256,7 +270,10 @@ function choicesFor({ node }: Written, names: readonly string[], folder: string)
   return choices.length > 0 ? choices : undefined;
 }
 
-/** The hosts that the inventory lists; else the stand-ins of the groups that the pattern names, or all of them. */
+/**
+ * The hosts that the inventory lists; else the stand-ins of the groups that the pattern names, or all of
+ * them.
+ */
 function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] {
   if (pattern === undefined) return [{ name: "all", at: undefined, groups: [], layers: [] }];
   const listed = matchHosts(pattern, variables.inventory);
@@ -266,7 +283,10 @@ function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] 
   return named.length > 0 ? named : all.map((host) => ({ ...host, pattern }));
 }
 
-/** By the inventory's name, the group that the play chose, the host's groups if they agree, or the file that lists it. */
+/**
+ * By the inventory's name, the group that the play chose, the host's groups if they agree, or the file that
+ * lists it.
+ */
 function environmentOf({ groups, at }: Host, { path }: Inventory, chosen?: string): string | undefined {
   const [ofGroups, ...others] = new Set(groups.flatMap((group) => environmentWord(group) ?? []));
   const below = at?.path.slice(path.length).split("/") ?? [];

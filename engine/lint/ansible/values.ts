@@ -52,7 +52,9 @@ export class Unknown {
   constructor(
     /** The variable, to show in place of the value. */
     readonly name = "unknown",
-    /** No file defines it, so `default` applies. Used in any other way, it must come from the command line. */
+    /**
+     * No file defines it, so `default` applies. Used in any other way, it must come from the command line.
+     */
     readonly isUndefined = false,
     /** For a fact about a host: what its member `address` stands for. */
     readonly address?: Text,
@@ -77,7 +79,10 @@ export function isInRole(path: string): boolean {
   return /(?:^|\/)roles\//.test(path);
 }
 
-/** The piece that a user would change to change the whole: their own values before a role's, long before short. */
+/**
+ * The piece that a user would change to change the whole: their own values before a role's, long before
+ * short.
+ */
 export function mainPiece(pieces: readonly Piece[]): Piece | undefined {
   const rank = ({ origin, kind }: Piece): number =>
     origin === undefined ? 0 : 1 + (isInRole(origin.path) ? 0 : 2) + (kind === "frame" ? 0 : 1);

@@ -1,9 +1,10 @@
 /** Resolves join lists: which configured agents each join reaches, and which seeds no file describes. */
+import { subnetOf } from "../../base/address.ts";
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnHost, isIncomparable } from "./autoJoin.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
-import { firstLabel, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
+import { firstLabel, ipOfHost, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
 import type { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
@@ -29,6 +30,8 @@ export class Ownership {
   private readonly machines = new Map<Join, readonly (readonly Agent[])[]>();
   /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
   private readonly isolated = new Set<string>();
+  /** Addresses that were copied from another site, as `site|address`. They stay that other site's. */
+  private readonly copied = new Set<string>();
 
   constructor(
     private readonly index: ListIndex<Agent>,
@@ -43,6 +46,7 @@ export class Ownership {
     for (const [key, ips] of [...inFiles, ...resolved])
       if (ips.length > 1) this.roundRobinNames.set(key.slice(key.indexOf("\n") + 1), ips);
     const shared = new Set(index.sharing(hostsOf, areOfSeveralSites).flatMap(hostsOf));
+    this.noteCopies(shared);
     for (const host of shared) this.noteIsolation(this.claimsAt(host));
   }
 
@@ -50,7 +54,7 @@ export class Ownership {
   affectedSince(before: Ownership): readonly Agent[] {
     const agents = this.index.items;
     const { removed, added } = this.index.changeSince(before.index.items);
-    const isolated = [this, before].map((each) => [...each.isolated].sort().join("\n"));
+    const isolated = [this, before].map((each) => [...each.isolated, ...each.copied].sort().join("\n"));
     if (isolated[0] !== isolated[1] || !areSame(this.records, before.records)) return agents;
     const hosts = new Set([...removed, ...added].flatMap(hostsOf));
     const names = [...this.ips].flatMap(([key, ips]) =>
@@ -116,7 +120,9 @@ export class Ownership {
   private claimsAt(host: string): readonly Claim[] {
     const claims =
       this.claims.get(host) ??
-      flattened(this.index.withKey(hostsOf, host), claimsOf).filter(({ address }) => address.host === host);
+      flattened(this.index.withKey(hostsOf, host), claimsOf).filter(
+        ({ agent, address }) => address.host === host && !this.copied.has(`${agent.site}|${host}`),
+      );
     this.claims.set(host, claims);
     return claims;
   }
@@ -142,6 +148,27 @@ export class Ownership {
     if (isLoopbackHost(host) || (isName && isShortName(host))) return false;
     if (!areOneFleet(agent.site, joiner.site)) return false;
     return !this.areIsolated(agent.site, joiner.site);
+  }
+
+  /** An address in two sites is a copy in the one that has several others, all in networks of its own. */
+  private noteCopies(hosts: ReadonlySet<string>): void {
+    if (hosts.size === 0) return;
+    const networks = new Map<string, Map<string, Set<string>>>();
+    for (const { site, addresses } of this.index.items)
+      for (const { host } of addresses.filter((each) => !each.isName && !isLoopbackHost(each.host))) {
+        const own = networks.get(site) ?? new Map<string, Set<string>>();
+        networks.set(site, own.set(subnetOf(host), (own.get(subnetOf(host)) ?? new Set()).add(host)));
+      }
+    for (const host of [...hosts].filter((each) => ipOfHost(each) !== undefined)) {
+      const sites = [...new Set(this.index.withKey(hostsOf, host).map(({ site }) => site))];
+      const countIn = (site: string): number => networks.get(site)?.get(subnetOf(host))?.size ?? 0;
+      const owner = sites.find((site) => countIn(site) > 1);
+      for (const site of owner === undefined ? [] : sites.filter((each) => countIn(each) === 1)) {
+        const others = [...(networks.get(site) ?? [])].filter(([network]) => network !== subnetOf(host));
+        const areOwn = others.every(([network]) => networks.get(owner ?? "")?.has(network) !== true);
+        if (areOwn && others.some(([, { size }]) => size > 1)) this.copied.add(`${site}|${host}`);
+      }
+    }
   }
 
   /** If agents in two sites have the same address, the sites' networks must be separate. */

@@ -3,8 +3,9 @@ import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
+import { isAnsweredNearby } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
-import { known } from "../model/source.ts";
+import { isSameLocation, known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 /** Source: nomad command/agent/config.go, DefaultConfig. */
@@ -41,15 +42,20 @@ function isServer({ product, isServer, isDev }: Agent): boolean {
 /** A server of another cluster with the same name, reached by its address or by a seed that both name. */
 function foreignServerBehind(
   agent: Agent,
-  { list, target }: Join,
+  { list, target, at }: Join,
   servers: readonly Agent[],
   fleet: Fleet,
 ): Agent | undefined {
   if (list !== "lan" || target.kind !== "host" || !meansOneMachine(target)) return undefined;
   const owners = agentsAnywhereAt(target.host, fleet).filter(isServer);
+  if (owners.length === 0 && isAnsweredNearby(target.host)) return undefined;
   const reached = owners.length > 0 ? owners : servers.filter((server) => namesSeed(server, target.host));
   // If a server of the agent's own cluster has the address too, the join is fine.
-  if (reached.some((other) => other !== agent && isSameCluster(agent, other))) return undefined;
+  // One that only reads the same line doesn't count.
+  const vouches = (other: Agent): boolean =>
+    owners.length > 0 || !other.joins.some((each) => isSameLocation(each.at, at));
+  if (reached.some((other) => other !== agent && isSameCluster(agent, other) && vouches(other)))
+    return undefined;
   return reached.find((other) => other !== agent && isNamesake(agent, other));
 }
 

@@ -128,6 +128,16 @@ describe("production's seed in staging is reported where it is written", () => {
         wrong: "10.1.0.2",
         at: "inventories/staging/group_vars/servers.yml:3",
       },
+      "a host's address in the inventory": {
+        files: (address) => ({
+          ...roleWith("{{ groups.servers | map('extract', hostvars, 'ansible_host') | list | to_json }}"),
+          "inventories/prod/hosts": hosts("p", 1),
+          "inventories/staging/hosts": `${hosts("s", 2)}s-3 ansible_host=${address}\n`,
+        }),
+        right: "10.2.0.3",
+        wrong: "10.1.0.2",
+        at: "inventories/staging/hosts:4",
+      },
       "a file for each inventory": {
         files: (seed) => ({
           ...role,
@@ -180,6 +190,21 @@ describe("production's seed in staging is reported where it is written", () => {
     expect(crossings(session)).toEqual([at]);
     expect(session.findings()).toEqual(open(files(wrong)).findings());
   });
+});
+
+it("reports a Nomad seed of two environments, although all servers of each read it", () => {
+  const findingsWith = (seed: string): string[] =>
+    open({
+      ...roleWith(""),
+      [TEMPLATE]:
+        'region = "eu"\nserver {\n enabled = true\n server_join { retry_join = ["{{ seed }}"] }\n}\n',
+      "inventories/prod/hosts": "p[1:3]\n[all:vars]\nseed=10.1.0.1\n",
+      "inventories/staging/hosts": `s[1:3]\n[all:vars]\nseed=${seed}\n`,
+    })
+      .findings()
+      .flatMap(({ rule, path }) => (rule === "nomad-region-name-collision" ? [path] : []));
+  expect(findingsWith("10.2.0.1")).toEqual([]);
+  expect(findingsWith("10.1.0.1")).toContain("inventories/staging/hosts");
 });
 
 it("offers no fix for a value that a template takes from a variable", () => {
