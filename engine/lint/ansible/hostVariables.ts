@@ -75,7 +75,8 @@ export class HostVariables {
       return isListed ? textOf(text, host.at) : UNKNOWN;
     }
     if (name === "ansible_host" && isListed) return textOf(host.name, host.at);
-    if (name === "ansible_managed") return textOf("Ansible managed");
+    // Templates print it only in a comment.
+    if (name === "ansible_managed") return textOf("");
     if (PROVIDED.test(name)) return new Unknown(name, false, this.addressOf(host));
     return new Unknown(name.replace(/\W/g, "_"), !this.project.isSetByTask(name));
   }

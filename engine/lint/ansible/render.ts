@@ -44,10 +44,13 @@ export function renderValue(template: readonly Statement[], origin: Location, va
   return isAlone && !(only instanceof Text) ? only : new Text(pieces);
 }
 
+// Stays English: it is Jinja.
+const UNKNOWN_IF = "{% if unknown %}";
+
 /** The text inside an `if` whose condition is unknown. */
 export function asConditional({ pieces }: Text): Text {
   const tag = (text: string): Piece => ({ text, kind: "unknown" });
-  return new Text([tag("{% if unknown %}\n"), ...pieces, tag("\n{% endif %}\n")]);
+  return new Text([tag(`${UNKNOWN_IF}\n`), ...pieces, tag("\n{% endif %}\n")]);
 }
 
 interface Frame {
@@ -167,7 +170,7 @@ class Renderer {
       this.emit([{ text: startsLine ? `${tag}\n` : tag, kind: "unknown" }], span);
     };
     this.uncertainty += 1;
-    emitTag("{% if unknown %}");
+    emitTag(UNKNOWN_IF);
     this.run(body);
     emitTag("{% else %}");
     this.run(otherwise);
