@@ -170,6 +170,7 @@ export class Clusters {
   private edgesOf(members: readonly Agent[]): readonly Edge[] {
     const index = new Map(members.map((agent, at) => [agent, at]));
     const first = new Map<string, Map<string, number>>();
+    const firstJoiners = new Map<readonly Agent[], Agent>();
     const edges: Edge[] = [];
     const bind = (at: number, other: number, isByFolder: boolean): void => {
       const last = edges.at(-1);
@@ -187,7 +188,11 @@ export class Clusters {
     };
     members.forEach((agent, at) => {
       for (const { owners, seed } of this.contacts.of(agent)) {
-        for (const owner of owners) {
+        // The seed's key connects the agent to an earlier one, which has its edges to these owners.
+        const earlier = seed === undefined ? undefined : firstJoiners.get(owners);
+        const isBound = earlier !== undefined && !this.areSeparate(agent, earlier);
+        if (earlier === undefined && owners.length > 1) firstJoiners.set(owners, agent);
+        for (const owner of isBound ? [] : owners) {
           const other = index.get(owner);
           if (other !== undefined) bind(at, other, false);
         }

@@ -26,8 +26,8 @@ export class Ownership {
   private readonly ips = new Map<string, string[]>();
   /** Names for which DNS, or one hosts file, has several addresses: an agent joins all of them. */
   private readonly roundRobinNames = new Map<string, readonly string[]>();
-  /** A cache, because many rules ask. A join belongs to one agent, so it is enough as a key. */
-  private readonly machines = new Map<Join, readonly (readonly Agent[])[]>();
+  /** A cache, because many rules ask. */
+  private readonly machines = new Map<Join | string, readonly (readonly Agent[])[]>();
   /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
   private readonly isolated = new Set<string>();
   /** Addresses that were copied from another site, as `site|address`. They stay that other site's. */
@@ -75,7 +75,10 @@ export class Ownership {
     if (join.target.kind !== "host") return NO_MACHINES;
     const { host, isName, port } = join.target;
     if (!isName && this.index.withKey(hostsOf, host).length === 0) return NO_MACHINES;
-    const before = this.machines.get(join);
+    // Thousands of agents may join one address. They share one answer, unless their networks may differ.
+    const isShared = joiner.nameScope === "" && !isLoopbackHost(host) && joiner.addresses.every(({ networks }) => networks === undefined);
+    const key = isShared ? `${joiner.site}|${join.list}|${host}|${port}` : join;
+    const before = this.machines.get(key);
     if (before !== undefined) return before;
     const round = this.roundRobinNames.get(host)?.map((ip) => this.claimsAt(ip));
     const found = (round ?? [])
@@ -84,7 +87,7 @@ export class Ownership {
     const machines =
       found.length > 1 ? found : [this.nearest(this.claimsOn(host, isName, joiner), host, joiner)];
     const atPort = machines.map((agents) => byPort(agents, join, port));
-    this.machines.set(join, atPort);
+    this.machines.set(key, atPort);
     return atPort;
   }
 
@@ -268,6 +271,14 @@ function seedKeys(agent: Agent): string[] {
   return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
 }
 
+/** The same array if all agents are of the product, so that agents with one seed share it. */
+function ofProduct(agents: readonly Agent[], { product }: Agent): readonly Agent[] {
+  const products = productsOf(agents);
+  return products.size === 1 && products.has(product) ? agents : agents.filter((each) => each.product === product);
+}
+
+const productsOf = memoize((agents: readonly Agent[]) => new Set(agents.map(({ product }) => product)));
+
 export class Contacts {
   private readonly byAgent: Map<Agent, readonly JoinContact[]>;
   private readonly splitNames: ReadonlySet<string>;
@@ -319,7 +330,7 @@ export class Contacts {
     const contacts: JoinContact[] = [];
     for (const { join, seed } of seedsOf(agent))
       for (const all of this.ownership.machinesOf(join, agent))
-        contacts.push({ join, owners: all.filter(({ product }) => product === agent.product), seed });
+        contacts.push({ join, owners: ofProduct(all, agent), seed });
     return contacts;
   }
 }

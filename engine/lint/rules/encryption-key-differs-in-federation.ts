@@ -46,7 +46,7 @@ function wanPeers(server: Agent, servers: readonly Agent[], fleet: Fleet): Agent
   const selectors = new Set(
     wan.flatMap((join) => (join.target.kind === "autoJoin" ? (seedOf(join, server) ?? []) : [])),
   );
-  const alike = servers.filter((peer) =>
+  const alike = (selectors.size === 0 ? [] : servers).filter((peer) =>
     peer.joins.some((join) => join.list === "wan" && selectors.has(seedOf(join, peer) ?? "")),
   );
   const own = clusterOf(server);

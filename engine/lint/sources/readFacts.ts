@@ -322,11 +322,7 @@ function readConfig(
   { isJson, isAgents }: { readonly isJson: boolean; readonly isAgents: boolean },
 ): ReadFile {
   const document = fileDocument(source, parsed.root);
-  if (isJson && isManifest(parsed.root))
-    return readAs(source, {
-      ...readManifests(source, document),
-      problems: isAgents ? parsed.problems.slice(0, 1) : [],
-    });
+  if (isJson && isManifest(parsed.root)) return readJsonManifest(source, parsed, isAgents);
   const isFilledIn = parsed.problems.length > 0 && isFilledInByScript(source.text);
   const filled = parsed.problems.filter(({ span }) => {
     const word = source.slice(span);
@@ -346,6 +342,17 @@ function readConfig(
     fragment !== undefined ? { fragments: [fragment] } : isJson ? readOtherJson(source, document) : {};
   const isBroken = problems.some(({ span }) => source.slice(span) !== "\uFEFF");
   return readAs(source, { problems: shown, ...found }, parsed.comments, isBroken);
+}
+
+function readJsonManifest(source: Source, { root, problems }: Parsed, isNamed: boolean): ReadFile {
+  const rest = /\S/.exec(source.text.slice(root.span.end));
+  const start = root.span.end + (rest?.index ?? 0);
+  const what = t`only the first JSON object is read. Put all into one List, or use YAML`;
+  return readAs(source, {
+    ...readManifests(source, fileDocument(source, root)),
+    problems: isNamed ? problems.slice(0, 1) : [],
+    unread: rest === null ? [] : [{ at: source.where(start, start + 1), what }],
+  });
 }
 
 /** JSON that sets up machines: tasks of ECS, templates of Packer, roles of Chef. */

@@ -64,6 +64,11 @@ it.each([
   });
 });
 
+it("names what follows the first object in JSON", () => {
+  const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: [] });
+  expect(check({ "all.json": `${list}\n${list}\n` }).gaps).toEqual(["all.json:2"]);
+});
+
 it("leaves out tests and the libraries of others", () => {
   const code = 'settings = {"retry_join": []}\n';
   expect(
