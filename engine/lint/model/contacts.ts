@@ -76,7 +76,10 @@ export class Ownership {
     const { host, isName, port } = join.target;
     if (!isName && this.index.withKey(hostsOf, host).length === 0) return NO_MACHINES;
     // Thousands of agents may join one address. They share one answer, unless their networks may differ.
-    const isShared = joiner.nameScope === "" && !isLoopbackHost(host) && joiner.addresses.every(({ networks }) => networks === undefined);
+    const isShared =
+      joiner.nameScope === "" &&
+      !isLoopbackHost(host) &&
+      joiner.addresses.every(({ networks }) => networks === undefined);
     const key = isShared ? `${joiner.site}|${join.list}|${host}|${port}` : join;
     const before = this.machines.get(key);
     if (before !== undefined) return before;
@@ -274,7 +277,9 @@ function seedKeys(agent: Agent): string[] {
 /** The same array if all agents are of the product, so that agents with one seed share it. */
 function ofProduct(agents: readonly Agent[], { product }: Agent): readonly Agent[] {
   const products = productsOf(agents);
-  return products.size === 1 && products.has(product) ? agents : agents.filter((each) => each.product === product);
+  return products.size === 1 && products.has(product)
+    ? agents
+    : agents.filter((each) => each.product === product);
 }
 
 const productsOf = memoize((agents: readonly Agent[]) => new Set(agents.map(({ product }) => product)));

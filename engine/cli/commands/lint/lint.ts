@@ -16,6 +16,8 @@ import {
 } from "../../../lint/config/filterFindings.ts";
 import type { LintFinding, Severity } from "../../../lint/finding.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
+import type { Location } from "../../../lint/model/source.ts";
+import type { LintReport } from "../../../lint/report/report.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
@@ -133,31 +135,15 @@ async function report(
     return workspace.unreadable.length > 0 ? 2 : 0;
   }
   const { shownPath = (name: string) => name } = run.options;
-  const { fleet } = session;
-  const coverage = session.coverage();
-  const unread = coverage.unread.map(({ at, what }) => ({
-    place: escapeControlChars(fleet.describe(at)),
-    what,
-  }));
-  for (const { place, what } of unread.slice(0, UNREAD_SHOWN))
-    stderr.write(`not read ${place}: ${escapeControlChars(what)}\n`);
-  if (unread.length > UNREAD_SHOWN) stderr.write(`not read: ${unread.length - UNREAD_SHOWN} more\n`);
   const counts = {
     files: workspace.texts.size,
-    agents: fleet.agents.length,
+    agents: session.fleet.agents.length,
     known: all.length - fresh.length,
     minor: fresh.filter(
       ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
     ).length,
     suppressed,
-    unread: [
-      ...workspace.unreadable.map(({ path }) => escapeControlChars(shownPath(path))),
-      ...unread.map(({ place }) => place),
-    ],
-    joins: coverage.joinCount,
-    computed: coverage.computed.map((at) => escapeControlChars(fleet.describe(at))),
-    incomplete: coverage.incomplete.map((at) => escapeControlChars(fleet.describe(at))),
-    advice: renderAdvice(coverage, fleet, "lint").map(escapeControlChars),
+    ...reportCoverage(session, workspace, stderr),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>
@@ -168,6 +154,31 @@ async function report(
   const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
   stdout.write(render(found, args.format, stdout));
   return exitCode(shown, workspace, args);
+}
+
+/** Prints why places were not read, and returns what the summary says about them. */
+function reportCoverage(
+  session: FleetSession,
+  { unreadable }: Workspace,
+  stderr: Writable,
+): Pick<LintReport, "unread" | "joins" | "computed" | "incomplete" | "advice"> {
+  const { fleet } = session;
+  const coverage = session.coverage();
+  const { unread } = coverage;
+  const describe = (at: Location): string => escapeControlChars(fleet.describe(at));
+  for (const { at, what } of unread.slice(0, UNREAD_SHOWN))
+    stderr.write(`not read ${describe(at)}: ${escapeControlChars(what)}\n`);
+  if (unread.length > UNREAD_SHOWN) stderr.write(`not read: ${unread.length - UNREAD_SHOWN} more\n`);
+  return {
+    unread: [
+      ...unreadable.map(({ path }) => escapeControlChars(fleet.shownPath(path))),
+      ...unread.map(({ at }) => describe(at)),
+    ],
+    joins: coverage.joinCount,
+    computed: coverage.computed.map(describe),
+    incomplete: coverage.incomplete.map(describe),
+    advice: renderAdvice(coverage, fleet, "lint").map(escapeControlChars),
+  };
 }
 
 function staleText(stale: readonly BaselineEntry[], file: string): string {
