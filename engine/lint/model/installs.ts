@@ -1,7 +1,6 @@
 /** What the `helm` commands of a workspace say about its files of values. */
 import { addTo } from "../../base/collections.ts";
 import { folderOf, resolvePath } from "../fileNames.ts";
-import type { AgentDraft } from "./draft.ts";
 import type { FileFacts, Install } from "./facts.ts";
 
 /** The commands that use each file of values, with paths of the workspace. */
@@ -26,7 +25,10 @@ export function installsByFile(files: readonly FileFacts[]): ReadonlyMap<string,
 }
 
 /** Adds the namespace, if all commands that use the draft's file agree on it. */
-export function withInstalls(draft: AgentDraft, installs: readonly Install[] = []): AgentDraft {
+export function withInstalls<T extends { readonly namespace?: string | undefined }>(
+  draft: T,
+  installs: readonly Install[] = [],
+): T {
   if (installs.length === 0) return draft;
   const [namespace, ...others] = new Set(installs.map((install) => install.namespace));
   return {

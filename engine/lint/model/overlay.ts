@@ -1,7 +1,6 @@
 /** Kustomize overlays: which files each one builds on. Lanekeeper doesn't apply them; `kustomize build` does. */
 import { folderOf } from "../fileNames.ts";
-import type { AgentDraft } from "./draft.ts";
-import type { FileFacts, Overlay } from "./facts.ts";
+import type { FileFacts, Fragment, Overlay } from "./facts.ts";
 
 /** The kustomizations that no other one includes, each with the resources and changes of all that it includes. */
 export function overlaysOf(files: readonly FileFacts[]): Overlay[] {
@@ -27,14 +26,16 @@ export function isBelowAny(path: string, places: readonly string[]): boolean {
   return places.some((place) => place === "" || path === place || path.startsWith(`${place}/`));
 }
 
+type Draft = Pick<Fragment, "system" | "home" | "assignments"> & { readonly product: string };
+
 /** Leaves out a ring in a base if every overlay on that base has its own join list for the ring. */
-export function withoutReplacedBases(drafts: AgentDraft[], files: readonly FileFacts[]): AgentDraft[] {
+export function withoutReplacedBases<T extends Draft>(drafts: T[], files: readonly FileFacts[]): T[] {
   const rings = drafts.filter(({ product }) => product === "memberlist");
   const overlays = rings.length < 2 ? [] : overlaysOf(files);
   if (overlays.length === 0) return drafts;
   const listed = rings.filter(({ assignments }) => assignments.some(({ key }) => key === "join_members"));
-  const isIn = ({ home }: AgentDraft, { at }: Overlay): boolean => isBelowAny(home.path, [folderOf(at.path)]);
-  const replaces = (overlay: Overlay, base: AgentDraft): boolean =>
+  const isIn = ({ home }: T, { at }: Overlay): boolean => isBelowAny(home.path, [folderOf(at.path)]);
+  const replaces = (overlay: Overlay, base: T): boolean =>
     !isIn(base, overlay) &&
     listed.some(
       (patch) =>
