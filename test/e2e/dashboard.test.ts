@@ -58,7 +58,10 @@ describe.skipIf(isSkipped)("at the dashboard a person", () => {
     await mouse.up();
     await dashboard.getByText("3 members selected").waitFor();
     await dashboard.getByRole("button", { name: "Open in Members" }).click();
-    await dashboard.getByRole("toolbar", { name: "Selected members" }).getByText("3 members selected").waitFor();
+    await dashboard
+      .getByRole("toolbar", { name: "Selected members" })
+      .getByText("3 members selected")
+      .waitFor();
     await dashboard.getByRole("button", { name: "Clear Selection" }).click();
   });
 

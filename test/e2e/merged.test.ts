@@ -99,7 +99,9 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
       .first()
       .click();
     const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".verdict", { hasText: "of dc2 are in the LAN pool of dc1. Merged since" }).waitFor();
+    await dashboard
+      .locator(".verdict", { hasText: "of dc2 are in the LAN pool of dc1. Merged since" })
+      .waitFor();
     await dashboard.locator(".hull.is-foreign", { hasText: "dc2" }).waitFor();
     await workbench.screenshot("mixed-topology");
     await dashboard.getByText("Show as Table").click();
