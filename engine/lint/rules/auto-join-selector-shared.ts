@@ -44,7 +44,7 @@ const ACCOUNT_KEYS = ["project_name", "project", "project_id", "subscription_id"
 
 /**
  * Environments in separate cloud accounts may share a selector. So it is a warning only if it names the
- * account, or another environment.
+ * account, the region, or another environment.
  */
 function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): Iterable<Report> {
   const { agent, join, autoJoin } = use;
@@ -59,10 +59,11 @@ function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): It
   const owner = others.find((rival) => named.includes(environmentWord(rival.agent.site) ?? ""));
   const other = owner ?? (autoJoin.provider === "k8s" ? undefined : others[0]);
   if (other === undefined) return;
+  const isOneRegion = autoJoin.values.has("region");
   const isOneAccount = ACCOUNT_KEYS.some((key) => autoJoin.values.has(key));
   yield {
     at: join.at,
-    severity: owner !== undefined || isOneAccount ? "warning" : "information",
+    severity: owner !== undefined || isOneAccount || isOneRegion ? "warning" : "information",
     message: t`Auto-join selector \`${autoJoin.selector}\` is also used by ${other.agent.site} (${fleet.describe(other.join.at)}). In one cloud account, it finds the machines of both environments. Give ${agent.site} its own selector.`,
     related: [{ at: other.join.at, message: t`the same selector in ${other.agent.site}` }],
   };

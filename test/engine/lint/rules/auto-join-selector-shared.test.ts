@@ -6,6 +6,7 @@ it.each([
   ["provider=aws tag_key=pool tag_value=consul-prod", ["warning staging/a.hcl"]],
   ["provider=gce project_name=acme tag_value=consul", ["warning prod/a.hcl", "warning staging/a.hcl"]],
   ["provider=aws tag_key=pool tag_value=consul", ["information prod/a.hcl", "information staging/a.hcl"]],
+  ["provider=aws region=eu-west-3 tag_key=a tag_value=b", ["warning prod/a.hcl", "warning staging/a.hcl"]],
   ["provider=k8s label_selector=app=consul", []],
 ])("two environments with the selector %s", (selector, expected) => {
   const text = `datacenter = "dc1"\nretry_join = ["${selector}"]\n`;
