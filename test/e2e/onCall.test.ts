@@ -87,6 +87,9 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   });
 
   it("is shown on the dashboard of the pool that is well", async () => {
+    // The merged pool's dashboard is still opening, and its rows are still moving to the top.
+    await workbench.webview(".head h1:text-is('dc1 LAN')");
+    await workbench.row("Links between datacenters").waitFor();
     await workbench.row("prod LAN").first().click();
     const dashboard = await workbench.webview(".head h1:text-is('prod LAN')");
     await dashboard.locator(".other-pool", { hasText: "dc1 LAN: likely merged with dc2" }).waitFor();
