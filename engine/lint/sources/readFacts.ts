@@ -3,6 +3,7 @@
  * it matters.
  */
 import { unreachable } from "../../base/assert.ts";
+import { bytesFromBase64, textFromBytes } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import {
   COMPUTING_ENDINGS,
@@ -146,7 +147,7 @@ export interface ReadFile {
  * problems are reported even if nothing else shows that it is an agent's.
  */
 export function readFacts(source: Source, isAgents = false, context: FileContext = ALONE): ReadFile {
-  const read = readKind(source, isAgents, context);
+  const read = withJoinsInSecrets(source, readKind(source, isAgents, context));
   const { facts } = read;
   const kind = fileKind(source.path);
   if (
@@ -178,6 +179,17 @@ function unreadJoin(source: Source): Unread[] {
   if (location === null) return [];
   const at = source.where(location.index, location.index + location[0].length);
   return [{ at, what: t`this join list has a form that Lanekeeper can't read` }];
+}
+
+/** A Kubernetes Secret holds its files in base64, where no finding has a line. They count as unread. */
+function withJoinsInSecrets(source: Source, read: ReadFile): ReadFile {
+  if (!/\bkind"?: *"?Secret\b/.test(source.text)) return read;
+  const encoded = [...source.text.matchAll(/[A-Za-z\d+/]{24,}={0,2}/g)].flatMap(({ 0: text, index }) => {
+    const bytes = bytesFromBase64(text);
+    if (!bytes.ok || !mentionsJoin(textFromBytes(bytes.value))) return [];
+    return [{ at: source.where(index, index + 1), what: t`this Secret has a join list in base64` }];
+  });
+  return { ...read, facts: { ...read.facts, unread: [...read.facts.unread, ...encoded] } };
 }
 
 function readKind(source: Source, isAgents: boolean, context: FileContext): ReadFile {

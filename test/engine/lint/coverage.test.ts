@@ -45,6 +45,17 @@ it("is clear only if every join is worked out", () => {
   });
 });
 
+it("names a join list that a Secret holds in base64, and no other Secret", () => {
+  const withSecret = (text: string): Record<string, string> => ({
+    "loki.yaml": LOKI,
+    "secret.yaml": `apiVersion: v1\nkind: Secret\ndata:\n  file: ${btoa(text)}\n`,
+  });
+  expect(check(withSecret("memberlist:\n  join_members: [loki-memberlist.prod]\n")).gaps).toEqual([
+    "secret.yaml:4",
+  ]);
+  expect(check(withSecret("a password that is long enough")).gaps).toEqual([]);
+});
+
 it.each([
   ["consul.service", "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n", 2, "FOLDER"],
   ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, "FOLDER"],
