@@ -243,7 +243,7 @@ describe("lists", () => {
         state: "failed",
         row: { from: "x", line: 3 },
       });
-      expect(list?.coverage).toEqual({ unread: [], cut: [] });
+      expect(list?.coverage).toEqual({ unread: [], truncated: [] });
     },
   );
 
@@ -297,7 +297,7 @@ describe("Raft configurations", () => {
     expect(readPaste(text, "x").evidence.raft).toEqual([
       {
         from: "x, lines 1 to 3",
-        coverage: { unread: [], cut: [] },
+        coverage: { unread: [], truncated: [] },
         peers: [
           { node: "s1", id: "06b8", address: "127.85.250.1:8300", voter: true, leader: true },
           { node: "(unknown)", id: "07c9", address: "127.85.250.9:8300", voter: false, leader: false },
