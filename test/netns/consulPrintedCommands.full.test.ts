@@ -38,7 +38,7 @@ describe.skipIf(isSkipped).each([
     await consul.voters();
   }
 
-  it("are separated, and each has its own keys", async () => {
+  it("are separated, each with its own keys, and none of the other's without a warning", async () => {
     await startMerged();
     const operator = new Operator(await consul.driven(HOSTS));
     await operator.follow(`lanekeeper observe ${consul.lab.ip("a1")}:8301 --once`, 20);
@@ -67,11 +67,12 @@ describe.skipIf(isSkipped).each([
       expect((await consul.peers(host)).map(({ name }) => name).sort()).toEqual(
         [1, 2, 3].map((number) => `${side}${number}`),
       );
-      expect([await consul.get(host, `of-${side}`), await consul.get(host, `of-${other}`)]).toEqual([
-        side,
-        "",
-      ]);
-      expect(await consul.put(host, "afterwards", host)).toBe(true);
+      expect(await consul.get(host, `of-${side}`)).toBe(side);
+      // Raft may have copied a key before the first snapshot. Then the runbook must have said so of both sides.
+      if ((await consul.get(host, `of-${other}`)) !== "")
+        expect(transcript.replace(/\s+/g, " ")).toMatch(/may hold data that .* may hold older data of/);
+      expect(await consul.put(host, `afterwards-${host}`, host)).toBe(true);
+      expect(await consul.get(`${other}1`, `afterwards-${host}`)).toBe("");
     }
   }, 1_500_000);
 });

@@ -85,7 +85,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
     notes: [
       t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
       t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
-      t`${other} keeps everything that either side wrote while they were merged, so check its data too.`,
+      t`${other} keeps everything that either side wrote while they were merged, and may hold older data of ${own} too. Check its data as well.`,
     ],
   };
 }
