@@ -2,6 +2,8 @@
  * Reads Kubernetes manifests: pods that run an agent, the ConfigMaps that they mount, and the names that
  * services give them.
  */
+import { bytesFromBase64, textFromBytes } from "../../base/bytes.ts";
+import { t } from "../../base/message.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
@@ -13,6 +15,7 @@ import {
   type LabelledPods,
   type Launch,
   type PodLabels,
+  type Unread,
 } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source } from "../model/source.ts";
@@ -30,6 +33,7 @@ import { startedBy, variablesOf } from "./containers.ts";
 import { documentIn, embeddedDocument, embeddedText } from "./embedded.ts";
 import { readFragment } from "./fragment.ts";
 import { readMemberlist } from "./memberlist.ts";
+import { mentionsJoin } from "./programCode.ts";
 import { containerCommands } from "./shellWords.ts";
 
 /** Whether the document is an object of Kubernetes. */
@@ -234,4 +238,14 @@ function labelsOf(node: ConfigNode | undefined): PodLabels | undefined {
     labels.set(keys[0]?.text ?? "", text);
   }
   return labels;
+}
+
+/** A Secret holds its files in base64, where a finding would have no line. Its join lists count as unread. */
+export function joinsInSecrets(source: Source): Unread[] {
+  if (!/\bkind"?: *"?Secret\b/.test(source.text)) return [];
+  return [...source.text.matchAll(/[A-Za-z\d+/]{24,}={0,2}/g)].flatMap(({ 0: text, index }) => {
+    const bytes = bytesFromBase64(text);
+    if (!bytes.ok || !mentionsJoin(textFromBytes(bytes.value))) return [];
+    return [{ at: source.where(index, index + 1), what: t`this Secret has a join list in base64` }];
+  });
 }

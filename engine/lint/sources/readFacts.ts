@@ -3,7 +3,6 @@
  * it matters.
  */
 import { unreachable } from "../../base/assert.ts";
-import { bytesFromBase64, textFromBytes } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import {
   COMPUTING_ENDINGS,
@@ -38,7 +37,7 @@ import { readCompose, readComposeHosts } from "./compose.ts";
 import { readFragment, productsOf } from "./fragment.ts";
 import { readHelmValues } from "./helm.ts";
 import { readNames, readYamlInventory } from "./hostNames.ts";
-import { isManifest } from "./kubernetes.ts";
+import { joinsInSecrets, isManifest } from "./kubernetes.ts";
 import { readManifests } from "./manifests.ts";
 import { readPeerValues } from "./clusterPeers.ts";
 import { readInstalls } from "./helmCommands.ts";
@@ -147,8 +146,9 @@ export interface ReadFile {
  * problems are reported even if nothing else shows that it is an agent's.
  */
 export function readFacts(source: Source, isAgents = false, context: FileContext = ALONE): ReadFile {
-  const read = withJoinsInSecrets(source, readKind(source, isAgents, context));
-  const { facts } = read;
+  const found = readKind(source, isAgents, context);
+  const facts = { ...found.facts, unread: [...found.facts.unread, ...joinsInSecrets(source)] };
+  const read = { ...found, facts };
   const kind = fileKind(source.path);
   if (
     kind === "readme" ||
@@ -179,17 +179,6 @@ function unreadJoin(source: Source): Unread[] {
   if (location === null) return [];
   const at = source.where(location.index, location.index + location[0].length);
   return [{ at, what: t`this join list has a form that Lanekeeper can't read` }];
-}
-
-/** A Kubernetes Secret holds its files in base64, where no finding has a line. They count as unread. */
-function withJoinsInSecrets(source: Source, read: ReadFile): ReadFile {
-  if (!/\bkind"?: *"?Secret\b/.test(source.text)) return read;
-  const encoded = [...source.text.matchAll(/[A-Za-z\d+/]{24,}={0,2}/g)].flatMap(({ 0: text, index }) => {
-    const bytes = bytesFromBase64(text);
-    if (!bytes.ok || !mentionsJoin(textFromBytes(bytes.value))) return [];
-    return [{ at: source.where(index, index + 1), what: t`this Secret has a join list in base64` }];
-  });
-  return { ...read, facts: { ...read.facts, unread: [...read.facts.unread, ...encoded] } };
 }
 
 function readKind(source: Source, isAgents: boolean, context: FileContext): ReadFile {
