@@ -7,6 +7,13 @@ export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
+/** The items of each key, both in the order of the items. */
+export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) addTo(groups, keyOf(item), item);
+  return groups;
+}
+
 /** Like `flatMap`, which is slow in V8. For work on all files or agents after each edit. */
 export function flattened<T, Part>(items: readonly T[], partsOf: (item: T) => readonly Part[]): Part[] {
   const all: Part[] = [];

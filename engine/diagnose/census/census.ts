@@ -3,7 +3,7 @@
  * nothing, because only the user knows whether `blue-*` and `green-*` are meant to be one cluster. Its groups
  * are also the sides that firewall rules and runbooks offer.
  */
-import { addTo } from "../../base/collections.ts";
+import { groupBy } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { CensusMember } from "./member.ts";
 import { isIngester } from "./names.ts";
@@ -59,11 +59,8 @@ function partition<Member extends CensusMember>(
   members: readonly Member[],
   { trait, keyOf }: GroupKey,
 ): Partition<Member> {
-  const parts = new Map<string, Member[]>();
-  for (const member of members) {
-    const key = keyOf(member);
-    if (key !== "") addTo(parts, key, member);
-  }
+  const parts = groupBy(members, keyOf);
+  parts.delete("");
   // Clients may have any number of names and networks. Then only the groups with servers count.
   const isTooMany = parts.size > GROUPS_MAX;
   const kept = [...parts].filter(([, part]) => !isTooMany || part.some(({ isServer }) => isServer));

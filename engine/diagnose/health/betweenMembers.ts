@@ -2,11 +2,12 @@
  * Troubles on the paths between members, while this machine reaches them all. Only indirect pings show them,
  * because logs don't have the pings that were answered.
  */
+import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import { THIS_MACHINE, type Probe } from "./signals.ts";
-import { groupBy, isAnswered, isUnanswered, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 /** The pings between two members, in both directions. */
 type Link = readonly Probe[];

@@ -1,9 +1,10 @@
 /** Members that answer one kind of request and never another, and those that only this machine misses. */
+import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { Probe } from "./signals.ts";
-import { groupBy, isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
 type Transport = Probe["over"];
 

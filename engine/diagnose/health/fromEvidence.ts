@@ -1,10 +1,10 @@
 /** Turns member lists and logs into signals for the table of causes. */
+import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { isPresent, type MemberList, type SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "./signals.ts";
-import { groupBy } from "./tally.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
 export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {

@@ -1,8 +1,9 @@
 /** A member whose gossip key differs from the pool's, usually because it missed a key rotation. */
+import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
-import { groupBy, type Tally } from "./tally.ts";
+import type { Tally } from "./tally.ts";
 
 /** A restart with another `encrypt` isn't enough. */
 export const REPLACE_KEY = msg`To replace an agent's key, stop it, move its keyring file away, and start it with the current key: it ignores \`encrypt\` while that file exists. Consul has serf/local.keyring in its data directory (servers also serf/remote.keyring), Nomad has server/serf.keyring, and Serf has its \`-keyring-file\`. \`consul keyring -list\` shows the keys in use.`;

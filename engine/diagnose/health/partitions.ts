@@ -1,8 +1,9 @@
 /** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
+import { groupBy } from "../../base/collections.ts";
 import { msg, term } from "../../base/message.ts";
 import type { Found } from "./cause.ts";
 import { THIS_MACHINE, type Listing } from "./signals.ts";
-import { groupBy, isAnswered, isUnanswered, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 /** Lists are compared in pairs, so only this many different ones are. */
 const LISTS_MAX = 50;

@@ -1,4 +1,5 @@
 /** A pool's signals, indexed for the questions that the table of causes asks. */
+import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { THIS_MACHINE, type HealthMember, type PoolSignals, type Probe, type Signal } from "./signals.ts";
@@ -122,16 +123,6 @@ export function isLate({ outcome }: Probe): boolean {
 
 export function isUnanswered({ outcome }: Probe): boolean {
   return outcome === "silent" || outcome === "refused";
-}
-
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** The members that made these complaints, as far as they are known. */

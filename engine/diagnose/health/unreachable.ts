@@ -1,8 +1,9 @@
 /** Members that are running but can't be reached at the address that they advertise. */
+import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { Signal } from "./signals.ts";
-import { groupBy, isUnanswered, targetsOf, type Tally } from "./tally.ts";
+import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
 
 /** Addresses that usually work only on their own host. */
 const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [

@@ -1,5 +1,5 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
-import { addTo } from "../../base/collections.ts";
+import { groupBy } from "../../base/collections.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
@@ -177,8 +177,7 @@ export function grouped<Member>(
   members: readonly Member[],
   nameOf: (member: Member) => string,
 ): ReadonlyMap<string, Member[]> {
-  const groups = new Map<string, Member[]>();
-  for (const member of members) addTo(groups, nameOf(member), member);
+  const groups = groupBy(members, nameOf);
   groups.delete("");
   return groups;
 }
