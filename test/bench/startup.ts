@@ -7,7 +7,7 @@ import { median } from "./statistics.ts";
 const RUNS = 15;
 /** Times the peer, on Node 20, which has no compile cache. */
 const GOAL = 5;
-const CONFIG = "test/support/vscode/demo/accident/west.hcl";
+const CONFIG = "test/fixtures/workspace/accident/west.hcl";
 const LIST = "test/fixtures/outputs/P-serf.txt";
 const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
 const NODE = [process.execPath, "-e", "0"];

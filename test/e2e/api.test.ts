@@ -12,7 +12,7 @@ const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 
 it.skipIf(isSkipped)("lists pools and reads findings for other extensions", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lk-api-"));
-  cpSync("test/support/vscode/demo", folder, { recursive: true });
+  cpSync("test/fixtures/workspace", folder, { recursive: true });
   const extension = path.resolve(".");
   const server = await bootServer(await installServer(() => undefined), {
     folder,

@@ -24,7 +24,7 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  cpSync("test/support/vscode/demo", folder, { recursive: true });
+  cpSync("test/fixtures/workspace", folder, { recursive: true });
   const range = `${LOOPBACK}.0.0/16`;
   const words = ["cluster", "start", "--name", NAME, "--product", "serf", "--range", range];
   cluster = spawn("node", [CLI, ...words, "--dc", "dc1=0+9,dc2=0+6"], { stdio: "ignore" });

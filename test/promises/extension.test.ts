@@ -6,7 +6,7 @@ import { afterAll, expect, it } from "vitest";
 import { Editor, Emitter } from "../support/vscode/editor.ts";
 import { offered } from "./offered.ts";
 
-const editor = new Editor(path.resolve("test/support/vscode/demo"));
+const editor = new Editor(path.resolve("test/fixtures/workspace"));
 afterAll(() => editor.close());
 
 it("has all that it offered", () => {

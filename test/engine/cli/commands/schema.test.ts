@@ -12,12 +12,12 @@ function printed(words: readonly string[], input = ""): unknown {
 const MEMBERS =
   "Node  Address  Status  Type  Build  Protocol  DC\na  10.1.0.1:8301  alive  server  1.8.7  2  dc1\n";
 const EXAMPLES: Readonly<Record<string, () => unknown>> = {
-  lint: () => printed(["lint", "test/support/vscode/demo", "--format", "json"]),
+  lint: () => printed(["lint", "test/fixtures/workspace", "--format", "json"]),
   diagnose: () => printed(["diagnose", "-", "--output", "json"], `${MEMBERS}what is this\n`),
   checkJoin: () => printed(["check-join", "127.0.0.1:1", "127.0.0.1:1", "--format", "json"]),
   explain: () =>
     printed(["explain", "-", "--output", "json"], "memberlist: Suspect a has failed, no acks received\nwhat"),
-  rehearse: () => printed(["rehearse", "test/support/vscode/demo", "--output", "json"]),
+  rehearse: () => printed(["rehearse", "test/fixtures/workspace", "--output", "json"]),
   decode: () => printed(["decode", "-"], "\u0000"),
 };
 

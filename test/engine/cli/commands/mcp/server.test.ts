@@ -43,7 +43,7 @@ it("marks what others wrote, and hides a key in it", async () => {
 });
 
 it("lints files, and finds the join that merges two datacenters", async () => {
-  expect(await ask("lint_configs", { paths: ["test/support/vscode/demo"] })).toMatchObject({
+  expect(await ask("lint_configs", { paths: ["test/fixtures/workspace"] })).toMatchObject({
     isError: false,
     text: expect.stringContaining("lan-join-other-datacenter") as string,
   });
