@@ -126,12 +126,10 @@ export function flapping(tally: Tally): Found[] {
   // A sick member makes the healthy ones refute, so only a member with most of the refutations counts.
   const isRefuting = (member: string): boolean => {
     const count = tally.count("refuted", member);
+    if (count < REFUTATIONS_MIN || 2 * count <= refutations) return false;
     const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
     const isAlone = tally.explained.size === 0 && accusers.length !== 1;
-    const isSuspected = tally.count("suspected", member) >= 2;
-    return (
-      isSuspected && count >= REFUTATIONS_MIN && 2 * count > refutations && (isAlone || accusers.length >= 2)
-    );
+    return tally.count("suspected", member) >= 2 && (isAlone || accusers.length >= 2);
   };
   const returning = tally.subjects.filter((member) => tally.count("returned", member) >= RETURNS_MIN);
   const refuting = tally.subjects.filter(isRefuting);
