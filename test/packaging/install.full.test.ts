@@ -1,11 +1,14 @@
-/** Every way to install the command from a git repository: npm, npx, pre-commit and a GitHub Action. Each then finds the accident. */
-import { spawnSync } from "node:child_process";
+/** Every way to install the command: its tarball, and npm, npx, pre-commit or a GitHub Action with a git URL. Each then finds the accident. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { packCli } from "./packCli.mjs";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-install-"));
 const repository = path.join(folder, "lanekeeper.git");
@@ -27,6 +30,22 @@ function run(line: string, cwd = fleet, variables: Readonly<Record<string, strin
   return { code: status, out: stdout + stderr };
 }
 
+/** The installed command lints, and observes a test cluster that it started. */
+async function expectToWork(prefix: string): Promise<void> {
+  const command = `${prefix}/bin/lanekeeper`;
+  expect(run(`${command} lint .`)).toEqual({ code: 1, out: found });
+  const words = `cluster start --name ${path.basename(folder)} --dc dc1=1+2 --range ${LOOPBACK}.0.0/16`;
+  const cluster = spawn(command, words.split(" "), { cwd: fleet, stdio: "ignore" });
+  try {
+    await expect
+      .poll(() => run(`${command} observe ${LOOPBACK}.1.1:8301 --once`), { timeout: 60_000, interval: 1_000 })
+      .toEqual({ code: 0, out: expect.stringContaining("dc1-client-2") as string });
+  } finally {
+    cluster.kill();
+    await once(cluster, "exit");
+  }
+}
+
 beforeAll(() => {
   expect(run(`git clone --quiet --bare . ${repository}`, path.resolve())).toMatchObject({ code: 0 });
   cpSync("test/fixtures/stored/v1/lint", fleet, { recursive: true });
@@ -34,12 +53,18 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+it("the tarball is enough for npm install --global", async () => {
+  const prefix = path.join(folder, "packed");
+  expect(run(`npm install --global --prefix ${prefix} ${packCli(folder)}`)).toMatchObject({ code: 0 });
+  await expectToWork(prefix);
+});
+
 describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
-  it("npm install --global, also over an older installation", () => {
+  it("npm install --global, also over an older installation", async () => {
     const prefix = path.join(folder, "global");
     const install = `npm install --global --prefix ${prefix} ${url}`;
     expect(run(`${install} && ${install}`)).toMatchObject({ code: 0 });
-    expect(run(`${prefix}/bin/lanekeeper lint .`)).toEqual({ code: 1, out: found });
+    await expectToWork(prefix);
   });
 
   it("npx", () => {

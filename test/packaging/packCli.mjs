@@ -4,7 +4,7 @@
  *
  *   node test/packaging/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default to dist/
  */
-import { execFileSync } from "node:child_process";
+import { execSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -38,8 +38,10 @@ export function packCli(folder) {
     for (const pattern of ["README.md", ...files]) copyMatches(pattern, stage);
     writeFileSync(path.join(stage, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
     mkdirSync(folder, { recursive: true });
-    const words = ["pack", "--silent", "--pack-destination", path.resolve(folder)];
-    return path.resolve(folder, execFileSync("npm", words, { cwd: stage, encoding: "utf8" }).trim());
+    // On Windows npm is a script, which only a shell starts.
+    const tarball = execSync("npm pack --silent", { cwd: stage, encoding: "utf8" }).trim();
+    cpSync(path.join(stage, tarball), path.join(folder, tarball));
+    return path.resolve(folder, tarball);
   } finally {
     rmSync(stage, { recursive: true });
   }
