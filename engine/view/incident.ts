@@ -8,9 +8,8 @@ import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
 import { CERTAINTY_TEXTS } from "./formatting.ts";
 
 export interface FirstContact {
-  /** The first member of the other side, and its address. */
-  readonly name: string;
-  readonly address: string;
+  /** The first member of the other side; undefined if several appeared together. */
+  readonly member: { readonly name: string; readonly address: string } | undefined;
   /** ms since 1970; undefined if it was there before observing began. */
   readonly atMs: number | undefined;
   /** The member whose join merged the pools, if the pool's clock points to exactly one. */
@@ -41,14 +40,14 @@ export interface Response {
   readonly isRedacted: boolean;
 }
 
-/** The member of the finding that was seen first; undefined if the finding has none. */
+/** When the first members of the finding were seen; undefined if it has none. */
 export function firstContact(
   view: PoolView,
   { members }: FindingRow,
   fromMs: number,
 ): FirstContact | undefined {
   const { firstSeenMs, origin } = view.columns;
-  const [id] = [...members].sort((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
+  const [id, next] = [...members].sort((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
   if (id === undefined) return undefined;
   const { name, address, firstSeenMs: atMs } = memberRow(view, id);
   const named = new Set(members);
@@ -57,7 +56,8 @@ export function firstContact(
   );
   const through = joiner === undefined || more.length > 0 ? undefined : memberRow(view, joiner).name;
   const isInFirstList = atMs <= fromMs;
-  return { name, address, atMs: isInFirstList ? undefined : atMs, through };
+  const member = next !== undefined && firstSeenMs[next] === atMs ? undefined : { name, address };
+  return { member, atMs: isInFirstList ? undefined : atMs, through };
 }
 
 /** How many of the finding's members still gossip in the pool. */
@@ -97,11 +97,13 @@ function section(heading: string, lines: readonly Message[]): string {
 
 function contactLines({ contact, fromMs }: Incident): string[] {
   if (contact === undefined) return [];
-  const { atMs, name, address, through } = contact;
+  const { atMs, member, through } = contact;
   return [
     atMs === undefined
       ? t`First contact: before observing began at ${utcText(fromMs)}`
-      : t`First contact: ${utcText(atMs)}, ${name} (${address})`,
+      : member === undefined
+        ? t`First contact: ${utcText(atMs)}, several members at once`
+        : t`First contact: ${utcText(atMs)}, ${member.name} (${member.address})`,
     through === undefined ? t`Joined through: unknown` : t`Joined through: probably ${through}`,
   ];
 }

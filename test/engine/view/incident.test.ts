@@ -33,13 +33,19 @@ function finished(verifiedAtMs: number): RunbookView {
 }
 
 it("names the first member of the other side, when it came, and through which member", () => {
-  const first = { name: "edge-1", address: "10.2.1.240:8301", atMs: SAMPLE_MS - 300_000_000 };
-  expect(firstContact(view, finding, first.atMs - 1)).toEqual(first);
+  const first = { member: { name: "edge-2", address: "10.2.1.241:8301" }, atMs: SAMPLE_MS - 300_000_001 };
+  const oneByOne = samplePool(500);
+  oneByOne.columns.firstSeenMs[497] = first.atMs;
+  expect(firstContact(oneByOne, finding, first.atMs - 1)).toEqual(first);
   // It was there already: nobody knows since when.
   expect(firstContact(view, finding, SAMPLE_MS)?.atMs).toBeUndefined();
   const bridged = samplePool(500);
   bridged.columns.origin[499] = ORIGINS.indexOf("bridge");
   expect(firstContact(bridged, finding, BEFORE_MS)?.through).toBe("edge-4");
+});
+
+it("names no first member if several appeared in one list", () => {
+  expect(summary([view])).toMatch(/^- First contact: .*Z, several members at once$/m);
 });
 
 it("begins with the next step, and keeps the peak when the finding is gone", () => {
