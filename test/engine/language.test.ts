@@ -75,7 +75,7 @@ const ACTIONS: readonly Action[] = [
   ...(["gossip", "gossipAndRpc"] as const).map((ports) => ({ kind: "block", ports }) as const),
   ...(["saveSnapshots", "forgetWan", "readSnapshots", "lift", "rollBack"] as const).map((kind) => ({ kind })),
   ...(["stopAll", "clean", "startServers", "startClients"] as const).map((kind) => ({ kind })),
-  ...(["recoverPeers", "restoreSnapshot"] as const).map((kind) => ({ kind, on: "b" }) as const),
+  ...(["guardRpc", "recoverPeers", "restoreSnapshot"] as const).map((kind) => ({ kind, on: "b" }) as const),
   { kind: "forceLeave", on: "a", members: [4, 5], prune: false },
   { kind: "rejoin", members: [1] },
   { kind: "restart", round: "setLabels" },

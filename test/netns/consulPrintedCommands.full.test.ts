@@ -50,7 +50,9 @@ describe.skipIf(isSkipped).each([
       expect(operator.typed.slice(1).filter(({ code }) => code !== 0)).toEqual([]);
       expect(transcript).not.toContain("Save what this prints");
     }
-    expect([...new Set(operator.confirmedSteps())]).toEqual([
+    // Whether one side kept a Raft of its own is up to chance.
+    const confirmed = operator.confirmedSteps().filter((title) => title !== "Find the side that keeps Raft");
+    expect([...new Set(confirmed)]).toEqual([
       "Save each side's data",
       "Remove what rejoins the pools",
       "Isolate",

@@ -8,7 +8,7 @@ import type { PolicyRefusal } from "../../engine/remediate/firewall/refusal.ts";
 import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
 import type { PolicyOptions } from "../../engine/remediate/firewall/policy.ts";
 import { eventually } from "../support/agents/agents.ts";
-import { ConsulLab } from "./consulLab.ts";
+import { ConsulLab, type ConsulRole } from "./consulLab.ts";
 import { complaints } from "./generated.ts";
 
 export const SERVERS = ["a1", "a2", "a3", "b1", "b2", "b3"] as const;
@@ -22,9 +22,13 @@ export const SITES: SidesRule = {
 
 export class RaftLab extends ConsulLab {
   /** Starts both sites apart, each with a leader and a key that names the site. */
-  async apart(): Promise<void> {
+  async apart(extraOf: (host: string) => NonNullable<ConsulRole["extra"]> = () => ({})): Promise<void> {
     await this.lab.build(SERVERS);
-    await Promise.all(SERVERS.map((host) => this.start(host, { datacenter: "dc1", bootstrapExpect: 3 })));
+    await Promise.all(
+      SERVERS.map((host) =>
+        this.start(host, { datacenter: "dc1", bootstrapExpect: 3, extra: extraOf(host) }),
+      ),
+    );
     for (const host of SERVERS) await this.consul(host, "join", this.lab.ip(`${host[0] ?? ""}1`));
     for (const host of ["a1", "b1"]) {
       await eventually(`a leader seen by ${host}`, async () => (await this.leader(host)) !== undefined);
@@ -41,6 +45,29 @@ export class RaftLab extends ConsulLab {
       "one Raft",
       async () => (await this.peers("a1")).length > 3 || (await this.peers("b1")).length > 3,
     );
+  }
+
+  /**
+   * Makes the accident so that site A loses its leader right after a change of its peers, as it often does by
+   * chance. If its log is the longer one and both are in one term, its servers then apply no entry anymore.
+   */
+  async joinAndFreezeA(): Promise<void> {
+    const nft = (site: string, command: string): Promise<unknown> =>
+      Promise.all([1, 2, 3].map((number) => this.lab.exec(`${site}${number}`, "nft", [command])));
+    const closeRpc = (site: string, from: string): Promise<unknown> =>
+      nft(
+        site,
+        `table ip hold { chain input { type filter hook input priority 0; ip saddr ${from} tcp dport 8300 reject; }; }`,
+      );
+    await Promise.all([closeRpc("a", "10.77.2.0/24"), closeRpc("b", "10.77.1.0/24")]);
+    await this.join();
+    for (const host of ["a1", "b1"])
+      await eventually(`six peers on ${host}`, async () => (await this.peers(host)).length === 6);
+    await this.consul("a1", "operator", "raft", "remove-peer", `-address=${this.lab.ip("b3")}:8300`);
+    await nft("a", "delete table ip hold");
+    // By then, the former leader of site A has given up its last requests, which would depose that of site B.
+    await this.voters();
+    await nft("b", "delete table ip hold");
   }
 
   async merge(): Promise<void> {

@@ -1,5 +1,6 @@
-/** Merged Raft, soon after the join and when everybody votes, to the end of the watch: runbook scenarios R1 and R2. */
+/** Merged Raft, to the end of the watch: runbook scenarios R1 and R2, and a side that can't save a snapshot. */
 import { describeRaftRunbook } from "./consulRaftRunbook.ts";
 
 describeRaftRunbook({ prefix: "lksa", id: "R1", until: "end", extraKeys: 60 });
 describeRaftRunbook({ prefix: "lksb", id: "R2", until: "end", extraKeys: 60 });
+describeRaftRunbook({ prefix: "lkfz", id: "frozen", until: "watch", extraKeys: 500 });

@@ -1,5 +1,5 @@
-/** Merged Raft, taken apart by the runbook of kind R: soon after the join, or when everybody votes. */
-import { copyFileSync } from "node:fs";
+/** Merged Raft, taken apart by the runbook of kind R: soon after the join, when everybody votes, or when a log stands still. */
+import { copyFileSync, existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
@@ -7,14 +7,20 @@ import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
 import { Drive, type Driven } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
-import { fileOn, runAsAdvised, saveAsAdvised, snapshotContents } from "./savedData.ts";
+import { fileOn, logContents, NOT_NOW, runAsAdvised, saveAsAdvised, snapshotContents } from "./savedData.ts";
 
-const obstacle = labObstacle(["consul"], ["nft", "curl"]);
+const obstacle = labObstacle(["consul"], ["nft", "iptables", "curl"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
+
+const WHEN = {
+  R1: "seconds after the join",
+  R2: "when everybody votes",
+  frozen: "when the log of one stands still",
+};
 
 export interface RaftRunbook {
   readonly prefix: string;
-  readonly id: "R1" | "R2";
+  readonly id: keyof typeof WHEN;
   /** The runbook is driven until this step is open; `end` also watches for two minutes. */
   readonly until: StepId | "end";
   /** More keys of side A. Its log is then the longer one, which no leader of side B shortens: the two are spliced. */
@@ -22,27 +28,34 @@ export interface RaftRunbook {
 }
 
 export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunbook): void {
-  const when = id === "R1" ? "seconds after the join" : "when everybody votes";
-
-  describe.skipIf(isSkipped)(`one Raft of two sites, ${when}`, () => {
+  describe.skipIf(isSkipped)(`one Raft of two sites, ${WHEN[id]}`, () => {
     const raft = new RaftLab(prefix);
     const site = (host: string): string[] => SERVERS.filter((other) => other[0] === host[0]);
     let driven: Driven;
     let drive: Drive;
     const loser = (): "a" | "b" => (drive.journal.survivor === "a" ? "b" : "a");
+    /** The snapshot that the runbook's first step is to write. It is named like the copy of the log. */
+    const snapshotOf = (side: string): string =>
+      fileOn(driven, `${side}1`, `side-${side}.raft`).replace(/raft$/, "snap");
 
     beforeAll(async () => {
-      await raft.apart();
+      // Coordinates are all that an idle site writes. At the default timing, a busy machine causes no elections.
+      await raft.apart((host) =>
+        id === "frozen"
+          ? { disable_coordinates: host.startsWith("a"), performance: { raft_multiplier: 5 } }
+          : {},
+      );
       const write = `for n in $(seq ${extraKeys}); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done`;
       await raft.lab.exec("a1", "sh", ["-c", write]);
       for (const host of ["a1", "b1"]) await raft.consul(host, "snapshot", "save", "nightly.snap");
-      await raft.join();
+      await (id === "frozen" ? raft.joinAndFreezeA() : raft.join());
       if (id === "R2") await raft.voters();
       driven = await raft.driven(SERVERS);
       drive = new Drive(driven, await raft.roster("a1"), SITES, {
         firewallFormat: "nftables",
         kind: "raft",
         findings: [],
+        isForeseen: ({ kind }, stderr) => kind === "saveSnapshots" && stderr.includes(NOT_NOW),
       });
     }, 300_000);
     afterAll(() => raft.remove());
@@ -54,16 +67,24 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
 
     it(`goes on with one site, whose writes work after each of its steps (${id})`, async () => {
       await drive.run("isolate");
-      for (const side of ["a", "b"])
-        expect(snapshotContents(fileOn(driven, `${side}1`, `side-${side}.snap`))).toContain(`of-${side}`);
+      for (const side of ["a", "b"]) {
+        const file = snapshotOf(side);
+        const saved = existsSync(file) ? snapshotContents(file) : logContents(file.replace(/snap$/, "raft"));
+        expect(saved).toContain(`of-${side}`);
+      }
+      if (id === "frozen") expect(existsSync(snapshotOf("a"))).toBe(false);
       const leader = drive.journal.survivor === "a" ? "a1" : "b1";
       for (const step of ["waitFailed", "leaveServers", "cutRpc", "recover"] as const) {
         await drive.run(step);
+        // A person takes long enough for that.
+        if (id === "frozen" && step === "cutRpc")
+          await eventually("a leader of site A", () => raft.put("a1", "probe", "x"));
         expect([step, await raft.put(leader, "step", step)]).toEqual([step, true]);
       }
       // The other side has no leader by now, or one of its own if its servers never took the merged peers.
       await raft.put(`${loser()}1`, "of-the-isolated", "x");
       expect(await raft.get(leader, "of-the-isolated")).toBe("");
+      if (id === "frozen") expect(await raft.get(leader, "of-a-500")).toBe("");
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {
@@ -76,13 +97,18 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       await raft.lab.exec("a1", "sh", ["rules-rpc.sh", "apply", "--confirm-within", "0"]);
     });
 
-    it(`is restored from ${id === "R1" ? "the snapshot" : "a backup"}, and what that replaces is saved (${id})`, async () => {
+    it(`is restored from ${id === "R2" ? "a backup" : "a snapshot"}, and what that replaces is saved (${id})`, async () => {
+      const [side, host] = [loser(), `${loser()}1`];
+      // As the notes of both steps say.
+      await eventually("a snapshot of the side", async () => {
+        if (!existsSync(snapshotOf(side)))
+          await raft.consul(host, "snapshot", "save", "-stale", snapshotOf(side));
+        return existsSync(snapshotOf(side));
+      });
       await drive.run("restore");
       expect(extraKeys > 0 || drive.ran.includes(`recover: recoverPeers ${loser()}`)).toBe(true);
-      const [side, host] = [loser(), `${loser()}1`];
       await eventually("a write", () => raft.put(host, "since-recovery", "x"));
-      if (id === "R2")
-        copyFileSync(fileOn(driven, host, "nightly.snap"), fileOn(driven, host, `side-${side}.snap`));
+      if (id === "R2") copyFileSync(fileOn(driven, host, "nightly.snap"), snapshotOf(side));
       await drive.run("leaveOther");
       expect(await raft.get(host, "since-recovery")).toBe("");
       expect(snapshotContents(fileOn(driven, host, "-replaced.snap"))).toContain("since-recovery");
@@ -97,7 +123,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       await drive.run(until);
       const other = loser();
       // Servers that kept their own peers need no peers.json.
-      expect(drive.ran.filter((each) => !/forceLeave|recoverPeers/.test(each))).toEqual([
+      expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc/.test(each))).toEqual([
         "backup: saveSnapshots",
         "isolate: cut gossip",
         "cutRpc: cut gossipAndRpc",

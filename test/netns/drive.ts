@@ -29,7 +29,7 @@ import {
 } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
 import { complaints } from "./generated.ts";
-import type { Lab, Outcome } from "./lab.ts";
+import type { Lab } from "./lab.ts";
 import { worded } from "../support/worded.ts";
 
 /** Pools on which `Drive` can run a runbook. */
@@ -46,6 +46,8 @@ export interface Driven {
 export interface DriveOptions extends Omit<CaseOptions, "nowMs"> {
   /** Actions to leave out. All others are run as soon as they are offered. */
   readonly isLeftOut?: (action: Action) => boolean;
+  /** Errors for which the action's own text says what to run next. */
+  readonly isForeseen?: (action: Action, stderr: string) => boolean;
 }
 
 const NOTHING: Observation = { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] };
@@ -133,7 +135,7 @@ export class Drive {
     this.journal = offer(this.journal, this.seen, action, Date.now());
     this.inStep.add(key);
     this.ran.push(`${this.board.current?.id ?? ""}: ${key}`);
-    const said = complaints(await this.runPrinted(commands.value));
+    const said = await this.runPrinted(action, commands.value);
     if (said.length > 0) throw new Error(`${key}: ${said.join("\n")}\n${this.record()}`);
   }
 
@@ -153,10 +155,12 @@ export class Drive {
     ]).join("\n");
   }
 
-  /** A block of lines is done on all its hosts before the next begins. */
-  private async runPrinted({ where, files, lines, afterwards }: ActionCommands): Promise<Outcome[]> {
+  /** A block of lines is done on all its hosts before the next begins. Returns the errors of the first that fails. */
+  private async runPrinted(
+    action: Action,
+    { where, files, lines, afterwards }: ActionCommands,
+  ): Promise<string[]> {
     const { lab, env } = this.driven;
-    const outcomes: Outcome[] = [];
     for (const block of [lines, afterwards?.lines ?? []].flatMap((part) =>
       blocksOf(part, where, this.driven),
     )) {
@@ -166,10 +170,10 @@ export class Drive {
           return lab.exec(host, "sh", ["-e", "-c", block.lines.join("\n")], env(host));
         }),
       );
-      outcomes.push(...results);
-      if (complaints(results).length > 0) break;
+      const said = complaints(results).filter((stderr) => this.options.isForeseen?.(action, stderr) !== true);
+      if (said.length > 0) return said;
     }
-    return outcomes;
+    return [];
   }
 }
 

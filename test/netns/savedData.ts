@@ -8,7 +8,8 @@ import type { Driven } from "./drive.ts";
 import { complaints } from "./generated.ts";
 
 /** Raft's answer until something is written after a change of its peers. */
-const NOT_NOW = "cannot take snapshot now";
+export const NOT_NOW = "cannot take snapshot now";
+const TRIES_MS = 30_000;
 
 /** Runs the first command in backticks that has these words, as printed. */
 export async function runAsAdvised(
@@ -26,21 +27,26 @@ export async function runAsAdvised(
   if (complaint !== undefined) throw new Error(`${command} on ${host}: ${complaint}`);
 }
 
-/** Saves a snapshot with the advice's command. Returns the contents of the file that it wrote. */
+/** Saves a server's data as the advice says. Returns the contents of the snapshot, or else of Raft's log. */
 export async function saveAsAdvised(driven: Driven, host: string, advice: Message): Promise<string> {
   const folder = path.join(driven.lab.folder, host);
   const before = readdirSync(folder);
   const mayRepeat = (error: unknown): boolean =>
     [textOf(advice), String(error)].every((text) => text.includes(NOT_NOW));
-  await eventually(`a snapshot on ${host}`, async () => {
+  const end = Date.now() + TRIES_MS;
+  const outcome = await eventually(`a snapshot on ${host}`, async () => {
     try {
       await runAsAdvised(driven, host, advice, "snapshot save");
-      return true;
+      return "saved";
     } catch (error) {
-      if (mayRepeat(error)) return false;
+      if (mayRepeat(error)) return Date.now() > end && "refused";
       throw error;
     }
   });
+  if (outcome === "refused") {
+    const [, toCopy = ""] = /copy the folder `(.*?)`/.exec(textOf(advice)) ?? [];
+    return logContents(path.join(driven.env(host)["DATA_DIR"] ?? "", toCopy));
+  }
   const [written = ""] = readdirSync(folder).filter(
     (name) => !before.includes(name) && name.endsWith(".snap"),
   );
@@ -58,4 +64,9 @@ export function fileOn({ lab }: Driven, host: string, ending: string): string {
 /** A snapshot is a compressed tar archive, in which keys and names are plain text. */
 export function snapshotContents(file: string): string {
   return gunzipSync(readFileSync(file)).toString("latin1");
+}
+
+/** In Raft's log too, keys are plain text. */
+export function logContents(raftFolder: string): string {
+  return readFileSync(path.join(raftFolder, "raft.db"), "latin1");
 }

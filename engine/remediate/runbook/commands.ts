@@ -20,7 +20,7 @@ import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
 import type { ListReading } from "./observation.ts";
 import { isOnOneLoopbackAddress, practiceCommands } from "./practiceCommands.ts";
-import { recoverCommands, restoreCommands, saveCommands } from "./raftCommands.ts";
+import { guardCommands, recoverCommands, restoreCommands, saveCommands } from "./raftCommands.ts";
 import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
@@ -52,6 +52,8 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
       return isRpcBlocked(journal) ? reopenRpcCommands(journal) : undoCommands(journal, action.kind);
     case "forceLeave":
       return ok(leaveCommands(context, action));
+    case "guardRpc":
+      return ok(guardCommands(journal, action.on));
     case "recoverPeers":
       return ok(recoverCommands(journal, action.on));
     case "saveSnapshots":
@@ -167,7 +169,14 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
     where: isRun ? where : t`Where the rules were put, for both sides.`,
     files: undo,
     lines: isRun ? ["sh undo.sh"] : [],
-    notes: isRun ? [] : [t`Remove what was added for ${format.title}; the header of its file names it.`],
+    notes: [
+      ...(isRun ? [] : [t`Remove what was added for ${format.title}; the header of its file names it.`]),
+      ...(kind === "lift" && offeredAt(journal, "guardRpc") !== undefined
+        ? [
+            t`Also remove the iptables rules that protected the side with the leader: run their lines with -D in place of -I.`,
+          ]
+        : []),
+    ],
   });
 }
 

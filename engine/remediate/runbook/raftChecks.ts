@@ -83,6 +83,24 @@ export function agreedLeader(context: Context, sinceMs: number): CaseMember | un
 }
 
 /**
+ * Whether the side without the leader kept a Raft configuration of its own, in which it has the majority and
+ * the leader's side has peers. Once the leader stops contacting it, it elects another, which overwrites their
+ * log.
+ */
+export function mayTakeOver(context: Context, leader: CaseMember, side: SideKey, sinceMs: number): boolean {
+  const read = raftSince(context, sinceMs);
+  return serversOf(context, side).some(({ id }) => {
+    const peers = read.get(id)?.peers ?? [];
+    const voters = peers.filter(({ voter }) => voter);
+    return (
+      !voters.some((peer) => peer.id === leader.id) &&
+      2 * voters.filter((peer) => isOn(context, peer.id, side)).length > voters.length &&
+      peers.some((peer) => isOn(context, peer.id, otherSide(side)))
+    );
+  });
+}
+
+/**
  * Whether `peer` may be removed from Raft now. Of the voters that stay, those that answered must be
  * a majority with one to spare, since one may die before the command has run.
  */

@@ -4,9 +4,19 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../firewall/sides.ts";
-import { DATA_DIR_NOTE, hostNames, onEach, RUN_NOTE, serverTools, startLine, stopLine } from "./agentText.ts";
+import {
+  DATA_DIR,
+  DATA_DIR_NOTE,
+  hostNames,
+  onEach,
+  RUN_NOTE,
+  serverTools,
+  startLine,
+  stopLine,
+} from "./agentText.ts";
 import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
@@ -16,7 +26,7 @@ import type { ActionCommands } from "./step.ts";
 export function saveCommands(journal: Journal): ActionCommands {
   const { names, poolKind } = journal.case;
   const sides = sidesOf(journal.case);
-  const { snapshot, listData } = serverTools(poolKind);
+  const { snapshot, listData, folder } = serverTools(poolKind);
   return {
     title: t`Save a snapshot of Raft`,
     where:
@@ -33,10 +43,20 @@ export function saveCommands(journal: Journal): ActionCommands {
         listData,
       ];
     }),
+    afterwards: {
+      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log stands still. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and go on:`,
+      lines: sides.flatMap((side) => {
+        const copy = `${baseName(journal.case, side)}.raft`;
+        return [
+          ...onEach(runningServers(journal, side), t`one of them is enough`),
+          `[ -e ${copy} ] || (umask 077; cp -R ${folder}/raft" ${copy})`,
+        ];
+      }),
+    },
     notes: [
       t`The last line lists the data of that server. Check that it is its own side's.`,
       t`Run this against the server itself, not a client or a load balancer. \`-stale\` makes that server answer instead of the leader.`,
-      t`The first line tries for half a minute, and never replaces a file. \`cannot take snapshot now\` means that servers were just added or removed. If that continues, there is no leader: open the RPC port between the sides first.`,
+      t`The first line tries for half a minute, because Raft takes no snapshot right after servers were added. It never replaces a file.`,
       t`The file holds all data and tokens of the cluster. Keep it where only its operators can read it.`,
     ],
   };
@@ -51,6 +71,42 @@ function saveLines(kind: PoolKind, file: string): string[] {
     `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${beforeRetry}; done`,
     `chmod 600 ${file}`,
   ];
+}
+
+/** One direction only: the leader still needs the votes of the other side's servers. */
+export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
+  const { names, poolKind } = journal.case;
+  const [own, other] = [names[on], names[otherSide(on)]];
+  const servers = runningServers(journal, on);
+  const ports = new Set(
+    servers.map(({ rpcPort }) => (rpcPort > 0 ? rpcPort : serverTools(poolKind).rpcPort)),
+  );
+  // Stays English: it is a command.
+  const rules = runningServers(journal, otherSide(on)).flatMap(({ ip }) =>
+    [...ports].map(
+      (port) =>
+        `${ip.includes(":") ? "ip6tables" : "iptables"} -I INPUT -p tcp -s ${quoteIfNeeded(ip)} --dport ${port} -j DROP`,
+    ),
+  );
+  return {
+    title: t`Keep the servers of ${other} from connecting to those of ${own}`,
+    where: t`Root on every server of ${own}: ${hostNames(servers)}. Not on those of ${other}.`,
+    files: [],
+    lines: [...onEach(servers), ...rules],
+    notes: [
+      t`The servers of ${other} kept their own Raft. Once they are removed from that of ${own}, they elect a leader, which would overwrite the log of ${own}.`,
+      t`${other} can't write from now on, until it has that leader.`,
+      t`Another firewall will do, if it blocks only this direction.`,
+    ],
+  };
+}
+
+/** A side whose log stood still can take a snapshot once it has a leader of its own. */
+function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
+  const file = snapshotName(runbookCase, on);
+  // Stays English: it is a command.
+  const save = `${serverTools(runbookCase.poolKind).snapshot} save -stale ${file}`;
+  return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
 }
 
 export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
@@ -85,6 +141,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
     notes: [
       t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
       t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
+      saveLateNote(journal, on),
       t`${other} keeps everything that either side wrote while they were merged, and may hold older data of ${own} too. Check its data as well.`,
     ],
   };
@@ -100,10 +157,13 @@ function runningServers(journal: Journal, side: SideKey): CaseMember[] {
   return hostsOf(journal.case, side).filter(({ isServer, id }) => isServer && !down.has(id));
 }
 
+function snapshotName(runbookCase: RunbookCase, side: SideKey, suffix = ""): string {
+  return `${baseName(runbookCase, side)}${suffix}.snap`;
+}
+
 /** Runbooks of the first edition may have saved a file under their longer name already. */
-function snapshotName({ id, edition }: RunbookCase, side: SideKey, suffix = ""): string {
-  const name = edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;
-  return `${name}${suffix}.snap`;
+function baseName({ id, edition }: RunbookCase, side: SideKey): string {
+  return edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;
 }
 
 /** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */
@@ -150,6 +210,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       ...(byDefault.length === 0
         ? []
         : [t`The RPC port of ${memberNames(byDefault)} is not known from here; ${usualPort} was taken.`]),
+      saveLateNote(journal, on),
       RUN_NOTE,
       DATA_DIR_NOTE,
       t`Every server is written as a voter; what was a read replica before has to be made one again.`,

@@ -21,6 +21,8 @@ export type Action =
     }
   | { readonly kind: "rejoin"; readonly members: readonly number[] }
   | { readonly kind: "saveSnapshots" }
+  /** The side's servers refuse RPC connections from those of the other side, and still open their own. */
+  | { readonly kind: "guardRpc"; readonly on: SideKey }
   | { readonly kind: "recoverPeers"; readonly on: SideKey }
   | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
   /** The servers restart one by one, each without its snapshot of the WAN pool. */

@@ -14,6 +14,7 @@ import {
   otherSidePeers,
   isLeaderless,
   keepsQuorum,
+  mayTakeOver,
   ownPeersOnly,
   raftSince,
   serversOf,
@@ -45,7 +46,7 @@ const backup: Step = {
   title: msg`Save each side's data`,
   instruction: msg`First keep a backup of each side from before the merge, if you have one. Then save a snapshot on a server of each side, now.`,
   why: msg`The servers of one side follow the other side's leader, which overwrites their log. Their own data may be only in memory by now. A snapshot saves it, but may also hold writes of the other side. Only a backup from before the merge is sure to hold none.`,
-  doneWhen: msg`a snapshot of each side is on disk, and shows that side's own data.`,
+  doneWhen: msg`a snapshot of each side is on disk, or else a copy of its log, and the side's server lists its own data.`,
   otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
   goBack: msg`Nothing was changed.`,
   actions: () => [{ kind: "saveSnapshots" }],
@@ -92,20 +93,35 @@ const QUORUM_LOST: Check = {
   ],
 };
 
+/** The side that has the leader, if the other side could take it over. */
+function sideToGuard(context: Context): SideKey | undefined {
+  const { stepSinceMs } = context.journal;
+  const leader = agreedLeader(context, stepSinceMs);
+  if (leader === undefined || leader.side === "apart") return undefined;
+  return mayTakeOver(context, leader, otherSide(leader.side), stepSinceMs) ? leader.side : undefined;
+}
+
 const survivor = (runbookCase: RunbookCase): Step => ({
   id: "survivor",
   title: msg`Find the side that keeps Raft`,
   why: msg`The side with the leader keeps Raft as it is, with everything that either side wrote since the merge. The other side is recovered afterwards.`,
-  instruction: readRaftText(runbookCase),
+  instruction: msg`${readRaftText(runbookCase)} If the side without the leader could overwrite the other, apply the rules that prevent it.`,
   doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
   otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json.`,
-  goBack: msg`Nothing was changed.`,
+  meanwhile: readRaftText(runbookCase),
+  goBack: msg`Nothing was changed, unless you applied rules. To remove them, run their lines with -D in place of -I.`,
+  actions: (context) => {
+    const on = sideToGuard(context);
+    return on === undefined ? [] : [{ kind: "guardRpc", on }];
+  },
   check: (context) => {
     const leader = agreedLeader(context, context.journal.stepSinceMs);
     const isRead = serversOf(context).every(({ id }) =>
       raftSince(context, context.journal.stepSinceMs).has(id),
     );
     if (isRead && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
+    if (isRead && sideToGuard(context) !== undefined && !hasStatement(context.journal, "survivor"))
+      return confirmationCheck(false, msg`Confirm that the rules are in place on each of these servers.`);
     return leader === undefined || leader.side === "apart" || !isRead
       ? {
           isDone: false,

@@ -93,6 +93,7 @@ export class RunbookOperator {
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
       case "saveSnapshots":
+      case "guardRpc":
       case "restoreSnapshot":
       case "readSnapshots":
       case "restart":
