@@ -78,6 +78,7 @@ const ACTIONS: readonly Action[] = [
   ...(["guardRpc", "recoverPeers", "restoreSnapshot"] as const).map((kind) => ({ kind, on: "b" }) as const),
   { kind: "forceLeave", on: "a", members: [4, 5], prune: false },
   { kind: "rejoin", members: [1] },
+  { kind: "resetServer", member: 0 },
   { kind: "restart", round: "setLabels" },
   { kind: "forget", on: "a", instances: ["b1"] },
 ];

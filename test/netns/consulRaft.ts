@@ -50,10 +50,17 @@ export class RaftLab extends ConsulLab {
   /**
    * Makes the accident so that site A loses its leader right after a change of its peers, as it often does by
    * chance. If its log is the longer one and both are in one term, its servers then apply no entry anymore.
+   * One follower of site B has taken that log by then.
    */
-  async joinAndFreezeA(): Promise<void> {
+  async joinAndFreezeA(lastKey: string): Promise<void> {
+    const leader = (await this.leader("b1")) ?? "";
+    const stray = leader === "b3" ? "b2" : "b3";
     const nft = (site: string, command: string): Promise<unknown> =>
-      Promise.all([1, 2, 3].map((number) => this.lab.exec(`${site}${number}`, "nft", [command])));
+      Promise.all(
+        SERVERS.filter((host) => host[0] === site && host !== stray).map((host) =>
+          this.lab.exec(host, "nft", [command]),
+        ),
+      );
     const closeRpc = (site: string, from: string): Promise<unknown> =>
       nft(
         site,
@@ -61,9 +68,10 @@ export class RaftLab extends ConsulLab {
       );
     await Promise.all([closeRpc("a", "10.77.2.0/24"), closeRpc("b", "10.77.1.0/24")]);
     await this.join();
-    for (const host of ["a1", "b1"])
+    for (const host of ["a1", leader])
       await eventually(`six peers on ${host}`, async () => (await this.peers(host)).length === 6);
-    await this.consul("a1", "operator", "raft", "remove-peer", `-address=${this.lab.ip("b3")}:8300`);
+    await eventually(`${lastKey} on ${stray}`, async () => (await this.get(stray, lastKey)) !== "");
+    await this.consul("a1", "operator", "raft", "remove-peer", `-address=${this.lab.ip(leader)}:8300`);
     await nft("a", "delete table ip hold");
     // By then, the former leader of site A has given up its last requests, which would depose that of site B.
     await this.voters();

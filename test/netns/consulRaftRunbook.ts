@@ -31,6 +31,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
   describe.skipIf(isSkipped)(`one Raft of two sites, ${WHEN[id]}`, () => {
     const raft = new RaftLab(prefix);
     const site = (host: string): string[] => SERVERS.filter((other) => other[0] === host[0]);
+    const lastKey = `of-a-${extraKeys}`;
     let driven: Driven;
     let drive: Drive;
     const loser = (): "a" | "b" => (drive.journal.survivor === "a" ? "b" : "a");
@@ -48,7 +49,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       const write = `for n in $(seq ${extraKeys}); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done`;
       await raft.lab.exec("a1", "sh", ["-c", write]);
       for (const host of ["a1", "b1"]) await raft.consul(host, "snapshot", "save", "nightly.snap");
-      await (id === "frozen" ? raft.joinAndFreezeA() : raft.join());
+      await (id === "frozen" ? raft.joinAndFreezeA(lastKey) : raft.join());
       if (id === "R2") await raft.voters();
       driven = await raft.driven(SERVERS);
       drive = new Drive(driven, await raft.roster("a1"), SITES, {
@@ -74,9 +75,11 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       }
       if (id === "frozen") expect(existsSync(snapshotOf("a"))).toBe(false);
       const leader = drive.journal.survivor === "a" ? "a1" : "b1";
+      if (id === "frozen")
+        expect(drive.ran.slice(1).join()).toMatch(/^survivor: guardRpc,survivor: resetServer \d+$/);
       for (const step of ["waitFailed", "leaveServers", "cutRpc", "recover"] as const) {
         await drive.run(step);
-        // A person takes long enough for that.
+        // At a person's pace, site A has a leader while the RPC port is still open.
         if (id === "frozen" && step === "cutRpc")
           await eventually("a leader of site A", () => raft.put("a1", "probe", "x"));
         expect([step, await raft.put(leader, "step", step)]).toEqual([step, true]);
@@ -84,7 +87,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       // The other side has no leader by now, or one of its own if its servers never took the merged peers.
       await raft.put(`${loser()}1`, "of-the-isolated", "x");
       expect(await raft.get(leader, "of-the-isolated")).toBe("");
-      if (id === "frozen") expect(await raft.get(leader, "of-a-500")).toBe("");
+      for (const host of id === "frozen" ? site("b") : []) expect(await raft.get(host, lastKey)).toBe("");
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {
@@ -122,8 +125,8 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     it(`is two Rafts, each with its own leader, peers and keys, and two WAN pools (${id})`, async () => {
       await drive.run(until);
       const other = loser();
-      // Servers that kept their own peers need no peers.json.
-      expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc/.test(each))).toEqual([
+      // The others depend on which log each server has.
+      expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc|resetServer/.test(each))).toEqual([
         "backup: saveSnapshots",
         "isolate: cut gossip",
         "cutRpc: cut gossipAndRpc",

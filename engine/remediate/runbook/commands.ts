@@ -20,7 +20,13 @@ import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
 import type { ListReading } from "./observation.ts";
 import { isOnOneLoopbackAddress, practiceCommands } from "./practiceCommands.ts";
-import { guardCommands, recoverCommands, restoreCommands, saveCommands } from "./raftCommands.ts";
+import {
+  guardCommands,
+  recoverCommands,
+  resetCommands,
+  restoreCommands,
+  saveCommands,
+} from "./raftCommands.ts";
 import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
@@ -54,6 +60,8 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
       return ok(leaveCommands(context, action));
     case "guardRpc":
       return ok(guardCommands(journal, action.on));
+    case "resetServer":
+      return ok(resetCommands(journal.case, action.member));
     case "recoverPeers":
       return ok(recoverCommands(journal, action.on));
     case "saveSnapshots":

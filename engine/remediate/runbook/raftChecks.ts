@@ -70,11 +70,14 @@ export function isLeaderless(context: Context, sinceMs: number): boolean {
 /**
  * The server that reports itself as the leader, if no server that was read after `sinceMs` names another one.
  * Servers that name none don't object: one whose log is longer than the leader's keeps its old peers, and
- * can't show the leader that it follows.
+ * can't show the leader that it follows. With `side`, only its servers count: the others may have a leader of
+ * their own by now.
  */
-export function agreedLeader(context: Context, sinceMs: number): CaseMember | undefined {
+export function agreedLeader(context: Context, sinceMs: number, side?: SideKey): CaseMember | undefined {
   const read = raftSince(context, sinceMs);
-  const named = [...read.values()].flatMap(({ peers }) => peers.filter(({ leader }) => leader));
+  const named = [...read.values()]
+    .filter(({ server }) => side === undefined || isOn(context, server, side))
+    .flatMap(({ peers }) => peers.filter(({ leader }) => leader));
   const [id, ...others] = new Set(named.map((peer) => peer.id));
   if (id === undefined || others.length > 0) return undefined;
   return read.get(id)?.peers.some(({ leader }) => leader) === true
@@ -83,19 +86,22 @@ export function agreedLeader(context: Context, sinceMs: number): CaseMember | un
 }
 
 /**
- * Whether the side without the leader kept a Raft configuration of its own, in which it has the majority and
- * the leader's side has peers. Once the leader stops contacting it, it elects another, which overwrites their
- * log.
+ * The servers of `side` that keep the old Raft of the side without the leader, with servers of both sides in it.
+ * Its log is the longer one, in the leader's term, so they acknowledge the leader's entries and store none.
  */
-export function mayTakeOver(context: Context, leader: CaseMember, side: SideKey, sinceMs: number): boolean {
+export function stalledServers(
+  context: Context,
+  leader: CaseMember,
+  side: SideKey,
+  sinceMs: number,
+): CaseMember[] {
   const read = raftSince(context, sinceMs);
-  return serversOf(context, side).some(({ id }) => {
+  const isWithLeader = ({ id }: RaftMember): boolean => isOn(context, id, leader.side);
+  return serversOf(context, side).filter(({ id }) => {
     const peers = read.get(id)?.peers ?? [];
     const voters = peers.filter(({ voter }) => voter);
     return (
-      !voters.some((peer) => peer.id === leader.id) &&
-      2 * voters.filter((peer) => isOn(context, peer.id, side)).length > voters.length &&
-      peers.some((peer) => isOn(context, peer.id, otherSide(side)))
+      peers.some(isWithLeader) && !voters.every(isWithLeader) && !voters.some((peer) => peer.id === leader.id)
     );
   });
 }
@@ -105,7 +111,7 @@ export function mayTakeOver(context: Context, leader: CaseMember, side: SideKey,
  * a majority with one to spare, since one may die before the command has run.
  */
 export function keepsQuorum(context: Context, side: SideKey, peer: number, sinceMs: number): boolean {
-  const leader = agreedLeader(context, sinceMs);
+  const leader = agreedLeader(context, sinceMs, side);
   if (leader?.side !== side) return false;
   const read = raftSince(context, sinceMs);
   const voters = (read.get(leader.id)?.peers ?? []).filter(({ voter, id }) => voter && id !== peer);
@@ -132,6 +138,6 @@ export function isMerged(context: Context, sinceMs: number): boolean {
   });
 }
 
-function isOn({ journal }: Context, id: number | undefined, side: SideKey): boolean {
+function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {
   return id !== undefined && journal.case.members[id]?.side === side;
 }

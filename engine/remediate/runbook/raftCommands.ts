@@ -101,6 +101,29 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
+export function resetCommands({ members, poolKind }: RunbookCase, member: number): ActionCommands {
+  const server = members.filter(({ id }) => id === member);
+  const { folder } = serverTools(poolKind);
+  return {
+    title: t`Give ${hostNames(server)} the log of its own leader`,
+    where: t`Root on ${hostNames(server)} only.`,
+    files: [],
+    lines: [
+      ...onEach(server),
+      stopLine(poolKind),
+      // Stays English: it is a command.
+      `mv ${folder}/raft" ${folder}/raft.$(date +%s)"`,
+      startLine(poolKind),
+    ],
+    notes: [
+      t`This server took the other side's log, and takes no entries of its own leader. It starts empty and gets all data from that leader. Its old log stays on disk.`,
+      t`A side of two servers has no leader while one of them restarts.`,
+      RUN_NOTE,
+      DATA_DIR_NOTE,
+    ],
+  };
+}
+
 /** A side whose log stood still can take a snapshot once it has a leader of its own. */
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);

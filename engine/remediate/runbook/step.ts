@@ -23,6 +23,8 @@ export type Action =
   | { readonly kind: "saveSnapshots" }
   /** The side's servers refuse RPC connections from those of the other side, and still open their own. */
   | { readonly kind: "guardRpc"; readonly on: SideKey }
+  /** The server restarts without its Raft log, and gets that of its leader. */
+  | { readonly kind: "resetServer"; readonly member: number }
   | { readonly kind: "recoverPeers"; readonly on: SideKey }
   | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
   /** The servers restart one by one, each without its snapshot of the WAN pool. */
@@ -138,6 +140,8 @@ export function actionKey(action: Action): string {
       return `forceLeave ${action.on}${action.prune ? " prune" : ""}`;
     case "restart":
       return `restart ${action.round}`;
+    case "resetServer":
+      return `resetServer ${action.member}`;
     case "forget":
     case "recoverPeers":
     case "restoreSnapshot":

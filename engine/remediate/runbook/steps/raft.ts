@@ -12,9 +12,7 @@ import { hasStatement, type Journal } from "../journal.ts";
 import {
   agreedLeader,
   otherSidePeers,
-  isLeaderless,
   keepsQuorum,
-  mayTakeOver,
   ownPeersOnly,
   raftSince,
   serversOf,
@@ -25,7 +23,6 @@ import {
   confirmationCheck,
   manualStep,
   type Action,
-  type Check,
   type Context,
   type Relapse,
   type Runbook,
@@ -36,6 +33,7 @@ import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";
 import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
 import { hasRuleScripts, readRaftText } from "./productText.ts";
+import { survivor } from "./survivor.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
 
@@ -85,61 +83,6 @@ function withBackup(step: Step): Step {
   };
 }
 
-const QUORUM_LOST: Check = {
-  isDone: false,
-  progress: msg`the quorum is lost on both sides`,
-  missing: [
-    msg`No server names a leader. Open the RPC port between the sides again, or undo all rules, and wait for a leader. If that is not possible, both sides need peers.json.`,
-  ],
-};
-
-/** The side that has the leader, if the other side could take it over. */
-function sideToGuard(context: Context): SideKey | undefined {
-  const { stepSinceMs } = context.journal;
-  const leader = agreedLeader(context, stepSinceMs);
-  if (leader === undefined || leader.side === "apart") return undefined;
-  return mayTakeOver(context, leader, otherSide(leader.side), stepSinceMs) ? leader.side : undefined;
-}
-
-const survivor = (runbookCase: RunbookCase): Step => ({
-  id: "survivor",
-  title: msg`Find the side that keeps Raft`,
-  why: msg`The side with the leader keeps Raft as it is, with everything that either side wrote since the merge. The other side is recovered afterwards.`,
-  instruction: msg`${readRaftText(runbookCase)} If the side without the leader could overwrite the other, apply the rules that prevent it.`,
-  doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
-  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json.`,
-  meanwhile: readRaftText(runbookCase),
-  goBack: msg`Nothing was changed, unless you applied rules. To remove them, run their lines with -D in place of -I.`,
-  actions: (context) => {
-    const on = sideToGuard(context);
-    return on === undefined ? [] : [{ kind: "guardRpc", on }];
-  },
-  check: (context) => {
-    const leader = agreedLeader(context, context.journal.stepSinceMs);
-    const isRead = serversOf(context).every(({ id }) =>
-      raftSince(context, context.journal.stepSinceMs).has(id),
-    );
-    if (isRead && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
-    if (isRead && sideToGuard(context) !== undefined && !hasStatement(context.journal, "survivor"))
-      return confirmationCheck(false, msg`Confirm that the rules are in place on each of these servers.`);
-    return leader === undefined || leader.side === "apart" || !isRead
-      ? {
-          isDone: false,
-          progress: msg`no leader is agreed on`,
-          missing: [msg`Read Raft on every server. Exactly one of them must be the leader.`],
-        }
-      : {
-          isDone: true,
-          progress: msg`${context.journal.case.names[leader.side]} has the leader`,
-          missing: [],
-        };
-  },
-  record: (context) => {
-    const side = agreedLeader(context, context.journal.stepSinceMs)?.side;
-    return side === undefined || side === "apart" ? {} : { survivor: side };
-  },
-});
-
 const leaveServers: Step = {
   id: "leaveServers",
   title: msg`Force-leave the other side's servers`,
@@ -163,7 +106,7 @@ function nextServer(context: Context, side: "a" | "b"): Action[] {
   const key = actionKey({ kind: "forceLeave", on: side, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
   if (otherSideSightings(context, sinceMs, isActive, side).length > 0) return [];
-  const leader = agreedLeader(context, sinceMs);
+  const leader = agreedLeader(context, sinceMs, side);
   const reading = leader === undefined ? undefined : raftSince(context, sinceMs).get(leader.id);
   const failed = new Set(
     otherSideSightings(context, sinceMs, (state) => state === "failed", side).map(({ member }) => member.id),

@@ -94,6 +94,7 @@ export class RunbookOperator {
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
       case "saveSnapshots":
       case "guardRpc":
+      case "resetServer":
       case "restoreSnapshot":
       case "readSnapshots":
       case "restart":

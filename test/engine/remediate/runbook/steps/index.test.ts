@@ -135,6 +135,16 @@ describe("a runbook for merged Raft", () => {
     expect(leaderOf([peer(0, false), peer(4, true)], [peer(4, false)])).toBeUndefined();
   });
 
+  it("finds the leader of a side although the other side has one by now", () => {
+    const raft = [0, 4].map((id) => ({
+      server: id,
+      atMs: NOW + 1,
+      peers: [{ id, raftId: "", voter: true, leader: true }],
+    }));
+    const context = { journal, seen: { ...NOTHING_SEEN, raft }, nowMs: NOW + 2 };
+    expect(agreedLeader(context, NOW, "b")?.name).toBe("srv-9");
+  });
+
   describe("whose leader is srv-9 of dc2", () => {
     const step = stepOf(journal, "survivor");
     const servers = journal.case.members.filter(({ isServer }) => isServer);

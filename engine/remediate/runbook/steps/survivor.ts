@@ -1,0 +1,85 @@
+/**
+ * The step that finds the side that keeps a merged Raft. If the other side's log is the longer one and stands
+ * still, the step also protects the leader's side from it.
+ */
+import { msg } from "../../../base/message.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
+import { memberNames } from "../checks.ts";
+import { hasStatement } from "../journal.ts";
+import { agreedLeader, isLeaderless, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
+import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
+import { readRaftText } from "./productText.ts";
+
+const QUORUM_LOST: Check = {
+  isDone: false,
+  progress: msg`the quorum is lost on both sides`,
+  missing: [
+    msg`No server names a leader. Open the RPC port between the sides again, or undo all rules, and wait for a leader. If that is not possible, both sides need peers.json.`,
+  ],
+};
+
+const NO_LEADER: Check = {
+  isDone: false,
+  progress: msg`no leader is agreed on`,
+  missing: [msg`Read Raft on every server. Exactly one of them must be the leader.`],
+};
+
+export const survivor = (runbookCase: RunbookCase): Step => ({
+  id: "survivor",
+  title: msg`Find the side that keeps Raft`,
+  why: msg`The side with the leader keeps Raft as it is, with everything that either side wrote since the merge. The other side is recovered afterwards.`,
+  instruction: msg`${readRaftText(runbookCase)} If the side with the leader needs protection, run the commands for it.`,
+  meanwhile: readRaftText(runbookCase),
+  doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
+  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json.`,
+  goBack: msg`Nothing was changed, unless you ran commands. To remove their rules, run the lines with -D in place of -I.`,
+  actions: (context) => {
+    const found = leadingSide(context);
+    if (found?.needsGuard === true) return [{ kind: "guardRpc", on: found.side }];
+    return (found?.stalled ?? []).slice(0, 1).map(({ id }) => ({ kind: "resetServer", member: id }));
+  },
+  check: (context) => {
+    const found = leadingSide(context);
+    if (found === undefined)
+      return isRead(context) && isLeaderless(context, context.journal.stepSinceMs) ? QUORUM_LOST : NO_LEADER;
+    if (found.needsGuard)
+      return confirmationCheck(false, msg`Confirm that the rules are in place on each of these servers.`);
+    const isDone = found.stalled.length === 0;
+    return {
+      isDone,
+      progress: msg`${context.journal.case.names[found.side]} has the leader`,
+      missing: isDone ? [] : [msg`The log of the other side is still on ${memberNames(found.stalled)}.`],
+    };
+  },
+  record: (context) => {
+    const found = leadingSide(context);
+    return found === undefined ? {} : { survivor: found.side };
+  },
+});
+
+interface LeadingSide {
+  readonly side: SideKey;
+  /** Once the leader stops contacting the other side, that side would elect one for both. */
+  readonly needsGuard: boolean;
+  /** Its own servers that took the other side's log. They would vote for no server of their side. */
+  readonly stalled: readonly CaseMember[];
+}
+
+function leadingSide(context: Context): LeadingSide | undefined {
+  const { journal } = context;
+  const leader = agreedLeader(context, journal.stepSinceMs);
+  if (leader === undefined || leader.side === "apart" || !isRead(context)) return undefined;
+  const stalledOn = (side: SideKey): CaseMember[] =>
+    stalledServers(context, leader, side, journal.stepSinceMs);
+  return {
+    side: leader.side,
+    needsGuard: stalledOn(otherSide(leader.side)).length > 0 && !hasStatement(journal, "survivor"),
+    stalled: stalledOn(leader.side),
+  };
+}
+
+function isRead(context: Context): boolean {
+  const read = raftSince(context, context.journal.stepSinceMs);
+  return serversOf(context).every(({ id }) => read.has(id));
+}
