@@ -47,11 +47,12 @@ describe.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not in
           /^lanekeeper_findings\{[^}]*certainty="certain"[^}]*\} 1$/m.test(await metrics()),
         ),
       ]);
-      // The first member of the other pool never announced itself: its side is known a look or two after the alarm.
       const printed = await eventually(
-        () => `a command with all eight in ${text.text}`,
+        () => `a command with both sides in ${text.text}`,
         () =>
-          Promise.resolve(/lanekeeper unmix plan .* --b \S*\.11,.*/.exec(text.text)?.[0] ?? (false as const)),
+          Promise.resolve(
+            /lanekeeper unmix plan .* --a 'a\*' --b 'b\*' .*/.exec(text.text)?.[0] ?? (false as const),
+          ),
       );
       const { code, err } = await user.run(printed);
       expect(code, `${printed}\n${err}`).toBe(0);
