@@ -44,7 +44,7 @@ export function saveCommands(journal: Journal): ActionCommands {
       ];
     }),
     afterwards: {
-      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log stands still. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and go on:`,
+      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log stands still. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and continue:`,
       lines: sides.flatMap((side) => {
         const copy = `${baseName(journal.case, side)}.raft`;
         return [

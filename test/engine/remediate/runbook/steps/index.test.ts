@@ -9,7 +9,6 @@ import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts"
 import { openJournal, type Journal, type StepId } from "../../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
 import { agreedLeader } from "../../../../../engine/remediate/runbook/raftChecks.ts";
-import { recordStatement } from "../../../../../engine/remediate/runbook/runbook.ts";
 import { currentInstruction, type Action, type Step } from "../../../../../engine/remediate/runbook/step.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { mergedRoster } from "../../firewall/rosters.ts";
@@ -143,37 +142,6 @@ describe("a runbook for merged Raft", () => {
     }));
     const context = { journal, seen: { ...NOTHING_SEEN, raft }, nowMs: NOW + 2 };
     expect(agreedLeader(context, NOW, "b")?.name).toBe("srv-9");
-  });
-
-  describe("whose leader is srv-9 of dc2", () => {
-    const step = stepOf(journal, "survivor");
-    const servers = journal.case.members.filter(({ isServer }) => isServer);
-    /** On the servers of dc1, those of dc2 have a vote, have none, or aren't peers. */
-    const contextOf = (dc2: "vote" | "listen" | "absent", now = journal) => {
-      const peersOn = (side: string) =>
-        servers
-          .filter((peer) => side === "b" || peer.side === "a" || dc2 !== "absent")
-          .map(({ id, side: at }) => {
-            const voter = side === "b" || at === "a" || dc2 === "vote";
-            return { id, raftId: `id-${id}`, voter, leader: id === 4 };
-          });
-      const raft = servers.map(({ id, side }) => ({ server: id, atMs: NOW + 1, peers: peersOn(side) }));
-      return { journal: now, seen: { ...NOTHING_SEEN, raft }, nowMs: NOW + 2 };
-    };
-
-    it.each(["vote", "absent"] as const)("goes on if dc1 can't take dc2 over (%s)", (dc2) => {
-      expect([step.check(contextOf(dc2)).isDone, step.actions?.(contextOf(dc2))]).toEqual([true, []]);
-    });
-
-    it("first blocks RPC from dc1 to dc2, if dc1 could elect a leader for both", () => {
-      expect(step.actions?.(contextOf("listen"))).toEqual([{ kind: "guardRpc", on: "b" }]);
-      expect(step.check(contextOf("listen")).isDone).toBe(false);
-      const confirmed = recordStatement(journal, { step: "survivor", what: "done" }, NOW + 2);
-      expect(step.check(contextOf("listen", confirmed)).isDone).toBe(true);
-      const text = commandsText(journal, { kind: "guardRpc", on: "b" });
-      expect(text).toContain("# on srv-9");
-      expect(text).toContain(`iptables -I INPUT -p tcp -s ${servers[0]?.ip ?? ""} --dport 8300 -j DROP`);
-    });
   });
 });
 

@@ -1,0 +1,89 @@
+/** Two sides of three servers, of which b1 leads. test/netns/consulRaftRunbook has real ones. */
+import { expect, it } from "vitest";
+import { datacenterSides } from "../../../../../engine/remediate/firewall/sides.ts";
+import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
+import { openJournal, withOffer } from "../../../../../engine/remediate/runbook/journal.ts";
+import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
+import { recordStatement } from "../../../../../engine/remediate/runbook/runbook.ts";
+import type { Context } from "../../../../../engine/remediate/runbook/step.ts";
+import { survivor } from "../../../../../engine/remediate/runbook/steps/survivor.ts";
+import { worded } from "../../../../support/worded.ts";
+import { member, roster } from "../../firewall/rosters.ts";
+
+const NOW = 1_790_000_000_000;
+const NAMES = ["a1", "a2", "a3", "b1", "b2", "b3"];
+const servers = NAMES.map((name, id) =>
+  member({ id, name, ip: `10.1.0.${1 + id}`, datacenter: name.charAt(0), isServer: true }),
+);
+const options = { firewallFormat: "nftables", findings: [], kind: "raft", nowMs: NOW } as const;
+const opened = openCase(roster(servers), datacenterSides("a", "b"), options);
+if (!opened.ok) throw new Error(opened.error);
+const journal = openJournal(opened.value, NOW);
+const confirmed = recordStatement(journal, { step: "survivor", what: "done" }, NOW + 1);
+const step = survivor(opened.value);
+
+/** The peers of each server, with voters in capitals. Those that aren't given have `ALL`. */
+function having(peersOf: Readonly<Record<string, string>>, now = journal): Context {
+  const raft = NAMES.map((name, server) => ({
+    server,
+    atMs: NOW + 1,
+    peers: (peersOf[name] ?? ALL).split(" ").map((peer) => ({
+      id: NAMES.indexOf(peer.toLowerCase()),
+      raftId: peer,
+      voter: /[AB]/.test(peer),
+      leader: peer === "B1",
+    })),
+  }));
+  return { journal: now, seen: { ...NOTHING_SEEN, raft }, nowMs: NOW + 2 };
+}
+
+const ALL = "A1 A2 A3 B1 B2 B3";
+const OLD = "A1 A2 A3 b2 b3";
+const STALLED = { a1: OLD, a2: OLD, a3: OLD };
+
+it.each([
+  ["all vote", {}],
+  ["side A has no vote yet", { a1: "a1 B1 B2 B3", b2: "a1 a2 B1 B2 B3" }],
+  ["side A kept peers of its own only", { a1: "A1 A2 A3" }],
+])("goes on if %s", (_, peersOf) => {
+  const context = having(peersOf);
+  expect([step.check(context).isDone, step.actions?.(context)]).toEqual([true, []]);
+});
+
+it("blocks RPC towards the leader's side, if the other could elect a leader for both", () => {
+  const guard = { kind: "guardRpc", on: "b" } as const;
+  expect([step.check(having(STALLED)).isDone, step.actions?.(having(STALLED))]).toEqual([false, [guard]]);
+  expect(commandsOf(having(STALLED), guard)).toMatchObject({
+    value: {
+      lines: [
+        "# on b1, b2 and b3",
+        ...[1, 2, 3].map((host) => `iptables -I INPUT -p tcp -s 10.1.0.${host} --dport 8300 -j DROP`),
+      ],
+    },
+  });
+  expect(step.check(having(STALLED, confirmed)).isDone).toBe(true);
+});
+
+it("says to remove those rules with the others", () => {
+  const notesOf = (now: typeof journal): string => {
+    const lift = commandsOf(having({}, now), { kind: "lift" });
+    return lift.ok ? worded(lift.value.notes).join() : lift.error;
+  };
+  expect(notesOf(journal)).toBe("");
+  expect(notesOf(withOffer(journal, "guardRpc", NOW))).toContain("-D in place of -I");
+});
+
+it("then resets the servers of the leader's side that took the other log, one at a time", () => {
+  const peersOf = { ...STALLED, b2: OLD, b3: OLD };
+  expect(step.actions?.(having(peersOf))).toMatchObject([{ kind: "guardRpc" }]);
+  const context = having(peersOf, confirmed);
+  expect(step.check(context).isDone).toBe(false);
+  expect(step.actions?.(context)).toEqual([{ kind: "resetServer", member: 4 }]);
+});
+
+it("resets no server while another doesn't answer", () => {
+  const context = having({ ...STALLED, b3: OLD }, confirmed);
+  const raft = context.seen.raft.filter(({ server }) => server !== 4);
+  expect(step.actions?.({ ...context, seen: { ...context.seen, raft } })).toEqual([]);
+});
