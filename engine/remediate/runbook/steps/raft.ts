@@ -37,7 +37,7 @@ import { survivor } from "./survivor.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
 
-const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the merge, and that a snapshot of each side is on disk.`;
+const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the merge, and that the data of each side is on disk.`;
 
 const backup: Step = {
   id: "backup",

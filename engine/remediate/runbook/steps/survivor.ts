@@ -6,7 +6,7 @@ import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
-import { hasStatement } from "../journal.ts";
+import { hasStatement, offeredAt, type Journal } from "../journal.ts";
 import { agreedLeader, isLeaderless, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
 import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
 import { readRaftText } from "./productText.ts";
@@ -41,10 +41,10 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
   },
   check: (context) => {
     const found = leadingSide(context);
-    if (found === undefined)
-      return isRead(context) && isLeaderless(context, context.journal.stepSinceMs) ? QUORUM_LOST : NO_LEADER;
-    if (found.needsGuard)
+    if (isRead(context) && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
+    if (found?.needsGuard ?? awaitsGuard(context.journal))
       return confirmationCheck(false, msg`Confirm that the rules are in place on each of these servers.`);
+    if (found === undefined) return NO_LEADER;
     const isDone = found.stalled.length === 0;
     return {
       isDone,
@@ -77,6 +77,11 @@ function leadingSide(context: Context): LeadingSide | undefined {
     needsGuard: stalledOn(otherSide(leader.side)).length > 0 && !hasStatement(journal, "survivor"),
     stalled: stalledOn(leader.side),
   };
+}
+
+/** Remembered readings no longer count once the rules were shown, but the rules can still be confirmed. */
+function awaitsGuard(journal: Journal): boolean {
+  return (offeredAt(journal, "guardRpc") ?? -1) >= journal.stepSinceMs && !hasStatement(journal, "survivor");
 }
 
 function isRead(context: Context): boolean {

@@ -65,6 +65,12 @@ it("blocks RPC towards the leader's side, if the other could elect a leader for 
   expect(step.check(having(STALLED, confirmed)).isDone).toBe(true);
 });
 
+it("takes the confirmation of those rules without a new reading", () => {
+  const checkOf = (now: typeof journal) => step.check({ journal: now, seen: NOTHING_SEEN, nowMs: NOW + 2 });
+  expect(checkOf(journal).confirm).toBeUndefined();
+  expect(checkOf(withOffer(journal, "guardRpc", NOW + 1)).confirm).toBeDefined();
+});
+
 it("says to remove those rules with the others", () => {
   const notesOf = (now: typeof journal): string => {
     const lift = commandsOf(having({}, now), { kind: "lift" });
