@@ -241,7 +241,8 @@ export function usefulStatements(journal: Journal, seen: Observation, nowMs: num
       seen,
       nowMs,
     ).check;
-    return (after.isDone && !check.isDone) || after.missing.length < check.missing.length;
+    const isAnswered = check.confirm !== undefined && after.confirm === undefined;
+    return (after.isDone && !check.isDone) || isAnswered || after.missing.length < check.missing.length;
   });
 }
 

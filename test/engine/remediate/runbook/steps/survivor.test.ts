@@ -5,7 +5,7 @@ import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
-import { recordStatement } from "../../../../../engine/remediate/runbook/runbook.ts";
+import { recordStatement, usefulStatements } from "../../../../../engine/remediate/runbook/runbook.ts";
 import type { Context } from "../../../../../engine/remediate/runbook/step.ts";
 import { survivor } from "../../../../../engine/remediate/runbook/steps/survivor.ts";
 import { worded } from "../../../../support/worded.ts";
@@ -65,10 +65,11 @@ it("blocks RPC towards the leader's side, if the other could elect a leader for 
   expect(step.check(having(STALLED, confirmed)).isDone).toBe(true);
 });
 
-it("takes the confirmation of those rules without a new reading", () => {
-  const checkOf = (now: typeof journal) => step.check({ journal: now, seen: NOTHING_SEEN, nowMs: NOW + 2 });
-  expect(checkOf(journal).confirm).toBeUndefined();
-  expect(checkOf(withOffer(journal, "guardRpc", NOW + 1)).confirm).toBeDefined();
+it("takes the confirmation of those rules, also if more is missing then", () => {
+  const open = { ...journal, verified: { backup: NOW, freeze: NOW, evidence: NOW, lanes: NOW } };
+  expect(usefulStatements(open, having({ ...STALLED, b3: OLD }).seen, NOW + 2)).toEqual(["done"]);
+  expect(usefulStatements(open, NOTHING_SEEN, NOW + 2)).toEqual([]);
+  expect(usefulStatements(withOffer(open, "guardRpc", NOW + 1), NOTHING_SEEN, NOW + 2)).toEqual(["done"]);
 });
 
 it("says to remove those rules with the others", () => {
