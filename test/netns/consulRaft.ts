@@ -52,12 +52,12 @@ export class RaftLab extends ConsulLab {
    * chance. If its log is the longer one and both are in one term, its servers then apply no entry anymore.
    * One follower of site B has taken that log by then.
    */
-  async joinAndFreezeA(lastKey: string): Promise<void> {
+  async joinAndStallA(lastKey: string): Promise<void> {
     const leader = (await this.leader("b1")) ?? "";
-    const stray = leader === "b3" ? "b2" : "b3";
+    const follower = leader === "b3" ? "b2" : "b3";
     const nft = (site: string, command: string): Promise<unknown> =>
       Promise.all(
-        SERVERS.filter((host) => host[0] === site && host !== stray).map((host) =>
+        SERVERS.filter((host) => host[0] === site && host !== follower).map((host) =>
           this.lab.exec(host, "nft", [command]),
         ),
       );
@@ -70,7 +70,7 @@ export class RaftLab extends ConsulLab {
     await this.join();
     for (const host of ["a1", leader])
       await eventually(`six peers on ${host}`, async () => (await this.peers(host)).length === 6);
-    await eventually(`${lastKey} on ${stray}`, async () => (await this.get(stray, lastKey)) !== "");
+    await eventually(`${lastKey} on ${follower}`, async () => (await this.get(follower, lastKey)) !== "");
     await this.consul("a1", "operator", "raft", "remove-peer", `-address=${this.lab.ip(leader)}:8300`);
     await nft("a", "delete table ip hold");
     // By then, the former leader of site A has given up its last requests, which would depose that of site B.

@@ -3,4 +3,4 @@ import { describeRaftRunbook } from "./consulRaftRunbook.ts";
 
 describeRaftRunbook({ prefix: "lksa", id: "R1", until: "end", extraKeys: 60 });
 describeRaftRunbook({ prefix: "lksb", id: "R2", until: "end", extraKeys: 60 });
-describeRaftRunbook({ prefix: "lkfz", id: "frozen", until: "watch", extraKeys: 500 });
+describeRaftRunbook({ prefix: "lkfz", id: "stalled", until: "watch", extraKeys: 500 });

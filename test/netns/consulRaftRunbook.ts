@@ -1,4 +1,4 @@
-/** Merged Raft, taken apart by the runbook of kind R: soon after the join, when everybody votes, or when a log stands still. */
+/** Merged Raft, taken apart by the runbook of kind R: soon after the join, when everybody votes, or when a log has stalled. */
 import { copyFileSync, existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
@@ -15,7 +15,7 @@ const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 const WHEN = {
   R1: "seconds after the join",
   R2: "when everybody votes",
-  frozen: "when the log of one stands still",
+  stalled: "when the log of one has stalled",
 };
 
 export interface RaftRunbook {
@@ -42,14 +42,14 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     beforeAll(async () => {
       // Coordinates are all that an idle site writes. At the default timing, a busy machine causes no elections.
       await raft.apart((host) =>
-        id === "frozen"
+        id === "stalled"
           ? { disable_coordinates: host.startsWith("a"), performance: { raft_multiplier: 5 } }
           : {},
       );
       const write = `for n in $(seq ${extraKeys}); do curl -s -X PUT -d x 127.0.0.1:8500/v1/kv/of-a-$n; done`;
       await raft.lab.exec("a1", "sh", ["-c", write]);
       for (const host of ["a1", "b1"]) await raft.consul(host, "snapshot", "save", "nightly.snap");
-      await (id === "frozen" ? raft.joinAndFreezeA(lastKey) : raft.join());
+      await (id === "stalled" ? raft.joinAndStallA(lastKey) : raft.join());
       if (id === "R2") await raft.voters();
       driven = await raft.driven(SERVERS);
       drive = new Drive(driven, await raft.roster("a1"), SITES, {
@@ -73,21 +73,21 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
         const saved = existsSync(file) ? snapshotContents(file) : logContents(file.replace(/snap$/, "raft"));
         expect(saved).toContain(`of-${side}`);
       }
-      if (id === "frozen") expect(existsSync(snapshotOf("a"))).toBe(false);
+      if (id === "stalled") expect(existsSync(snapshotOf("a"))).toBe(false);
       const leader = drive.journal.survivor === "a" ? "a1" : "b1";
-      if (id === "frozen")
+      if (id === "stalled")
         expect(drive.ran.slice(1).join()).toMatch(/^survivor: guardRpc,survivor: resetServer \d+$/);
       for (const step of ["waitFailed", "leaveServers", "cutRpc", "recover"] as const) {
         await drive.run(step);
         // At a person's pace, site A has a leader while the RPC port is still open.
-        if (id === "frozen" && step === "cutRpc")
+        if (id === "stalled" && step === "cutRpc")
           await eventually("a leader of site A", () => raft.put("a1", "probe", "x"));
         expect([step, await raft.put(leader, "step", step)]).toEqual([step, true]);
       }
       // The other side has no leader by now, or one of its own if its servers never took the merged peers.
       await raft.put(`${loser()}1`, "of-the-isolated", "x");
       expect(await raft.get(leader, "of-the-isolated")).toBe("");
-      for (const host of id === "frozen" ? site("b") : []) expect(await raft.get(host, lastKey)).toBe("");
+      for (const host of id === "stalled" ? site("b") : []) expect(await raft.get(host, lastKey)).toBe("");
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {

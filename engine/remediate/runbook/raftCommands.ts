@@ -1,5 +1,5 @@
 /**
- * Commands that save a side's data, give it a Raft of its own, and restore the data.
+ * Commands that save and protect a side's data, give it a Raft of its own, and restore the data.
  * test/netns/consulRaftRunbook and nomadRaft run them, as printed, on merged clusters.
  */
 import { formatAddress } from "../../base/address.ts";
@@ -44,7 +44,7 @@ export function saveCommands(journal: Journal): ActionCommands {
       ];
     }),
     afterwards: {
-      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log stands still. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and continue:`,
+      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log has stalled. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and continue:`,
       lines: sides.flatMap((side) => {
         const copy = `${baseName(journal.case, side)}.raft`;
         return [
@@ -78,9 +78,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;
   const [own, other] = [names[on], names[otherSide(on)]];
   const servers = runningServers(journal, on);
-  const ports = new Set(
-    servers.map(({ rpcPort }) => (rpcPort > 0 ? rpcPort : serverTools(poolKind).rpcPort)),
-  );
+  const ports = new Set(servers.map((server) => rpcPortOf(server, poolKind)));
   // Stays English: it is a command.
   const rules = runningServers(journal, otherSide(on)).flatMap(({ ip }) =>
     [...ports].map(
@@ -124,7 +122,7 @@ export function resetCommands({ members, poolKind }: RunbookCase, member: number
   };
 }
 
-/** A side whose log stood still can take a snapshot once it has a leader of its own. */
+/** A side whose log had stalled can take a snapshot once it has a leader of its own. */
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);
   // Stays English: it is a command.
@@ -175,6 +173,10 @@ export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
   return `${serverTools(poolKind).snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
 }
 
+function rpcPortOf({ rpcPort }: CaseMember, kind: PoolKind): number {
+  return rpcPort > 0 ? rpcPort : serverTools(kind).rpcPort;
+}
+
 function runningServers(journal: Journal, side: SideKey): CaseMember[] {
   const down = downMembers(journal);
   return hostsOf(journal.case, side).filter(({ isServer, id }) => isServer && !down.has(id));
@@ -207,7 +209,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const isKnown = servers.length > 0 && unknown.length === 0;
   const peers = servers.map((server) => ({
     id: idOf(server),
-    address: formatAddress({ ip: server.ip, port: server.rpcPort > 0 ? server.rpcPort : usualPort }),
+    address: formatAddress({ ip: server.ip, port: rpcPortOf(server, poolKind) }),
     non_voter: false,
   }));
   const byDefault = servers.filter(({ rpcPort }) => rpcPort === 0);

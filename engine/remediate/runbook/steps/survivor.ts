@@ -1,6 +1,6 @@
 /**
- * The step that finds the side that keeps a merged Raft. If the other side's log is the longer one and stands
- * still, the step also protects the leader's side from it.
+ * The step that finds the side that keeps a merged Raft. If the other side's log is the longer one and has
+ * stalled, the step also protects the leader's side from it.
  */
 import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../firewall/sides.ts";
