@@ -73,7 +73,7 @@ export class RaftLab extends ConsulLab {
     await eventually(`${lastKey} on ${follower}`, async () => (await this.get(follower, lastKey)) !== "");
     await this.consul("a1", "operator", "raft", "remove-peer", `-address=${this.lab.ip(leader)}:8300`);
     await nft("a", "delete table ip hold");
-    // By then, the former leader of site A has given up its last requests, which would depose that of site B.
+    // Site A's former leader still has requests under way, which would depose site B's. They end before all vote.
     await this.voters();
     await nft("b", "delete table ip hold");
   }

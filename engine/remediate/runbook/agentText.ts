@@ -77,3 +77,8 @@ export function serverTools(kind: PoolKind): ServerTools {
         rpcPort: CONSUL_PORTS.rpc,
       };
 }
+
+/** The port that the server advertises, or else its product's usual one. */
+export function rpcPortOf(server: Pick<CaseMember, "rpcPort"> | undefined, kind: PoolKind): number {
+  return server?.rpcPort || serverTools(kind).rpcPort;
+}

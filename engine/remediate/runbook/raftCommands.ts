@@ -12,6 +12,7 @@ import {
   DATA_DIR_NOTE,
   hostNames,
   onEach,
+  rpcPortOf,
   RUN_NOTE,
   serverTools,
   startLine,
@@ -44,7 +45,7 @@ export function saveCommands(journal: Journal): ActionCommands {
       ];
     }),
     afterwards: {
-      check: t`Only if all servers of a side keep answering \`cannot take snapshot now\`: their log has stalled. If the RPC port between the sides is blocked, open it and try again. Otherwise, copy that side's log as root, with ${DATA_DIR} set to the agent's data_dir, and continue:`,
+      check: t`Only if every server of a side keeps answering \`cannot take snapshot now\`, although the RPC port between the sides is open: copy that side's log instead. Run this as root, with ${DATA_DIR} set to the agent's data_dir:`,
       lines: sides.flatMap((side) => {
         const copy = `${baseName(journal.case, side)}.raft`;
         return [
@@ -54,9 +55,9 @@ export function saveCommands(journal: Journal): ActionCommands {
       }),
     },
     notes: [
-      t`The last line lists the data of that server. Check that it is its own side's.`,
+      t`The line after \`inspect\` lists that server's data. Check that it belongs to the server's own side.`,
       t`Run this against the server itself, not a client or a load balancer. \`-stale\` makes that server answer instead of the leader.`,
-      t`The first line tries for half a minute, because Raft takes no snapshot right after servers were added. It never replaces a file.`,
+      t`The loop tries for half a minute, and never replaces a file. Raft takes no snapshot right after servers were added, or while a blocked RPC port leaves it without a leader. In that case, open the port first.`,
       t`The file holds all data and tokens of the cluster. Keep it where only its operators can read it.`,
     ],
   };
@@ -92,8 +93,8 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
     files: [],
     lines: [...onEach(servers), ...rules],
     notes: [
-      t`The servers of ${other} kept their own Raft. Once they are removed from that of ${own}, they elect a leader, which would overwrite the log of ${own}.`,
-      t`${other} can't write from now on, until it has that leader.`,
+      t`Without these rules, ${other} would overwrite the data of ${own}: its servers kept their own Raft, and elect a leader as soon as ${own} removes them.`,
+      t`${other} can't write from now on, until it has a leader of its own.`,
       t`Another firewall will do, if it blocks only this direction.`,
     ],
   };
@@ -171,10 +172,6 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
 /** Restores the file that `restoreCommands` saved first, on whichever side that was. */
 export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
   return `${serverTools(poolKind).snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
-}
-
-function rpcPortOf({ rpcPort }: CaseMember, kind: PoolKind): number {
-  return rpcPort > 0 ? rpcPort : serverTools(kind).rpcPort;
 }
 
 function runningServers(journal: Journal, side: SideKey): CaseMember[] {

@@ -33,7 +33,7 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
   meanwhile: readRaftText(runbookCase),
   doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
   otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json.`,
-  goBack: msg`Nothing was changed, unless you ran commands. To remove their rules, run the lines with -D in place of -I.`,
+  goBack: msg`If you added iptables rules, run the same lines with -D in place of -I. A server that you reset has its old log in a folder beside \`raft\`.`,
   actions: (context) => {
     const found = leadingSide(context);
     if (found?.needsGuard === true) return [{ kind: "guardRpc", on: found.side }];
@@ -41,7 +41,7 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
   },
   check: (context) => {
     const found = leadingSide(context);
-    if (isRead(context) && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
+    if (areAllServersRead(context) && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
     if (found?.needsGuard ?? awaitsGuard(context.journal))
       return confirmationCheck(false, msg`Confirm that the rules are in place on each of these servers.`);
     if (found === undefined) return NO_LEADER;
@@ -60,7 +60,7 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
 
 interface LeadingSide {
   readonly side: SideKey;
-  /** Once the leader stops contacting the other side, that side would elect one for both. */
+  /** Once the leader stops contacting the other side, that side would elect a leader for both sides. */
   readonly needsGuard: boolean;
   /** Its own servers that took the other side's log. They would vote for no server of their side. */
   readonly stalled: readonly CaseMember[];
@@ -69,7 +69,7 @@ interface LeadingSide {
 function leadingSide(context: Context): LeadingSide | undefined {
   const { journal } = context;
   const leader = agreedLeader(context, journal.stepSinceMs);
-  if (leader === undefined || leader.side === "apart" || !isRead(context)) return undefined;
+  if (leader === undefined || leader.side === "apart" || !areAllServersRead(context)) return undefined;
   const stalledOn = (side: SideKey): CaseMember[] =>
     stalledServers(context, leader, side, journal.stepSinceMs);
   return {
@@ -84,7 +84,7 @@ function awaitsGuard(journal: Journal): boolean {
   return (offeredAt(journal, "guardRpc") ?? -1) >= journal.stepSinceMs && !hasStatement(journal, "survivor");
 }
 
-function isRead(context: Context): boolean {
+function areAllServersRead(context: Context): boolean {
   const read = raftSince(context, context.journal.stepSinceMs);
   return serversOf(context).every(({ id }) => read.has(id));
 }

@@ -8,7 +8,7 @@
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { RaftReading } from "../../../remediate/runbook/observation.ts";
-import { serverTools } from "../../../remediate/runbook/agentText.ts";
+import { rpcPortOf } from "../../../remediate/runbook/agentText.ts";
 import type { SimulatedPool } from "./simulatedPool.ts";
 
 /** Time between two checks of a leader's list for servers to add, ms. */
@@ -94,7 +94,10 @@ export class Rafts {
     if (!this.pool.isRunning(one) || !this.pool.isRunning(other)) return false;
     const { network } = this.pool;
     const port = (id: number): number =>
-      this.servers.find((server) => server.id === id)?.rpcPort || serverTools(this.own.poolKind).rpcPort;
+      rpcPortOf(
+        this.servers.find((server) => server.id === id),
+        this.own.poolKind,
+      );
     return (
       one === other ||
       (network.passes(one, other, "tcp", port(other)) && network.passes(other, one, "tcp", port(one)))
