@@ -13,6 +13,20 @@ export function listPeers(kind: PoolKind): string {
 }
 
 /**
+ * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
+ * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
+ */
+export function copyRaft(kind: PoolKind): string {
+  const raft = `"\${DATA_DIR:?}/${kind === "nomad" ? "server/" : ""}raft"`;
+  // Stays English: it is a command.
+  return `cp -a ${raft}/. ${raft}.copy-$(date +%s)`;
+}
+
+function copyFirst(kind: PoolKind): Sentence {
+  return msg`Copy Raft's folder on every server, now: \`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
+}
+
+/**
  * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft
  * that is the other side's data. The time in the name keeps a second run from replacing the first, better
  * snapshot.
@@ -146,8 +160,8 @@ export const FIRST = {
   readRaft: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul operator raft list-peers -stale\` on a server of each side.`,
   readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
   askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
-  saveRaft: msg`Keep a backup from before the merge, if you have one. Then run \`${saveSnapshot("consul")}\` on a server of each side, at once: the leader may be overwriting one side's data. If it still answers \`cannot take snapshot now\` after half a minute of tries, copy the folder \`raft\` of that server's data directory. Don't block port 8300 and don't force-leave a server yet, because that can cost both sides their quorum.`,
-  saveNomadRaft: msg`Keep a backup from before the merge, if you have one. Then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side, at once: the leader may be overwriting one side's data. If it still answers \`cannot take snapshot now\` after half a minute of tries, copy the folder \`server/raft\` of that server's data directory. Don't block port 4647 and don't force-leave a server yet, because that can cost both sides their quorum.`,
+  saveRaft: msg`${copyFirst("consul")} Only then run \`${saveSnapshot("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
+  saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
   keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
   checkHealth: msg`Run \`lanekeeper check-pool\`, which names sick members and the cause.`,

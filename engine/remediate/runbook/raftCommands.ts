@@ -5,6 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import {
@@ -25,40 +26,35 @@ import { downMembers, type Journal } from "./journal.ts";
 import type { ActionCommands } from "./step.ts";
 
 export function saveCommands(journal: Journal): ActionCommands {
-  const { names, poolKind } = journal.case;
+  const { poolKind } = journal.case;
   const sides = sidesOf(journal.case);
-  const { snapshot, listData, folder } = serverTools(poolKind);
+  const { snapshot, listData } = serverTools(poolKind);
   return {
-    title: t`Save a snapshot of Raft`,
-    where:
-      sides.length === 1
-        ? t`On one server of ${names.a}. With ACLs, use a management token.`
-        : t`On one server of ${names.a}, and on one of ${names.b}. With ACLs, use a management token.`,
+    title: t`Copy Raft, then save a snapshot`,
+    where: t`Root on the servers. With ACLs, use a management token of the server's own side.`,
     files: [],
-    lines: sides.flatMap((side) => {
-      const file = snapshotName(journal.case, side);
-      return [
-        ...onEach(runningServers(journal, side), t`one of them is enough`),
-        ...saveLines(poolKind, file),
-        `${snapshot} inspect ${file}`,
-        listData,
-      ];
-    }),
-    afterwards: {
-      check: t`Only if every server of a side keeps answering \`cannot take snapshot now\`, although the RPC port between the sides is open: copy that side's log instead. Run this as root, with ${DATA_DIR} set to the agent's data_dir:`,
-      lines: sides.flatMap((side) => {
-        const copy = `${baseName(journal.case, side)}.raft`;
+    lines: [
+      ...onEach(
+        sides.flatMap((side) => runningServers(journal, side)),
+        t`first all of them`,
+      ),
+      copyRaft(poolKind),
+      ...sides.flatMap((side) => {
+        const file = snapshotName(journal.case, side);
         return [
-          ...onEach(runningServers(journal, side), t`one of them is enough`),
-          `[ -e ${copy} ] || (umask 077; cp -R ${folder}/raft" ${copy})`,
+          ...onEach(runningServers(journal, side), t`then one of them`),
+          ...saveLines(poolKind, file),
+          `${snapshot} inspect ${file}`,
+          listData,
         ];
       }),
-    },
+    ],
     notes: [
       t`The line after \`inspect\` lists that server's data. Check that it belongs to the server's own side.`,
       t`Run this against the server itself, not a client or a load balancer. \`-stale\` makes that server answer instead of the leader.`,
-      t`The loop tries for half a minute, and never replaces a file. Raft takes no snapshot right after servers were added, or while a blocked RPC port leaves it without a leader. In that case, open the port first.`,
-      t`The file holds all data and tokens of the cluster. Keep it where only its operators can read it.`,
+      t`The loop tries for half a minute, and never replaces a file. If all servers of a side answer \`cannot take snapshot now\`, go on: a later step takes the snapshot.`,
+      t`The files hold all data and tokens of the cluster. Keep them where only its operators can read them.`,
+      DATA_DIR_NOTE,
     ],
   };
 }

@@ -263,7 +263,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     means:
       "This server's Raft log differs from what the leader has for the same entries. Damage on the way is rare. If servers of two clusters have met, this is the sign that another cluster's leader overwrote this server's log.",
-    todo: "First run `consul snapshot save -stale saved-$(date +%s).snap` on a server of each side, and keep any backup from before. Then run `consul operator raft list-peers -stale` on the servers of both sides and compare.",
+    todo: "{saveRaft} Compare `consul operator raft list-peers -stale` on the servers of both sides.",
     source: "consul agent/consul/server_log_verification.go, makeLogVerifyReportFn",
     fact: () => ({ kind: "raftLogDiffers" }),
   },

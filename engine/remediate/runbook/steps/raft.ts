@@ -42,11 +42,11 @@ const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the me
 const backup: Step = {
   id: "backup",
   title: msg`Save each side's data`,
-  instruction: msg`First keep a backup of each side from before the merge, if you have one. Then save a snapshot on a server of each side, now.`,
+  instruction: msg`Copy Raft's folder on every server, now: minutes count, because the next snapshot may delete one side's data. Only then save a snapshot on a server of each side.`,
   why: msg`The servers of one side follow the other side's leader, which overwrites their log. Their own data may be only in memory by now. A snapshot saves it, but may also hold writes of the other side. Only a backup from before the merge is sure to hold none.`,
-  doneWhen: msg`a snapshot of each side is on disk, or else a copy of its log, and the side's server lists its own data.`,
+  doneWhen: msg`every server has a copy of Raft's folder, and each side a snapshot of its own data.`,
   otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
-  goBack: msg`Nothing was changed.`,
+  goBack: msg`Saving a snapshot deletes an older one in Raft's folder. The copy still has it.`,
   actions: () => [{ kind: "saveSnapshots" }],
   check: ({ journal }) => confirmationCheck(hasStatement(journal, "backup"), CONFIRM_SAVED),
 };
