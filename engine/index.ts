@@ -49,7 +49,13 @@ export type { Action } from "./remediate/runbook/step.ts";
 export type { PoolUpdate } from "./view/poolMirror.ts";
 export type { Playback } from "./view/playback.ts";
 export { parseFilter } from "./view/filter.ts";
-export { edgeOfFinding, forceLeaveObstacle, isIsolationNext, NO_REMEDIATION } from "./view/remediation.ts";
+export {
+  copyNotice,
+  edgeOfFinding,
+  forceLeaveObstacle,
+  isIsolationNext,
+  NO_REMEDIATION,
+} from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
 export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";

@@ -2,7 +2,14 @@
  * Shows one notification per merge, however many pools and findings show it, even if it happened before observing began.
  */
 import * as vscode from "vscode";
-import { edgeOfFinding, isIsolationNext, isTest, type FindingRow, type PoolView } from "../engine/index.ts";
+import {
+  copyNotice,
+  edgeOfFinding,
+  isIsolationNext,
+  isTest,
+  type FindingRow,
+  type PoolView,
+} from "../engine/index.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
@@ -72,8 +79,9 @@ async function notify(
   const isLikely = merge.certainty === "likely";
   const message = isLikely ? t`Likely merged: ${merge.sentence}` : textOf(merge.sentence);
   const [line] = causes.of(view.info.id)?.lines ?? [];
-  const cause = line === undefined ? "" : ` ${t`${line.path}:${line.line} joins the two.`}`;
-  const chosen = await vscode.window.showWarningMessage(message + cause, show, act, never);
+  const cause = line === undefined ? "" : t`${line.path}:${line.line} joins the two.`;
+  const text = [message, copyNotice(view), cause].filter((part) => part !== "").join(" ");
+  const chosen = await vscode.window.showWarningMessage(text, show, act, never);
   if (chosen === show) await dashboards.open(view.info.id, { page: "overview" });
   else if (chosen === act) {
     const poolId = view.info.id;

@@ -162,7 +162,12 @@ export function verdictLines(view: PoolView, terminal = PIPE): string[] {
       : isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
         ? t`Can't tell whether pools have merged, because members may be missing from this list.`
         : t`No merged pools seen (${asked}{one member|# members} asked).`;
-  return ["", headline(t`${verdict} Members: ${counts.join(", ")}.`, terminal)];
+  const caution = textOf(question?.caution ?? "");
+  return [
+    "",
+    headline(t`${verdict} Members: ${counts.join(", ")}.`, terminal),
+    ...(caution === "" ? [] : [wrapped("  ", caution, terminal)]),
+  ];
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

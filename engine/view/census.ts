@@ -25,4 +25,6 @@ export interface CensusQuestion {
   readonly sentence: Message;
   /** The selectors of the groups that could each be a cluster. */
   readonly sides: readonly string[];
+  /** What to know before answering with no; "" if nothing. */
+  readonly caution: Message;
 }

@@ -4,7 +4,7 @@
  * All texts are printable, including foreign names.
  */
 import { isAboutHealth } from "./health.ts";
-import { t } from "../base/message.ts";
+import { joinMessages, t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
@@ -343,8 +343,20 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
       ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
       : t`${running.length} members are still alive. Isolate them first.`;
   const hasServers = members.some((id) => roleOf(view, id) === "server");
-  return hasServers && view.findings.some(({ kind }) => FORBIDDING.includes(kind))
-    ? t`Force-leaving a server now can cost the quorum. Follow the runbook.`
+  if (!hasServers || !view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return "";
+  return textOf(
+    joinMessages([
+      t`Force-leaving a server now can cost the quorum.`,
+      copyNotice(view),
+      t`Follow the runbook.`,
+    ]),
+  );
+}
+
+/** The first advice in short, for where a command has no room; "" unless the servers may share Raft. */
+export function copyNotice({ findings }: PoolView): string {
+  return findings.some(({ kind }) => kind === "raft")
+    ? t`Copy Raft's folder on every server, now: minutes count. The overview has the command.`
     : "";
 }
 

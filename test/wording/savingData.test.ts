@@ -1,20 +1,71 @@
-/** Texts advise only those commands for saving data that test/netns runs on real merged clusters. */
+/** Texts advise only those commands for saving data that test/netns runs on real merged clusters, and in their order. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
-import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
+import { copyFirst, copyRaft, FIRST } from "../../engine/diagnose/verdict/steps.ts";
+
+const FILES = [
+  "README.md",
+  ...["engine", "extension", "webview"].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .filter((file) => /\.(ts|md|svelte|yml)$/.test(file))
+      .map((file) => `${folder}/${file}`),
+  ),
+].map((file) => ({ file, text: readFileSync(file, "utf8") }));
+
+const SAVES = /snapshot save\b|\bsave (?:a|the|its|their) snapshot|\$\{saveSnapshot\(/i;
+const COPIES = /cp -a |copy Raft|\{(?:copyFirst|copyRaft|saveRaft)\b/i;
+
+function savesBeforeCopy(text: string): boolean {
+  const at = text.search(SAVES);
+  return at >= 0 && !COPIES.test(text.slice(0, at));
+}
 
 it("every snapshot command in a text or a page is the one of the first advice", () => {
-  const files = ["engine", "extension", "webview"].flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((file) => /\.(ts|md|svelte)$/.test(file))
-      .map((file) => `${folder}/${file}`),
-  );
-  const commands = [...files, "README.md"].flatMap(
-    (file) =>
-      readFileSync(file, "utf8").match(/(consul|nomad operator) snapshot (save|restore)[^`\\\n]*/g) ?? [],
+  const commands = FILES.flatMap(
+    ({ text }) => text.match(/(consul|nomad operator) snapshot (save|restore)[^`\\\n]*/g) ?? [],
   );
   const tested = textOf(FIRST.saveRaft) + textOf(FIRST.saveNomadRaft);
   expect(commands).not.toEqual([]);
   expect(commands.filter((command) => !tested.includes(`${command}\``))).toEqual([]);
+});
+
+it("every page copies Raft's folder with the command of the first advice", () => {
+  const pages = FILES.filter(({ file }) => file.endsWith(".md"));
+  const commands = pages.flatMap(({ text }) => text.match(/cp -\w+ [^`#\n]*raft[^`#\n]*/g) ?? []);
+  expect(new Set(commands.map((command) => command.trim()))).toEqual(
+    new Set([copyRaft("consul"), copyRaft("nomad")]),
+  );
+});
+
+it.each([
+  ["Run `consul snapshot save -stale a.snap`.", true],
+  ["Save a snapshot. Then copy Raft's folder.", true],
+  ["Copy Raft's folder. Only then save a snapshot.", false],
+])("“%s” saves before it copies: %s", (text, isWrong) => {
+  expect(savesBeforeCopy(text)).toBe(isWrong);
+});
+
+it("no page advises saving a snapshot before the copy", () => {
+  const pages = FILES.filter(({ file, text }) => !/\.(ts|svelte)$/.test(file) && savesBeforeCopy(text));
+  expect(pages.map(({ file }) => file)).toEqual([]);
+});
+
+it("no text advises saving a snapshot before the copy", () => {
+  const texts = FILES.filter(({ file }) => /\.(ts|svelte)$/.test(file)).flatMap(
+    ({ text }) => text.match(/\b(?:t|msg)`(?:\\.|[^`\\])*`|"[A-Z{](?:\\.|[^"\\\n])*\."/g) ?? [],
+  );
+  expect(texts.filter((text) => SAVES.test(text))).not.toEqual([]);
+  expect(texts.filter(savesBeforeCopy)).toEqual([]);
+});
+
+it.each([
+  ["readRaft", "consul"],
+  ["saveRaft", "consul"],
+  ["keepOneRaft", "consul"],
+  ["saveNomadRaft", "nomad"],
+  ["keepOneNomadRaft", "nomad"],
+] as const)("the step %s begins with the copy for %s", (step, kind) => {
+  const copy = textOf(copyFirst(kind));
+  expect(textOf(FIRST[step]).slice(0, copy.length)).toBe(copy);
 });

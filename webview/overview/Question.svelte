@@ -3,6 +3,7 @@
   import { isMerge, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
+  import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -21,6 +22,7 @@
     {#each groups as { selector, label, description } (selector)}
       <p>{textOf(label)}: <span class="quiet">{textOf(description)}</span></p>
     {/each}
+    {#if question.caution !== ""}<p><Sentence text={question.caution} /></p>{/if}
     <p class="tools remedy">
       <Button
         label={t`They Are Meant to Be One Pool`}

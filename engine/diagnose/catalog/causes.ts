@@ -221,7 +221,7 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means:
       "The server that was asked follows a Raft leader that isn't a live server in its own LAN pool. Either the leader just failed, or it belongs to another cluster that added this server to its Raft.",
-    todo: "Run `consul operator raft list-peers -stale` on that server. With `-stale` it answers without a leader. Don't apply firewall rules before you know which cluster the leader belongs to.",
+    todo: "If no server of yours just failed, Raft may be merged. {copyRaft} Then run `consul operator raft list-peers -stale` on that server. With `-stale` it answers without a leader. Don't apply firewall rules before you know which cluster the leader belongs to.",
     source: "consul agent/structs/errors.go, ErrLeaderNotTracked; agent/consul/rpc.go, getLeader",
     fact: () => ({ kind: "leaderUntracked", leader: "" }),
   },

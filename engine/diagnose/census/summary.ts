@@ -5,8 +5,11 @@ import { joinMessages, listed, msg, series, type Message } from "../../base/mess
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
 import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
 import { NO_POD } from "../evidence/pods.ts";
+import { stateBetween } from "../evidence/raft.ts";
 import { areInOneLane, type Lane } from "../verdict/lane.ts";
-import type { Pool } from "../verdict/pools.ts";
+import { isRing, type Pool } from "../verdict/pools.ts";
+import { copyAdvice } from "../verdict/raftGroups.ts";
+import { FIRST } from "../verdict/steps.ts";
 import { takeCensus, type Group } from "./census.ts";
 import { findClusters, type Clusters } from "./clusters.ts";
 import { censusMember, type CensusMember } from "./member.ts";
@@ -45,7 +48,7 @@ export function summarizeCensus(
       ...shown.map((group) => describe(group.selector, labelOf(group), group.members)),
       ...(others.length === 0 ? [] : [rest]),
     ],
-    ...(isOpen ? { question: ask(shown, labelOf) } : {}),
+    ...(isOpen ? { question: { ...ask(shown, labelOf), caution: cautionFor(pool, shown, raft) } } : {}),
   };
 }
 
@@ -59,13 +62,30 @@ function findInOneDatacenter(
   return [...datacenters.values()].flatMap((own) => findClusters(own, takeCensus(own, raft)) ?? [])[0];
 }
 
-function ask(clusters: readonly Group<Member>[], labelOf: (group: Group<Member>) => Message): CensusQuestion {
+function ask(
+  clusters: readonly Group<Member>[],
+  labelOf: (group: Group<Member>) => Message,
+): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
   return {
     id: `census/${[...sides].sort().join("/")}`,
     sentence: msg`${listed(clusters.map(labelOf))} could each be a cluster. Are they meant to be one pool?`,
     sides,
   };
+}
+
+function cautionFor(
+  pool: Pool,
+  clusters: readonly Group<Member>[],
+  raft: readonly RaftConfiguration[],
+): Message {
+  if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
+  const [a = [], ...others] = clusters.map(({ members }) => members);
+  const b = others.flat();
+  if (stateBetween(a, b, raft) === "merged")
+    return msg`One Raft cluster has servers of both groups. ${pool.product === "nomad" ? FIRST.saveNomadRaft : FIRST.saveRaft}`;
+  const copy = copyAdvice(pool, a, b, raft);
+  return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }
 
 function releaseLabel(group: Group<Member>): Message {

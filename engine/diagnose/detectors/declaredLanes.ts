@@ -8,7 +8,9 @@ import { ipOf, isSafeToIsolate, type RaftState } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../verdict/lane.ts";
-import { isServer, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
+import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
+import { haveOneRaftName } from "../verdict/raftGroups.ts";
+import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 interface Side<Member> {
@@ -52,6 +54,8 @@ function inList(pool: Pool, own: Side<SeenMember>, other: Side<SeenMember>, all:
   const mayBeConsul = pool.product === "consul" || pool.members.some(({ port }) => port === 8301);
   const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
   const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
+  const step = isFederation ? "removeWanJoins" : isRaftAtRisk ? STEP_BY_RAFT[raft] : "cut";
+  const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
   return {
     ...merge(kind, own.lane.name, other.lane.name),
     certainty: isRaftUnread ? "likely" : "certain",
@@ -65,22 +69,10 @@ function inList(pool: Pool, own: Side<SeenMember>, other: Side<SeenMember>, all:
       raft === "apart" ? msg`each side's Raft names its own servers only` : "",
     ],
     checks: ["raftBothSides"],
-    step: isFederation ? "removeWanJoins" : isRaftAtRisk ? STEP_BY_RAFT[raft] : "cut",
+    step,
+    advice: step === "readRaft" && !mayShareRaft && areRolesKnown ? READ_RAFT_ONLY : undefined,
     members: other.members,
   };
-}
-
-/** Servers of one Consul datacenter or one Nomad region form one Raft. */
-function haveOneRaftName(
-  { product, poolType }: Pool,
-  own: readonly SeenMember[],
-  other: readonly SeenMember[],
-): boolean {
-  if (!own.some(isServer) || !other.some(isServer) || (product === "consul" && poolType === "wan"))
-    return false;
-  const nameOf = ({ agent }: SeenMember): string => (product === "nomad" ? agent.region : agent.datacenter);
-  const names = new Set(own.map(nameOf));
-  return other.some((member) => names.has(nameOf(member)));
 }
 
 /** By the peers' addresses, so that peers count too that no list names. */

@@ -6,6 +6,7 @@ import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../verdict/lane.ts";
 import { byDatacenter, isWanSelf, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
+import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const foreignDatacenter: Detector = {
@@ -41,6 +42,7 @@ export const foreignDatacenter: Detector = {
         ],
         checks: [msg`run \`consul members -detailed\` on this agent`],
         step: "readRaft",
+        advice: READ_RAFT_ONLY,
         sinceMs: foreign.atMs,
       };
     for (const { server, datacenter, line, atMs } of factsOf(log, "serverElsewhere"))
@@ -51,6 +53,7 @@ export const foreignDatacenter: Detector = {
         evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
         checks: ["membersBothSides"],
         step: "readRaft",
+        advice: READ_RAFT_ONLY,
         sinceMs: atMs,
       };
   },
@@ -93,6 +96,7 @@ function inList(
     ],
     checks: isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"],
     step: isRaftSafe ? "cut" : "readRaft",
+    advice: isRaftSafe ? undefined : READ_RAFT_ONLY,
     members,
   };
 }

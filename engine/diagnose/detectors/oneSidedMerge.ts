@@ -1,5 +1,5 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
-import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
+import { ENGLISH, joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import type { SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
@@ -7,6 +7,8 @@ import { stateBetween } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName, missingFrom } from "../verdict/comparison.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
+import { copyAdvice } from "../verdict/raftGroups.ts";
+import { FIRST } from "../verdict/steps.ts";
 import { namesOf } from "../verdict/words.ts";
 
 /** An agent that doesn't list a living member after this time refuses it, ms. */
@@ -26,7 +28,7 @@ export const oneSidedMerge: Detector = {
   },
 };
 
-function oneSided(listers: readonly SeenMember[], members: readonly SeenMember[]) {
+function oneSided(listers: readonly SeenMember[], members: readonly SeenMember[], copy: Message) {
   const [from, to] = [namesOf(listers), namesOf(members)];
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),
@@ -35,18 +37,21 @@ function oneSided(listers: readonly SeenMember[], members: readonly SeenMember[]
       msg`run \`consul members\` (or \`serf members\`) on both again after two minutes, and look for refusals in the log of the side that does not list the other`,
     ],
     step: "correctSetting",
+    advice: joinMessages([copy, FIRST.correctSetting]),
     members,
   } as const;
 }
 
 /** Members of a watched pool that were asked directly. One finding, however many pairs show it. */
-function* betweenReporters({ from, poolType }: Pool, { evidence }: Pools): Generator<Detection> {
+function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection> {
+  const { from, poolType } = pool;
   const pairs = evidence.oneSided.filter(({ forMs }) => forMs >= LAG_MS_MAX[poolType]);
   const [first] = pairs;
   if (first === undefined) return;
   const listers = pairs.map(({ lister }) => lister);
+  const others = [...new Map(pairs.map(({ unlisting }) => [unlisting.name, unlisting])).values()];
   yield {
-    ...oneSided(listers, [...new Map(pairs.map(({ unlisting }) => [unlisting.name, unlisting])).values()]),
+    ...oneSided(listers, others, copyAdvice(pool, listers, others, evidence.raft)),
     ...merge("one-sided", from),
     certainty: pairs.some(({ forMs }) => forMs >= 2 * LAG_MS_MAX[poolType]) ? "certain" : "likely",
     evidence: [
@@ -73,7 +78,7 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   const isRefused = refusals.length >= REFUSALS_MIN && !smaller.isLoose;
   const lacksReporter = missing.some(({ name }) => name === larger.reporter);
   yield {
-    ...oneSided(missing, shared),
+    ...oneSided(missing, shared, copyAdvice(larger, missing, shared, evidence.raft)),
     certainty: isRefused ? "certain" : lacksReporter || refusal !== undefined ? "likely" : "possible",
     evidence: [
       msg`${larger.from} names both ${namesOf(missing)} and ${namesOf(shared)}`,

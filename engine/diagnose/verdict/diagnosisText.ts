@@ -238,10 +238,13 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
 function nextCommands(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): string[] {
   const { verdict, findings, sides, gaps } = diagnosis;
   const run = (title: string, command: string): string[] => [marks.title(title), "", marks.command(command)];
-  const { question, caution = "" } = openQuestion(diagnosis) ?? {};
+  const question = openQuestion(diagnosis)?.question;
   if (question !== undefined)
     return [
-      ...items(caution === "" ? [] : [caution], marks),
+      ...items(
+        question.caution === "" || findings.some(({ kind }) => kind === "raft") ? [] : [question.caution],
+        marks,
+      ),
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
       "",
       ...run(t`If not, run:`, withLanes(question.sides, files)),

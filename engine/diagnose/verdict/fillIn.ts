@@ -3,7 +3,7 @@ import { msg, type Message, type Sentence } from "../../base/message.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
 import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
-import { FIRST } from "./steps.ts";
+import { copyIfSo, FIRST } from "./steps.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
   readonly of: Of;
@@ -26,8 +26,10 @@ function fillIn<Of extends CatalogEntry | Cause>(
   { of, names }: Match<Of>,
   { product, logger }: LogMessage,
 ): Filled<Of> {
+  const isNomad = product === "nomad" || /^nomad\b/.test(logger) || ("saidBy" in of && of.saidBy === "Nomad");
   const valueOf = (name: string): Message => {
-    if (name === "saveRaft") return FIRST[/^nomad\b/.test(logger) ? "saveNomadRaft" : "saveRaft"];
+    if (name === "copyRaft") return copyIfSo(isNomad ? "nomad" : "consul");
+    if (name === "saveRaft") return FIRST[isNomad ? "saveNomadRaft" : "saveRaft"];
     if (name === "ownAddress") return FIRST.ownAddress;
     const found = names[name]?.trim() ?? "";
     return name.startsWith("url") ? addressInUrl(found) : found;

@@ -112,10 +112,12 @@ function complete(found: Detection, program: Program): Finding {
 /** Of two findings with one id, the more certain one, with the evidence of both. */
 function combine(one: Finding, other: Finding): Finding {
   const [first, second] = compareCertainty(one, other) <= 0 ? [one, other] : [other, one];
+  // Firewall rules come first only if both findings allow them.
+  const { step, advice } = first.step === "cut" ? second : first;
   return {
     ...first,
-    // Firewall rules come first only if both findings allow them.
-    step: first.step === "cut" ? second.step : first.step,
+    step,
+    advice,
     evidence: distinct([...first.evidence, ...second.evidence]).slice(0, EVIDENCE_MAX),
     members: first.members.length > 0 ? first.members : second.members,
   };

@@ -7,6 +7,7 @@ import type { PoolProblem } from "../../view/view.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { isPresent, NO_EVIDENCE, type MemberList, type SeenMember } from "../evidence/evidence.ts";
 import { byDatacenter, byRegion, poolsOf, type Pool } from "./pools.ts";
+import { copyAdvice } from "./raftGroups.ts";
 
 /** One side of a join, as the member that was asked sees its pool. */
 export interface JoinSide {
@@ -97,9 +98,14 @@ function overlapping(a: Side, b: Side): JoinAnswer | undefined {
     (member) => ![a.self, b.self].some((self) => self !== undefined && isSame(self, member)),
   );
   if (others.length === 0) return undefined;
+  const without = ({ pool }: Side): SeenMember[] =>
+    pool.present.filter((member) => !shared.some((each) => isSame(each, member)));
   return unknown(
     msg`Can't tell, because both sides list ${listed(others.map(({ name }) => name))}, but not each other. They may be merging right now, or an agent is in both.`,
-    msg`Ask again in a minute. If the answer stays the same, save \`members\` of both sides and run lanekeeper diagnose.`,
+    joinMessages([
+      copyAdvice(a.pool, without(a), without(b)),
+      msg`Ask again in a minute. If the answer stays the same, save \`members\` of both sides and run lanekeeper diagnose.`,
+    ]),
   );
 }
 

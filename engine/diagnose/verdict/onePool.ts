@@ -1,9 +1,12 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
-import { msg, type Message } from "../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
 import { memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
+import { censusMember } from "../census/member.ts";
 import { ViewReader } from "../evidence/fromView.ts";
-import { FIRST } from "./steps.ts";
+import { toPool } from "./pools.ts";
+import { raftGroups } from "./raftGroups.ts";
+import { copyFirst, FIRST } from "./steps.ts";
 
 export interface NamedPool {
   /** As the user named it. */
@@ -39,8 +42,26 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
       : msg`${a.name} and ${b.name} seem to be one pool: they list some of the same members as alive.`,
     firstStep: isRingView(a.view)
       ? msg`If they should be two pools: ${isAlertmanager(new ViewReader().list(a.view).members) ? FIRST.labelAlertmanagers : FIRST.labelRings}`
-      : msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE ${a.source ?? `--from ${a.name}`} -o unmix\` shows what to do first.`,
+      : joinMessages([
+          copyAdviceFor(a.view, b.view),
+          msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE ${a.source ?? `--from ${a.name}`} -o unmix\` shows what to do first.`,
+        ]),
   };
+}
+
+/** The sides aren't known, so any two servers count whose datacenter is that of both members that were asked. */
+function copyAdviceFor(a: PoolView, b: PoolView): Message {
+  const pool = toPool(new ViewReader().list(a));
+  const asked = [a, b].flatMap((view) =>
+    new ViewReader()
+      .list(view)
+      .members.filter(({ id }) => id === view.reporters[0]?.member)
+      .map(censusMember),
+  );
+  const isAtRisk = raftGroups(pool, pool.present).some(
+    ({ name, servers }) => servers.length > 1 && asked.every(({ datacenter }) => datacenter === name),
+  );
+  return isAtRisk ? copyFirst(pool.product) : "";
 }
 
 export function areOnePool(a: NamedPool, b: NamedPool): boolean {

@@ -1,22 +1,18 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
 import { parseIp } from "../../base/address.ts";
-import { msg, type Message } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusView } from "../../view/census.ts";
 import { summarizeCensus } from "../census/summary.ts";
 import { ALL_READ, type RaftConfiguration, type SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
-import { isOfNomad, stateBetween } from "../evidence/raft.ts";
+import { isOfNomad } from "../evidence/raft.ts";
 import { memberKey } from "./comparison.ts";
-import { isInLane, parseLane, peerPlace } from "./lane.ts";
-import { isRing, toPool, type Pool, type Pools } from "./pools.ts";
-import { FIRST } from "./steps.ts";
+import { peerPlace } from "./lane.ts";
+import { toPool, type Pool, type Pools } from "./pools.ts";
 
 export interface PoolCensus extends CensusView {
   readonly pool: Pool;
-  /** What to know before answering the question with no; "" if nothing. */
-  readonly caution: Message;
 }
 
 /** Lists of the same members count once. */
@@ -41,19 +37,10 @@ export function takeCensuses(all: Pools): PoolCensus[] {
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
     addsMembers(members.map(({ ip, name }) => ip || name)),
   );
-  return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
-    const census = summarizeCensus(pool, evidence.raft, lanes);
-    return { ...census, pool, caution: cautionFor(pool, census.question?.sides ?? [], evidence.raft) };
-  });
-}
-
-function cautionFor(pool: Pool, sides: readonly string[], raft: readonly RaftConfiguration[]): Message {
-  const [a = [], b = []] = sides
-    .map(parseLane)
-    .map((lane) => pool.members.filter((member) => lane.ok && isInLane(lane.value, member)));
-  if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
-  if (stateBetween(a, b, raft) !== "merged") return "";
-  return msg`One Raft cluster has servers of both groups. ${pool.product === "nomad" ? FIRST.saveNomadRaft : FIRST.saveRaft}`;
+  return [...fromLists.map(withLikelyServers), ...others].map((pool) => ({
+    ...summarizeCensus(pool, evidence.raft, lanes),
+    pool,
+  }));
 }
 
 /** A catalog doesn't say which nodes are servers, but their names may. Only a server's tags have `expect`. */

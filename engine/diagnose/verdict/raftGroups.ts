@@ -1,9 +1,11 @@
 /** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
+import type { Message } from "../../base/message.ts";
 import { environmentOf } from "../census/names.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
-import { distinctRafts, ipOf, isPeer } from "../evidence/raft.ts";
+import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "./lane.ts";
 import { byDatacenter, byRegion, grouped, isLanSelf, isServer, type Pool, type Pools } from "./pools.ts";
+import { copyFirst } from "./steps.ts";
 
 export interface RaftGroup {
   /** Name of the datacenter, or of the Nomad region. */
@@ -19,6 +21,29 @@ export function raftGroups({ product, poolType }: Pool, members: readonly SeenMe
   return groups.size === 0
     ? [{ name: "", servers }]
     : [...groups].map(([name, own]) => ({ name, servers: own }));
+}
+
+/** Servers of one Consul datacenter or one Nomad region form one Raft. */
+export function haveOneRaftName(
+  pool: Pool,
+  own: readonly SeenMember[],
+  other: readonly SeenMember[],
+): boolean {
+  const namesOf = (side: readonly SeenMember[]): string[] =>
+    raftGroups(pool, side).flatMap(({ name, servers }) => (servers.length > 0 ? [name] : []));
+  const names = namesOf(own);
+  return namesOf(other).some((name) => names.includes(name));
+}
+
+/** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */
+export function copyAdvice(
+  pool: Pool,
+  own: readonly SeenMember[],
+  other: readonly SeenMember[],
+  raft: readonly RaftConfiguration[] = [],
+): Message {
+  const isAtRisk = haveOneRaftName(pool, own, other) && stateBetween(own, other, raft) !== "apart";
+  return isAtRisk ? copyFirst(pool.product) : "";
 }
 
 /** The servers whose Raft consists of themselves, while the others of their cluster have another one. */

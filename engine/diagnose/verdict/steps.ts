@@ -17,13 +17,23 @@ export function listPeers(kind: PoolKind): string {
  * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
  */
 export function copyRaft(kind: PoolKind): string {
-  const raft = `"\${DATA_DIR:?}/${kind === "nomad" ? "server/" : ""}raft"`;
+  const raft = kind === "nomad" ? "server/raft" : "raft";
   // Stays English: it is a command.
-  return `cp -a ${raft}/. ${raft}.copy-$(date +%s)`;
+  return `cp -a "\${DATA_DIR:?}/${raft}" "$DATA_DIR/${raft}.copy-$(date +%s)"`;
 }
 
-function copyFirst(kind: PoolKind): Sentence {
-  return msg`Copy Raft's folder on every server, now: \`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
+/** The first advice wherever servers may share Raft. */
+export function copyFirst(kind: PoolKind): Sentence {
+  return msg`Copy Raft's folder on every server, now: ${howAndWhy(kind)}`;
+}
+
+/** The same after a condition, for log lines that healthy clusters write too. */
+export function copyIfSo(kind: PoolKind): Sentence {
+  return msg`In that case, copy Raft's folder on every server, now: ${howAndWhy(kind)}`;
+}
+
+function howAndWhy(kind: PoolKind): Sentence {
+  return msg`\`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
 }
 
 /**
@@ -153,17 +163,20 @@ export function forgetAddress(member: string): Sentence {
   return msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${member}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`;
 }
 
+/** Replaces the words of `readRaft` where the sides have no servers of one datacenter name. */
+export const READ_RAFT_ONLY = msg`Don't apply firewall rules or force-leave any member yet. First run \`${listPeers("consul")}\` on a server of each side.`;
+
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
   cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
   confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
-  readRaft: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul operator raft list-peers -stale\` on a server of each side.`,
+  readRaft: msg`${copyFirst("consul")} Then run \`${listPeers("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
   askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
   saveRaft: msg`${copyFirst("consul")} Only then run \`${saveSnapshot("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
-  keepOneRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
-  keepOneNomadRaft: msg`Don't apply firewall rules, because these servers belong together. Run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
+  keepOneRaft: msg`${copyFirst("consul")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
+  keepOneNomadRaft: msg`${copyFirst("nomad")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
   checkHealth: msg`Run \`lanekeeper check-pool\`, which names sick members and the cause.`,
   compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key. If it doesn't, correct the join addresses that connect them, and keep the keys different. ${REPLACE_KEY}`,
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,

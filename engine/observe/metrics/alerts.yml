@@ -10,7 +10,8 @@ groups:
         annotations:
           summary: "{{ $labels.pool }} is mixed with another gossip pool."
           description: >-
-            Stop deployments that write join addresses, and force-leave nobody yet. `lanekeeper observe` names the members, the
+            If both sides have servers of one datacenter name or Nomad region, copy Raft's folder on every server, now: minutes
+            count. Stop deployments that write join addresses, and force-leave nobody yet. `lanekeeper observe` names the members, the
             evidence and the first safe step; `lanekeeper unmix plan` the whole way.
       - alert: GossipPoolsPerhapsMixed
         expr: lanekeeper_mixed == 1 unless on (pool) ALERTS{alertname="GossipPoolsMixed", alertstate="firing"}

@@ -9,7 +9,6 @@ import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import {
-  DATA_DIR,
   DATA_DIR_NOTE,
   hostNames,
   onEach,

@@ -79,6 +79,8 @@ describe("force-leave", () => {
   it("refuses a failed server while Raft may be merged", () => {
     const findings = sample.findings.map((finding) => ({ ...finding, kind: "raft" }));
     expect(forceLeaveObstacle(poolWith({ 5: [0] }), [0])).toBe("");
-    expect(forceLeaveObstacle({ ...poolWith({ 5: [0] }), findings }, [0])).toContain("quorum");
+    expect(forceLeaveObstacle({ ...poolWith({ 5: [0] }), findings }, [0])).toMatch(
+      /quorum\. Copy Raft's folder/,
+    );
   });
 });

@@ -183,7 +183,10 @@ describe("a merge", () => {
     const ids = idsOf(namesakes, new RegExp(name));
     return { selector: `${name}-*`, label: `${name}-*`, members: 2, description: "", ids };
   });
-  const asked = { ...namesakes, census: { by: [], groups, question: { id: "q", sentence: "", sides: [] } } };
+  const asked = {
+    ...namesakes,
+    census: { by: [], groups, question: { id: "q", sentence: "", sides: [], caution: "" } },
+  };
 
   it("that is older than the first list has neither a time nor a culprit", () => {
     const { headlines, links, dots, picture } = read(merged());

@@ -71,7 +71,7 @@ export const CONSUL_JOINS = family("Consul", [
     example: 'Adding LAN server: server="web-3 (Addr: tcp/10.1.0.3:8300) (DC: dc1)"',
     weight: "routine",
     means: "{server} of {datacenter} is a server, and this agent may now send requests to it.",
-    todo: "If {server} belongs to another cluster with the same datacenter name, this agent now sends requests to it, and a leader adds it to Raft.",
+    todo: "If {server} belongs to another cluster with the same datacenter name, this agent now sends requests to it, and a leader adds it to Raft. {copyRaft}",
     source: "consul agent/consul/server_serf.go, lanNodeJoin; client_serf.go, nodeJoin",
     fact: ({ plane, tcp, server = "", ip = "", datacenter = "" }, message) => {
       // Consul before 0.7 says the same of the WAN pool, where a server is called `node.dc`. So does Nomad.

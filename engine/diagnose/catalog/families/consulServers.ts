@@ -17,7 +17,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "New leader elected: payload=web-3",
     weight: "watch",
     means: "{leader} announced in a gossip event that it is the leader.",
-    todo: "If {leader} is a server of another cluster, its events reach this pool. The two pools have merged.",
+    todo: "If {leader} is a server of another cluster, its events reach this pool. The two pools have merged. If they have one datacenter name, Raft may be merged too. {copyRaft}",
     source: "consul agent/consul/server_serf.go, localEvent",
     fact: ({ leader = "" }) => ({ kind: "leaderElected", leader }),
   },
@@ -114,7 +114,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     means:
       "{added} and {other} both run in bootstrap mode, so each may lead its own cluster. The leader doesn't add {added} to Raft.",
-    todo: "Turn off bootstrap mode on all but one. If they belong to two clusters, these have met in one LAN pool.",
+    todo: "If they belong to two clusters, these have met in one LAN pool. {copyRaft} If they belong to one, turn off bootstrap mode on all but one.",
     source: "consul agent/consul/leader.go, joinConsulServer",
     fact: ({ added = "", other = "" }) => ({ kind: "bootstrapConflict", node: added, other }),
   },
@@ -126,7 +126,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     means:
       "{member}{old} has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
-    todo: "Set the same `bootstrap_expect` on all servers. If {member}{old} belongs to another cluster, the two have met in one LAN pool.",
+    todo: "If {member}{old} belongs to another cluster, the two have met in one LAN pool. {copyRaft} If it belongs to this one, set the same `bootstrap_expect` on all servers.",
     source: "consul agent/consul/server_serf.go, maybeBootstrap",
   },
   {
@@ -209,7 +209,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example: 'failed to add raft peer: error="leadership lost while committing log"',
     weight: "act",
     means: "The leader couldn't {what} a Raft peer: {rest}.",
-    todo: "Check the error. “Leadership lost” after servers of another cluster were added means that their Raft won. Stop, and follow the runbook before you do anything else.",
+    todo: "Check the error. “Leadership lost” after servers of another cluster were added means that their Raft won. {copyRaft} Then follow the runbook.",
     source: "consul agent/consul/leader.go, joinConsulServer and removeConsulServer",
   },
   {
@@ -241,7 +241,7 @@ export const CONSUL_SERVERS = family("Consul", [
     mayBeHarmless: true,
     means:
       "This server follows {leader} in Raft, but {leader} isn't a live server in its LAN pool. Either that leader just failed or was blocked, or it belongs to another cluster that added this server to its Raft.",
-    todo: "Run `consul operator raft list-peers -stale` here. If {leader} belongs to another cluster, the two Raft clusters have merged and this is the losing side. {saveRaft}",
+    todo: "If {leader} belongs to another cluster, the two Raft clusters have merged and this is the losing side. {saveRaft} `consul operator raft list-peers -stale` shows whose servers Raft has.",
     source: "consul agent/consul/rpc.go, getLeader",
     fact: ({ leader = "" }) => ({ kind: "leaderUntracked", leader }),
   },

@@ -57,7 +57,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     example: "adding server: name=web-3.global addr=10.1.0.3:4647 dc=dc1",
     weight: "routine",
     means: "{server} of the region {region} is in the gossip pool.",
-    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged.",
+    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged. {copyRaft}",
     source: "nomad nomad/serf.go, nodeJoin",
   },
   {
@@ -76,7 +76,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "watch",
     means:
       "This server received a request to join another one, from `nomad server join {urlAddress}` or through its API.",
-    todo: "If {urlAddress} belonged to another cluster, the two have been one pool since then. If both have the same region name, they also share one Raft cluster.",
+    todo: "If {urlAddress} belonged to another cluster, the two have been one pool since then. If both have the same region name, they also share one Raft cluster. {copyRaft}",
     source: "nomad command/agent/http.go, wrap; agent_endpoint.go, AgentJoinRequest",
   },
   {
@@ -106,7 +106,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "act",
     means:
       "The servers no longer know this client, or refuse its identity. Its jobs keep running, but no server manages them.",
-    todo: "Check whether a merge with another cluster of this region replaced the servers' state. If it did, they know this client again once their own data is restored. The runbook of `lanekeeper unmix plan` has the commands.",
+    todo: "Check whether a merge with another cluster of this region replaced the servers' state. {copyRaft} The servers know this client again once their own data is restored. The runbook of `lanekeeper unmix plan` has the commands.",
     source: "nomad client/client.go, updateNodeStatus; nomad/node_endpoint.go, UpdateStatus",
   },
   {
@@ -152,7 +152,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "routine",
     means:
       "Gossip reports a change of {server} in {datacenter}: {change}. The part after the last dot is its region.",
-    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged.",
+    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged. {copyRaft}",
     source: "nomad nomad/serf.go, updatePeer and deletePeer",
   },
   {
@@ -184,7 +184,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "act",
     means:
       "{member}{old} of this region has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
-    todo: "Set the same `bootstrap_expect` on all servers of the region. If {member} belongs to another cluster, the two have met because their regions have the same name.",
+    todo: "If {member} belongs to another cluster, the two have met because their regions have the same name. {copyRaft} If it belongs to this one, set the same `bootstrap_expect` on all servers of the region.",
     source: "nomad nomad/serf.go, maybeBootstrap",
   },
   {
@@ -196,7 +196,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     mayBeHarmless: true,
     means:
       "{added} and {other} both bootstrap a cluster alone (`bootstrap_expect = 1`), so the leader doesn't add {added} to Raft.",
-    todo: "Nothing, if {added} is this server and {other} is in another region (the part after the last dot): the check compares all regions. If not, two clusters have met, or `bootstrap_expect` is wrong.",
+    todo: "Nothing, if {added} is this server and {other} is in another region (the part after the last dot): the check compares all regions. If not, `bootstrap_expect` is wrong, or two clusters have met. {copyRaft}",
     source: "nomad nomad/leader.go, addRaftPeer",
     // Nomad says it of servers of other regions too, which never share its Raft.
     fact: ({ added = "", other = "" }) =>

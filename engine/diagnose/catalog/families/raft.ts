@@ -18,7 +18,7 @@ export const RAFT = family("Raft", [
     weight: "watch",
     means:
       "This server doesn't have the entry {at}{index} in its log. If a follower is that far behind, the leader sends it a snapshot.",
-    todo: "Nothing, if the follower catches up. If the line repeats, compare `operator raft list-peers -stale` on all servers. One may have the log of another cluster.",
+    todo: "Nothing, if the follower catches up. If the line repeats, a server may have the log of another cluster. {copyRaft} Then compare `operator raft list-peers -stale` on all servers.",
     source: "hashicorp/raft raft.go, appendEntries; replication.go, setPreviousLog",
   },
   {
@@ -152,7 +152,7 @@ export const RAFT = family("Raft", [
     example: "added peer, starting replication: peer=578440f4-e3f0-be22-0c5c-e7c701409a79",
     weight: "watch",
     means: "The leader starts to copy its log to {peer}.",
-    todo: "Check in list-peers that {peer} is yours.",
+    todo: "If {peer} belongs to another cluster, the merge has reached Raft. {copyRaft}",
     source: "raft raft.go, startStopReplication",
   },
   {
@@ -197,7 +197,7 @@ export const RAFT = family("Raft", [
     endedBy: ["election"],
     mayBeHarmless: true,
     means: "A server with a later election term appeared, so this one steps back.",
-    todo: "Nothing after a restart. If a server of another cluster was just added, its log may win. Stop, and follow the runbook.",
+    todo: "Nothing after a restart. If a server of another cluster was just added, its log may win. {copyRaft} Then follow the runbook.",
     source: "raft replication.go, replicateTo and handleStaleTerm; raft.go, requestVote",
   },
   {
@@ -215,7 +215,7 @@ export const RAFT = family("Raft", [
     example: "accepted connection: local-address=10.1.0.3:8300 remote-address=10.1.0.1:42571",
     weight: "routine",
     means: "Another server opened a Raft connection.",
-    todo: "Nothing, if the remote address is one of your servers. If it belongs to another cluster, that cluster has this server in its Raft configuration.",
+    todo: "Nothing, if the remote address is one of your servers. If it belongs to another cluster, that cluster has this server in its Raft configuration. {copyRaft}",
     source: "raft net_transport.go, listen",
   },
   {

@@ -21,7 +21,8 @@ describe("every explanation", () => {
   it.each([...CATALOG, ...CAUSES])("$id names in its sentences only what its pattern names", (one) => {
     const source = "line" in one ? one.line.source : one.words.source;
     for (const [, name] of `${one.means} ${one.todo}`.matchAll(PLACEHOLDER))
-      if (name !== "saveRaft" && name !== "ownAddress") expect(source).toContain(`(?<${name}>`);
+      if (!["copyRaft", "saveRaft", "ownAddress"].includes(name ?? ""))
+        expect(source).toContain(`(?<${name}>`);
   });
 
   it.each(CAUSES)("$id is found in its own example", (one) => {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
 import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/onePool.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
@@ -40,6 +41,18 @@ it("two pools whose named members list each other are one, for certain", () => {
     certainty: "certain",
     sentence: "10.1.0.4:8301 and 10.2.0.4:8301 are one pool: each lists the other as alive.",
   });
+});
+
+it.each([
+  ["dc1", /^Copy Raft's folder/],
+  ["dc2", /^If they should be two pools/],
+])("a server of dc1 in one pool with a server of %s", (datacenter, advice) => {
+  const server = (of: ListedMember, dc: string): ListedMember => ({
+    ...of,
+    tags: Object.entries({ role: "consul", dc, port: "8300", vsn: "2", build: "1.8.7:" }),
+  });
+  const both = [server(A, "dc1"), server(B, datacenter)];
+  expect(textOf(onePool(listOf("a", ...both), listOf("b", ...both))?.firstStep ?? "")).toMatch(advice);
 });
 
 it.each([
