@@ -54,6 +54,7 @@ export {
   edgeOfFinding,
   forceLeaveObstacle,
   isIsolationNext,
+  offersRules,
   NO_REMEDIATION,
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";

@@ -9,6 +9,7 @@ import { compareNames } from "./nameOrder.ts";
 import {
   countStates,
   isMerge,
+  isTest,
   memberName,
   stateOf,
   type FindingRow,
@@ -117,11 +118,6 @@ export function poolStatus(
     findings: view.findings.filter((finding) => !isAlarm(finding)).length,
     isPartial: isPartialView(view),
   };
-}
-
-/** Whether the pool belongs to a test cluster. Those never cause notifications. */
-export function isTest({ info }: PoolView): boolean {
-  return info.attach === "cluster" || info.attach === "simulation";
 }
 
 /**

@@ -9,6 +9,7 @@ import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
+  isTest,
   memberName,
   memberRow,
   stateOf,
@@ -273,16 +274,27 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
 const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
 
 /**
- * Whether to offer firewall rules as the next step. They are offered only for the kind `pools`. If foreign
- * servers are in the pool, Raft must have been read first, because isolating a merged Raft costs its quorum.
- * A filtered list isn't enough, since it may hide members that keep the pools together.
+ * Whether to offer firewall rules as the next step. They are offered only for the kind `pools`. A filtered
+ * list isn't enough, since it may hide members that keep the pools together.
  */
 export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
   if (finding.kind !== "pools" || finding.certainty === "possible") return false;
-  if (isPartialView(view) || isRingView(view)) return false;
-  if (view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
-  const hasServers = finding.members.some((id) => roleOf(view, id) === "server");
-  return !hasServers || (view.raft ?? []).length > 0;
+  return !isPartialView(view) && offersRules(view, finding) && !isRaftUnread(view, finding);
+}
+
+/**
+ * Whether a finding has a button for firewall rules at all. Labels separate rings, and isolating a merged Raft
+ * costs its quorum. A test cluster has no Raft to read.
+ */
+export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
+  if (isRingView(view) || view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
+  return finding === undefined || isTest(view) || !isRaftUnread(view, finding);
+}
+
+function isRaftUnread(view: PoolView, { kind, members }: FindingRow): boolean {
+  return (
+    kind === "pools" && (view.raft ?? []).length === 0 && members.some((id) => roleOf(view, id) === "server")
+  );
 }
 
 /** Whether every answer in the view was filtered, so that members may be missing. */

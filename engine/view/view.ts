@@ -309,6 +309,11 @@ export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): 
   return strings[columns.datacenter[id] ?? 0] ?? "";
 }
 
+/** Whether the pool belongs to a test cluster. Those never cause notifications. */
+export function isTest({ info }: PoolView): boolean {
+  return info.attach === "cluster" || info.attach === "simulation";
+}
+
 export type StateCounts = Readonly<Record<MemberState, number>>;
 
 export function countStates({ count, columns }: PoolView): StateCounts {

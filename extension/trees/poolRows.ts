@@ -7,6 +7,7 @@ import {
   foreignDatacenters,
   isForeign,
   isMerge,
+  offersRules,
   isRingView,
   memberDatacenter,
   memberName,
@@ -221,7 +222,7 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
     rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
   if (view === undefined) return rows;
-  rows.push(...view.findings.slice(0, FINDINGS_MAX).map((finding) => findingRow(facts, finding)));
+  rows.push(...view.findings.slice(0, FINDINGS_MAX).map((finding) => findingRow(facts, view, finding)));
   const ranges = view.info.attach === "shadow" ? rangesLeftOut(pool, view) : [];
   if (ranges.length > 0) {
     const row = group(
@@ -237,24 +238,25 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
   const needy = group(facts, "attention", "attention", t`Needs attention`, `${attention}`);
   if (attention > 0) rows.push({ ...needy, expansion: "expanded" });
   const foreign = foreignDatacenters(view);
+  const hasRules = view.findings.every((finding) => offersRules(view, finding));
   for (const [datacenter, count] of datacenters(view)) {
     const key = `dc/${encodeURIComponent(datacenter)}`;
     const row = group(facts, key, "group", datacenterText(datacenter), countText(count, "member"));
     const description = `${row.description} · ${t`other datacenter`}`;
-    const contextValue = isRingView(view) ? "ring" : "dc.foreign";
+    const contextValue = isRingView(view) ? "ring" : hasRules ? "dc.foreign" : "dc";
     rows.push(foreign.has(datacenter) ? { ...row, icon: "merge", description, contextValue } : row);
   }
   return rows;
 }
 
 /** A tree shows no Markdown, so commands lose their backticks. */
-function findingRow(facts: PoolFacts, finding: FindingRow): TreeRow {
+function findingRow(facts: PoolFacts, view: PoolView, finding: FindingRow): TreeRow {
   const { id, sentence, certainty, firstStep } = finding;
   const label = textOf(sentence).replaceAll("`", "");
   const icon = isMerge(finding) ? "merge" : "problem";
   return {
     ...group(facts, `finding/${encodeURIComponent(id)}`, icon, label, CERTAINTY_LABELS[certainty]),
-    contextValue: isMerge(finding) ? "merge" : "finding",
+    contextValue: !isMerge(finding) ? "finding" : offersRules(view, finding) ? "merge" : "merge.noRules",
     click: openDashboard(facts.pool, { page: "overview" }),
     tooltip: firstStep === "" ? label : `${label}\n${t`First step: ${firstStep}`.replaceAll("`", "")}`,
   };

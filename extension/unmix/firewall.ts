@@ -195,9 +195,9 @@ async function buildPolicyAsking(
       const ids = members.map(({ id }) => id);
       return buildPolicyAsking({ roster, sides: assign(sides, ids, "apart") }, options);
     }
-    case "raftMerged":
+    case "raftUnread":
       if (!(await ask(t`I Checked Every Server: Raft Is Separate`))) return undefined;
-      return buildPolicyAsking({ roster, sides }, { ...options, raftIsApart: true });
+      return buildPolicyAsking({ roster, sides }, { ...options, isRaftChecked: true });
     default:
       throw new Error(t`${message} ${advice}`);
   }

@@ -182,7 +182,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "rules");
   });
 
-  it("warns against firewall rules where they could cost the quorum", async () => {
+  it("offers no firewall rules where they could cost the quorum", async () => {
     const findings = merged.findings.map((finding) => ({ ...finding, kind: "raft" }));
     const page = await open(
       "a",
@@ -190,9 +190,8 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       "dark",
     );
     await page.getByTitle("More actions").click();
-    await page.getByRole("button", { name: "Firewall Rules", exact: true }).click();
-    await page.getByText("Before you use these rules:").waitFor();
-    expect(await page.locator(".rules [appearance=primary]").count()).toBe(0);
+    await page.getByRole("button", { name: "Copy Incident Summary" }).waitFor();
+    expect(await page.getByRole("button", { name: "Firewall Rules", exact: true }).count()).toBe(0);
     await look(page, "rules-raft");
   });
 

@@ -131,7 +131,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await page.locator(".details", { hasText: "east-s2" }).waitFor();
   });
 
-  it("two merged clusters that are both named dc1, and their firewall rules after one click", async () => {
+  it("two merged clusters that are both named dc1, and the first step instead of firewall rules", async () => {
     const prod = await startCluster("prod", "dc1", 3, 3, 2);
     await agents.get("prod-c1")?.command("join", await startCluster("stage", "dc1", 4, 3, 1));
     await eventually("the merge", async () => (await agents.get("prod-s1")?.members())?.length === 9);
@@ -143,9 +143,11 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     expect(await names(1)).toEqual(["stage-s1", "stage-s2", "stage-s3", "stage-c1"]);
     await look(page, "merged");
 
-    await page.locator(".link-label.kind-merge").click();
-    await page.locator(".rules-sides", { hasText: /prod-.*stage-/s }).waitFor();
-    await look(page, "rules");
+    await page.locator(".link-label.kind-merge", { hasText: "How to Separate" }).click();
+    await page.getByRole("tab", { name: "Separate", selected: true }).waitFor();
+    await page.locator(".finding", { hasText: "First step: Copy Raft's folder" }).first().waitFor();
+    await look(page, "separate");
+    await page.getByRole("tab", { name: "Overview" }).click();
     await page.getByRole("button", { name: "Show as Table" }).click();
     await page.getByRole("row", { name: /↔.*merged/ }).waitFor();
     await look(page, "table");

@@ -140,7 +140,14 @@ it("has at most six items in the menu of any row", () => {
   const pools = ["shadow", "api", "member", "cluster", "shadow.recording"].map(
     (way) => `pool.attached.${way}`,
   );
-  const others = ["pool.detached", "member.alive", "dc.foreign", "merge", "cluster.paused.simulated"];
+  const others = [
+    "pool.detached",
+    "member.alive",
+    "dc.foreign",
+    "merge",
+    "merge.noRules",
+    "cluster.paused.simulated",
+  ];
   for (const row of [...pools, ...others]) {
     const items = (menus["view/item/context"] ?? []).filter(({ when, group }) => {
       const [, exact, pattern] = /viewItem (?:== (\S+)|=~ \/(.+)\/)$/.exec(when) ?? [];

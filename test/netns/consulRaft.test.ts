@@ -31,8 +31,8 @@ describe.skipIf(isSkipped)("two sites of servers with one datacenter name, merge
 
   it("are refused a cut of the RPC port, and the way that keeps the quorum is named (R3)", async () => {
     const refusal = await raft.cut({ ports: { wan: true, serverRpc: true, everything: false } });
-    expect(refusal).toMatchObject({ kind: "raftMerged" });
-    expect(worded(refusal?.advice)).toContain("Close the gossip ports only");
+    expect(refusal).toMatchObject({ kind: "raftUnread" });
+    expect(worded(refusal?.advice)).toMatch(/^Copy Raft's folder .* `lanekeeper unmix plan`/);
   });
 
   it("lose both quorums by the cut that everybody knows, which is told with the way out (R3)", async () => {

@@ -1,8 +1,7 @@
 /** The charts of the Health page: the source's counts, and events, over time. What is not known is said, never drawn as 0. */
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
-import { isTest } from "../../engine/view/poolStatus.ts";
 import { timingsOf } from "../../engine/view/timings.ts";
-import type { MemberState, PoolView } from "../../engine/view/view.ts";
+import { isTest, type MemberState, type PoolView } from "../../engine/view/view.ts";
 import {
   MESSAGE_KINDS,
   stepBetween,

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** What a link is, in words. That of a merge is a button, unless the page shows the past. */
+  import { offersRules } from "../../engine/view/remediation.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { KIND_SIGNS, type Link } from "./links.ts";
@@ -15,7 +16,9 @@
 {#if link.kind === "merge" && dashboard.pool.isLive}
   <button type="button" class="link-label kind-merge" data-anchor={link.key} onclick={() => onrules(link)}>
     {@render words()}
-    <span class="link">{link.to.view.info.kind === "ring" ? t`How to Separate` : t`Firewall Rules`} ›</span>
+    <span class="link">
+      {offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`} ›
+    </span>
   </button>
 {:else}
   <p class="link-label kind-{link.kind}" data-anchor={link.key}>{@render words()}</p>

@@ -1,8 +1,7 @@
 /** What can be done about a finding. The first action gets the main button, the others are listed under “…”. Pure. */
 import { isAboutHealth } from "../../engine/view/health.ts";
 import { isOver, mayBeOnePool } from "../../engine/view/poolStatus.ts";
-import { edgeOfFinding } from "../../engine/view/remediation.ts";
-import { isRingView } from "../../engine/view/ring.ts";
+import { edgeOfFinding, offersRules } from "../../engine/view/remediation.ts";
 import { isMerge, type FindingRow, type PoolView } from "../../engine/view/view.ts";
 
 export type FindingAction =
@@ -38,8 +37,7 @@ function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook }
   );
   return [
     hasRunbook ? "openRunbook" : "startRunbook",
-    // Labels separate rings, not firewall rules.
-    !isRingView(view) && edgeOfFinding(view, finding) !== undefined && "rules",
+    offersRules(view, finding) && edgeOfFinding(view, finding) !== undefined && "rules",
     view.info.attach === "shadow" && !isAsked && !isOver(view, finding) && "includeMembers",
     mayBeOnePool(finding) && "onePool",
     "copySummary",

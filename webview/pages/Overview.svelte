@@ -1,8 +1,8 @@
 <script lang="ts">
   /** The Overview page: what is wrong and where, in a sentence, in a picture, and in findings. */
   import { wanAddressOf } from "../../engine/view/federation.ts";
-  import { isTest } from "../../engine/view/poolStatus.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
+  import { offersRules } from "../../engine/view/remediation.ts";
+  import { isTest, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -39,10 +39,9 @@
     return { view: each, meant, isStale };
   }
 
-  function onrules({ key, to }: Link): void {
+  function onrules({ key, to, finding }: Link): void {
     if (!isOwn(to.view)) dashboard.send("openPool", { pool: to.view.info.id, page: "separate" });
-    // Labels separate rings, not firewall rules.
-    else if (view.info.kind === "ring") dashboard.goTo("separate");
+    else if (!offersRules(view, finding)) dashboard.goTo("separate");
     else rulesKey = key === rulesKey ? "" : key;
   }
 

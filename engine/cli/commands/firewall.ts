@@ -13,6 +13,7 @@ import { FIREWALL_FORMATS, firewallFormatOf } from "../../remediate/firewall/for
 import { buildPolicy, CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
 import { setReadme } from "../../remediate/runbook/ruleSet.ts";
 import type { Policy } from "../../remediate/firewall/policy.ts";
+import type { PolicyRefusal } from "../../remediate/firewall/refusal.ts";
 import {
   readRoster,
   readSides,
@@ -136,18 +137,21 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
     widening,
     observerIps,
     confirmWithinSeconds: Number(options.confirmWithin),
-    raftIsApart: options.raftIsApart,
+    isRaftChecked: options.raftIsApart,
     written: `${utcText(Date.now())} by Lanekeeper ${VERSION}`,
   });
   if (policy.ok) return policy;
-  const { kind, message, advice, members } = policy.error;
-  const how =
-    members.length === 0
-      ? ""
-      : kind === "noAddress"
-        ? " To leave a member out, use --assign NAME=apart."
-        : " For each, add --assign NAME=a, NAME=b or NAME=apart.";
-  return fail({ code: 1, text: t`${message} ${advice}${how}` });
+  const { message, advice } = policy.error;
+  return fail({ code: 1, text: t`${message} ${advice}${howToAnswer(policy.error)}` });
+}
+
+function howToAnswer({ kind, members }: PolicyRefusal): string {
+  if (kind === "raftUnread")
+    return " If none has, give the lists of both sides with the members (--from members.txt peers-a.txt peers-b.txt), or add --raft-is-apart.";
+  if (members.length === 0) return "";
+  return kind === "noAddress"
+    ? " To leave a member out, use --assign NAME=apart."
+    : " For each, add --assign NAME=a, NAME=b or NAME=apart.";
 }
 
 async function isFolder(file: string): Promise<boolean> {

@@ -66,7 +66,7 @@ export const CAREFUL: PolicyOptions = {
   ports: GOSSIP_ONLY,
   widening: EXACT,
   observerIps: [],
-  raftIsApart: false,
+  isRaftChecked: false,
   confirmWithinSeconds: 60,
   written: "",
 };

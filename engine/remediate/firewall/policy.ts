@@ -15,8 +15,11 @@ export interface PolicyOptions {
    * causes a warning.
    */
   readonly observerIps: readonly string[];
-  /** `raft list-peers -stale` was read on every server, and each side has a Raft of its own. */
-  readonly raftIsApart: boolean;
+  /**
+   * Raft is read elsewhere: the user saw on every server that it is apart, or a runbook reads it before it
+   * offers the rules.
+   */
+  readonly isRaftChecked: boolean;
   /** Seconds until an applied set undoes itself unless confirmed; 0 is never. */
   readonly confirmWithinSeconds: number;
   /** When and by what the rules were written, for people who find the file later; "" leaves it out. */

@@ -4,8 +4,8 @@
 import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { ipOf } from "../../diagnose/evidence/raft.ts";
-import { FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
+import { ipOf, isSafeToIsolate } from "../../diagnose/evidence/raft.ts";
+import { copyFirst, FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster, RosterMember } from "./roster.ts";
 import { lineText } from "./plainText.ts";
@@ -22,7 +22,7 @@ export interface PolicyRefusal {
     | "noAddress"
     | "noCommonFamily"
     | "emptySide"
-    | "raftMerged"
+    | "raftUnread"
     | "raftHoldsBoth";
   readonly message: Message;
   readonly advice: Message;
@@ -36,7 +36,7 @@ export function refusalOf(
   roster: Roster,
   split: Split,
   rule: SidesRule,
-  options: Pick<PolicyOptions, "ports" | "raftIsApart">,
+  options: Pick<PolicyOptions, "isRaftChecked">,
 ): PolicyRefusal | undefined {
   return (
     lanWanMerge(roster) ??
@@ -47,8 +47,8 @@ export function refusalOf(
     maskedAddress(split) ??
     emptySide(split, rule) ??
     noCommonFamily(split) ??
-    raftHoldsBoth(roster, split, rule, options) ??
-    raftMerged(roster, split, options)
+    raftHoldsBoth(roster, split, rule) ??
+    (options.isRaftChecked ? undefined : raftUnread(roster, split))
   );
 }
 
@@ -203,15 +203,8 @@ export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boo
   return isOfServers && !mayShareRaft(roster, split);
 }
 
-/** Explains a true `mayShareRaft` to the user. */
-export function mergedRaftText({ kind }: Roster): Message {
-  return kind === "nomad"
-    ? msg`Both sides have servers of one region, so Raft may be merged.`
-    : msg`Both sides have servers of one datacenter name, so Raft may be merged.`;
-}
-
 /**
- * A Raft configuration with servers of both sides. It proves that Raft is merged, and outranks `raftIsApart`.
+ * A Raft configuration with servers of both sides. It proves that Raft is merged, and outranks `isRaftChecked`.
  */
 export interface SharedRaft {
   readonly from: string;
@@ -262,38 +255,35 @@ export function sharedRaftText({ from, servers }: SharedRaft, { a, b }: NamedSid
   return msg`One Raft cluster has servers of both sides: ${named(servers.a)} of ${lineText(a.name, 40)}, and ${named(servers.b)} of ${lineText(b.name, 40)} (${lineText(from)}).`;
 }
 
-function raftHoldsBoth(
-  roster: Roster,
-  split: Split,
-  rule: SidesRule,
-  { ports, raftIsApart }: Pick<PolicyOptions, "ports" | "raftIsApart">,
-): PolicyRefusal | undefined {
-  if (!raftIsApart && !ports.serverRpc && !ports.everything) return undefined;
+function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRefusal | undefined {
   const shared = sharedRaft(roster, split, rule);
   if (shared === undefined) return undefined;
   return {
     kind: "raftHoldsBoth",
-    message: msg`${sharedRaftText(shared, rule)} Rules that close the RPC port take the quorum from both sides, so no rules are written.`,
-    advice: msg`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which takes the servers out of Raft in a safe order.`,
+    message: msg`${sharedRaftText(shared, rule)} Firewall rules could cost both sides their quorum.`,
+    advice: msg`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which normally needs no firewall.`,
     members: [],
   };
 }
 
-/**
- * Refuses to block the RPC port while Raft may have voters of both sides, because both would lose their
- * quorum.
- */
-function raftMerged(
-  roster: Roster,
-  split: Split,
-  { ports, raftIsApart }: Pick<PolicyOptions, "ports" | "raftIsApart">,
-): PolicyRefusal | undefined {
-  const blocksRpc = ports.serverRpc || ports.everything;
-  if (!blocksRpc || raftIsApart || !mayShareRaft(roster, split)) return undefined;
+function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
+  const sides = [split.a, split.b].map((side) =>
+    side
+      .filter(({ isServer }) => isServer)
+      .map(({ name, ip, datacenter, nodeId = "" }) => ({
+        name,
+        ip,
+        agent: { role: "server", datacenter, nodeId } as const,
+      })),
+  );
+  if (!mayShareRaft(roster, split) || isSafeToIsolate(sides, roster.raft ?? [])) return undefined;
   return {
-    kind: "raftMerged",
-    message: msg`${mergedRaftText(roster)} Closing the RPC port could take the quorum from both sides.`,
-    advice: msg`Close the gossip ports only. On the leader's side, force-leave the servers of the other side, one at a time, until \`${listPeers(roster.kind)}\` on every server shows only servers of its own side. Then close the RPC port.`,
+    kind: "raftUnread",
+    message:
+      roster.kind === "nomad"
+        ? msg`Both sides have servers of one region, so they may share Raft. No rules are written until Raft shows them apart.`
+        : msg`Both sides have servers of one datacenter name, so they may share Raft. No rules are written until Raft shows them apart.`,
+    advice: msg`${copyFirst(roster.kind)} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow \`lanekeeper unmix plan\`.`,
     members: [],
   };
 }

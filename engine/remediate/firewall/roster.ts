@@ -1,6 +1,7 @@
 /** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
 import { t } from "../../base/message.ts";
 import {
+  ALL_READ,
   NO_EVIDENCE,
   type Evidence,
   type RaftConfiguration,
@@ -60,15 +61,12 @@ export interface Roster {
   /** The list was filtered: there may be members that it does not show. */
   readonly isPartial?: boolean;
   /** Raft configurations that were read with the members. */
-  readonly raft?: readonly ReportedRaft[];
+  readonly raft?: readonly RaftConfiguration[];
   /** Known addresses of others, which no range may cover. */
   readonly bystanders?: readonly string[];
   /** What to know about the source of this roster, one sentence each. */
   readonly notes?: readonly string[];
 }
-
-/** Raft's peers, and where they were read. */
-export type ReportedRaft = Pick<RaftConfiguration, "from" | "peers">;
 
 /** The states that one agent's list shows for the members of a roster. */
 export interface ReportedList {
@@ -94,7 +92,11 @@ export function rosterOfView(view: PoolView): Roster {
     .map((member) => memberOf(member, member.id ?? 0))
     .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member) : member))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
-  const raft = (view.raft ?? []).map(({ reporter, peers }) => ({ from: t`Raft (${reporter})`, peers }));
+  const raft = (view.raft ?? []).map(({ reporter, peers }) => ({
+    from: t`Raft (${reporter})`,
+    peers,
+    coverage: ALL_READ,
+  }));
   return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
 }
 

@@ -45,7 +45,11 @@ export function previewRules(
   const { format, scope, placed = [], raftIsApart = false } = asked;
   const roster = rosterOfView(view);
   const rule = placed.reduce((sides, { members, to }) => assign(sides, members, to), chosen);
-  const built = buildPolicy(roster, rule, { ...options, ports: portsOfScope(scope), raftIsApart });
+  const built = buildPolicy(roster, rule, {
+    ...options,
+    ports: portsOfScope(scope),
+    isRaftChecked: raftIsApart,
+  });
   const policy = built.ok ? built.value : undefined;
   const split = splitMembers(roster.members, rule);
   const side = (key: SideKey): RulesSide => ({
@@ -63,7 +67,8 @@ export function previewRules(
     format: format.id,
     formats: FIREWALL_FORMATS.map(({ id, title, isTested }) => ({ id, title: textOf(title), isTested })),
     scope,
-    caution: cautionOf(view),
+    // A refusal because of Raft has the first step itself.
+    caution: !built.ok && built.error.kind.startsWith("raft") ? "" : cautionOf(view),
     warnings: policy === undefined ? [] : setWarnings(policy, format),
     ...(built.ok ? firstFile(built.value, format) : { refusal: questionOf(built.error, rule) }),
   };
@@ -93,7 +98,7 @@ function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }:
   const place = (who: typeof members, to: SideKey | "apart") => [{ members: who.map(({ id }) => id), to }];
   if (kind === "sharedAddress")
     return { text, answers: [{ label: t`Leave Out of Both Sides`, placed: place(members, "apart") }] };
-  if (kind === "raftMerged")
+  if (kind === "raftUnread")
     return { text, answers: [{ label: t`I Checked Every Server: Raft Is Separate`, raftIsApart: true }] };
   if (kind !== "unassigned" && kind !== "contested") return { text, answers: [] };
   const [group = []] = groupBy(members, ({ datacenter, clue = "" }) => `${datacenter}\n${clue}`).values();

@@ -1,22 +1,13 @@
 /** Warnings to read before a rule set is applied, one sentence each. */
 import { cidrContains } from "../../base/address.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
-import { listPeers } from "../../diagnose/verdict/steps.ts";
 import { isAlertmanager } from "../../view/ring.ts";
 import type { Roster, RosterMember } from "./roster.ts";
 import { lineText } from "./plainText.ts";
 import { portsOf } from "./ports.ts";
 import type { PolicyOptions, Side } from "./policy.ts";
-import {
-  isFederation,
-  mayShareRaft,
-  mergedRaftText,
-  NAME_OTHER_ADDRESSES,
-  namesText,
-  sharedRaft,
-  sharedRaftText,
-} from "./refusal.ts";
-import type { SideKey, Split } from "./sides.ts";
+import { isFederation, NAME_OTHER_ADDRESSES, namesText } from "./refusal.ts";
+import type { Split } from "./sides.ts";
 
 /** With more ranges than this, a chain that is checked rule by rule slows down every packet. */
 const RANGES_MAX = 500;
@@ -27,7 +18,6 @@ export function warningsOf(roster: Roster, split: Split, a: Side, b: Side, optio
     ...hiddenMembers(roster),
     ...rings(roster),
     ...federation(roster, split, a, b),
-    ...raft(roster, split, { a, b }, options),
     ...everything(roster, a, b, options),
     ...[a, b].flatMap((side) => [
       ...observer(side, side === a ? b : a, options),
@@ -73,26 +63,6 @@ function federation(roster: Roster, split: Split, a: Side, b: Side): string[] {
       ? t`Servers of ${a.name} and ${b.name} may be in this pool of all regions on purpose. These rules end the federation of the two regions.`
       : t`Servers of ${a.name} and ${b.name} may be in this WAN pool on purpose. These rules end the federation of the two datacenters.`,
   ];
-}
-
-function raft(
-  roster: Roster,
-  split: Split,
-  sides: Readonly<Record<SideKey, Side>>,
-  { raftIsApart }: PolicyOptions,
-): string[] {
-  const shared = sharedRaft(roster, split, sides);
-  if (shared !== undefined) {
-    return [
-      t`${sharedRaftText(shared, sides)} Leave the RPC port open until each Raft has only its own servers. Otherwise both sides lose their quorum.`,
-    ];
-  }
-  if (raftIsApart || !mayShareRaft(roster, split)) return [];
-  return [unreadRaftWarning(roster)];
-}
-
-export function unreadRaftWarning(roster: Roster): string {
-  return t`${mergedRaftText(roster)} First run \`${listPeers(roster.kind)}\` on every server. Leave the RPC port open while Raft has servers of both sides.`;
 }
 
 /** Warns of the side effects of blocking whole addresses. */

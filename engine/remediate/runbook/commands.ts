@@ -7,7 +7,6 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, t, textOf } from "../../base/message.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
-import { unreadRaftWarning } from "../firewall/warnings.ts";
 import { mayRun } from "../firewall/sides.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { hostNames } from "./agentText.ts";
@@ -108,10 +107,7 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
         ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
         : t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, gossip ports only.`,
       ...(format.isTested ? [] : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
-      // The step that reads every agent has read Raft.
-      ...setWarnings(policy, format).filter(
-        (warning) => warning !== unreadRaftWarning(caseRoster(journal.case)),
-      ),
+      ...setWarnings(policy, format),
     ],
   });
 }

@@ -32,8 +32,8 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
     ...CAREFUL,
     // Servers that share a Raft are in one WAN pool too.
     ports: { wan: runbookCase.kind === "raft", serverRpc: blocksRpc(runbookCase, ports), everything: false },
-    // The runbook offers these rules only after the side with the leader has a Raft of its own.
-    raftIsApart: ports === "gossipAndRpc",
+    // Only the runbook of a federation has no step that reads Raft before its rules.
+    isRaftChecked: runbookCase.kind !== "federation",
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,
   });
   if (!policy.ok) return fail(t`${policy.error.message} ${policy.error.advice}`);

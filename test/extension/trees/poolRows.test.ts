@@ -24,6 +24,14 @@ function rowsBelow(facts: PoolFacts, contextValue: string) {
   return parent === undefined ? [] : childRows(facts, parent);
 }
 
+it("has no row that offers firewall rules while Raft may be shared", () => {
+  const view = samplePool(500);
+  const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
+  const facts = { pool, view: { ...view, findings }, problem: undefined };
+  const rows = childRows(facts, poolRow(facts));
+  expect(rows.map(({ contextValue }) => contextValue)).toEqual(["merge.noRules", "attention", "dc", "dc"]);
+});
+
 it("names failed and suspect members beside the pool's name, and puts what needs attention first", () => {
   const facts = factsOf(500);
   const row = poolRow(facts);

@@ -19,6 +19,14 @@ it("offers to include the other side's members until one of them is asked", () =
   expect(actionsOf({ ...view, reporters }, merge, live)).not.toContain("includeMembers");
 });
 
+it("offers no firewall rules while Raft is shared, or unread with servers on the other side", () => {
+  for (const finding of [
+    { ...merge, kind: "raft" },
+    { ...merge, members: [0, ...merge.members] },
+  ])
+    expect(actionsOf({ ...view, findings: [finding] }, finding, live)).not.toContain("rules");
+});
+
 it("offers no firewall rules for a ring", () => {
   expect(actionsOf({ ...view, info: { ...view.info, kind: "ring" } }, merge, live)).not.toContain("rules");
 });

@@ -2,6 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatCidr } from "../../../../engine/base/address.ts";
 import { textOf } from "../../../../engine/base/message.ts";
+import { ALL_READ } from "../../../../engine/diagnose/evidence/evidence.ts";
+import { copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
 import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY, trafficText } from "../../../../engine/remediate/firewall/ports.ts";
@@ -221,30 +223,6 @@ describe("a warning is given", () => {
     );
   });
 
-  it("when both sides have servers of one datacenter name: Raft may be merged", () => {
-    const servers = [1, 2].map((subnet) =>
-      member({
-        id: subnet,
-        name: `s${subnet}`,
-        ip: `10.${subnet}.0.1`,
-        datacenter: "dc1",
-        isServer: true,
-        rpcPort: 8300,
-      }),
-    );
-    const sides = membersAgainstRest("these", [2]);
-    expect(policyOf(roster(servers), {}, sides).warnings[0]).toContain("Raft may be merged");
-    for (const more of [{ serverRpc: true }, { everything: true }]) {
-      const ports = { ...GOSSIP_ONLY, ...more };
-      expect(buildPolicy(roster(servers), sides, { ...CAREFUL, ports })).toMatchObject({
-        ok: false,
-        error: { kind: "raftMerged" },
-      });
-    }
-    const ports = { ...GOSSIP_ONLY, serverRpc: true };
-    expect(policyOf(roster(servers), { ports, raftIsApart: true }, sides).warnings).toEqual([]);
-  });
-
   it("when a WAN pool is cut: that un-federates", () => {
     expect(policyOf({ ...mergedRoster(), poolType: "wan" }).warnings[0]).toContain(
       "end the federation of the two datacenters",
@@ -264,11 +242,7 @@ describe("a warning is given", () => {
     expect(policyOf(regions("eu", "us"), {}, sides).warnings).toEqual([
       expect.stringContaining("end the federation of the two regions"),
     ]);
-    expect(policyOf(regions("global", "global"), {}, sides).warnings).toEqual([
-      expect.stringMatching(
-        /one region, so Raft may be merged. First run `nomad operator raft list-peers -stale`/,
-      ),
-    ]);
+    expect(refusal(regions("global", "global"), sides)).toMatchObject({ kind: "raftUnread" });
   });
 
   it("when a LAN port of some is the WAN port of others", () => {
@@ -278,3 +252,50 @@ describe("a warning is given", () => {
     );
   });
 });
+
+describe.each([{}, { serverRpc: true }, { everything: true }])(
+  "servers of one datacenter name, ports %j",
+  (more) => {
+    const servers = [1, 2].map((id) =>
+      member({ id, name: `s${id}`, ip: `10.${id}.0.1`, datacenter: "dc1", isServer: true, rpcPort: 8300 }),
+    );
+    const raftOf = (...ids: number[]) => ({
+      from: "peers.txt",
+      peers: ids.map((id) => ({
+        id: "",
+        node: `s${id}`,
+        address: `10.${id}.0.1:8300`,
+        voter: true,
+        leader: false,
+      })),
+      coverage: ALL_READ,
+    });
+    const damaged = {
+      ...raftOf(2),
+      coverage: { ...ALL_READ, unread: [{ from: "peers.txt", line: 3, text: "s1" }] },
+    };
+    const build = (raft: NonNullable<Roster["raft"]>, isRaftChecked: boolean) =>
+      buildPolicy(roster(servers, { raft }), membersAgainstRest("these", [2]), {
+        ...CAREFUL,
+        ports: { ...GOSSIP_ONLY, ...more },
+        isRaftChecked,
+      });
+
+    it.each([
+      ["wasn't read", [], false, "raftUnread"],
+      ["was read on one side", [raftOf(1)], false, "raftUnread"],
+      ["has a row that wasn't understood", [raftOf(1), damaged], false, "raftUnread"],
+      ["has a peer of neither side", [raftOf(1, 3), raftOf(2)], false, "raftUnread"],
+      ["has both", [raftOf(1, 2)], false, "raftHoldsBoth"],
+      ["has both, whatever the user says", [raftOf(1, 2)], true, "raftHoldsBoth"],
+    ])("get no rules, but the advice to copy, if Raft %s", (_, raft, isRaftChecked, kind) => {
+      const built = build(raft, isRaftChecked);
+      expect(built).toMatchObject({ ok: false, error: { kind } });
+      expect(built.ok ? "" : textOf(built.error.advice).split("`")[1]).toBe(copyRaft("consul"));
+    });
+
+    it("get rules if each side's Raft was read, or the user has checked it", () => {
+      expect([build([raftOf(1), raftOf(2)], false).ok, build([], true).ok]).toEqual([true, true]);
+    });
+  },
+);

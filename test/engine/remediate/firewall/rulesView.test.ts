@@ -54,6 +54,24 @@ it("warns while the other side has servers and Raft wasn't read", () => {
   );
 });
 
+it("has no rules for servers of one datacenter until the user has checked Raft", () => {
+  const plain = merged({ east: "east-s1 east-s2" });
+  const tags = ["role", "consul", "vsn", "2", "build", "1.8.7:", "port", "8300"];
+  const tagSets = plain.tagSets.map((set) => [...set, ...tags.map((_, at) => plain.strings.length + at)]);
+  const view = { ...plain, strings: [...plain.strings, ...tags], tagSets };
+  const ask = (answers: RulesAnswers = {}): RulesView =>
+    previewRules(
+      view,
+      requestedSides(view, { members: [1] }),
+      { format: nftables, scope: "gossip", ...answers },
+      CAREFUL,
+    ).preview;
+  const { file, refusal } = ask();
+  expect(file).toBeUndefined();
+  expect(refusal?.text).toContain("Copy Raft's folder");
+  expect(ask(refusal?.answers[0]).file?.name).toBe("rules.sh");
+});
+
 it("names two groups of one datacenter, and asks for the side of a member in neither", () => {
   const group = (selector: string, ids: number[]) => ({
     selector,

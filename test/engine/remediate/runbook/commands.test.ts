@@ -64,8 +64,7 @@ describe("a cut", () => {
       kind: "block",
       ports: "gossip",
     });
-    // The file may be used without the runbook.
-    expect(files[0]?.text).toContain("list-peers");
+    expect(files[0]?.text).toContain("drop tcp+udp to port 8301 from 10.2.0.1/32");
     expect(notes.map(worded).join()).not.toContain("list-peers");
   });
 
