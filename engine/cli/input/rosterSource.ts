@@ -261,9 +261,12 @@ export async function readCase(
     ...(kind === undefined ? {} : { kind }),
   });
   if (opened.ok) return ok(opened.value);
+  const { unassigned, contested } = splitMembers(source.value.roster.members, sides.value);
   const how =
-    "Name a side with --assign NAME=a, NAME=b or NAME=apart; or many by a range: --a dc1,10.1.0.0/24.";
-  return fail({ code: 1, text: `${opened.error} ${how}` });
+    unassigned.length + contested.length === 0
+      ? ""
+      : " Name a side with --assign NAME=a, NAME=b or NAME=apart; or many by a range: --a dc1,10.1.0.0/24.";
+  return fail({ code: 1, text: `${opened.error}${how}` });
 }
 
 function findingsOf({ view, evidence }: RosterSource, { a, b }: SideOptions): readonly CaseFinding[] {

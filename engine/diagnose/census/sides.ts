@@ -1,23 +1,43 @@
 /** The pairs of sides that a pool's census suggests. */
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { takeCensus, type Group, type Grouping } from "./census.ts";
+import { findClusters } from "./clusters.ts";
 import type { CensusMember } from "./member.ts";
+import { tornBy } from "./oneCluster.ts";
 import { selectorFor } from "./selector.ts";
+import type { Trait } from "./traits.ts";
 
 export interface SidePair<Member> extends Pick<Grouping<Member>, "by" | "unplaced"> {
   readonly a: Group<Member>;
   readonly b: Group<Member>;
 }
 
-/** The most telling first. Of more than two groups, each is paired with all the others together. */
+/** Traits that divide one cluster too: by role, by zone, or during an upgrade. */
+const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
+
+/**
+ * The most telling first. Of more than two groups, each is paired with all the others together. No pair tears a
+ * cluster apart.
+ */
 export function sidePairs<Member extends CensusMember>(
   members: readonly Member[],
   raft?: Parameters<typeof takeCensus>[1],
 ): SidePair<Member>[] {
-  const pairs = takeCensus(members, raft).flatMap(({ by, groups, unplaced }) =>
-    groups.slice(groups.length === 2 ? 1 : 0).map((b) => {
+  const census = takeCensus(members, raft);
+  const clusters = findClusters(members, census)?.clusters ?? [];
+  const leavesClients = (side: readonly Member[]): boolean =>
+    side.every(({ isServer }) => isServer) &&
+    clusters.some(
+      (one) =>
+        one.members.some(({ isServer }) => !isServer) && side.some((server) => one.members.includes(server)),
+    );
+  const pairs = census.flatMap(({ by, groups, unplaced }) =>
+    groups.slice(groups.length === 2 ? 1 : 0).flatMap((b) => {
       const others = groups.filter((group) => group !== b);
       const rest = others.flatMap((group) => group.members);
+      const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
+      if (tornBy([rest, b.members], isGuess) !== undefined) return [];
+      if (isGuess && [rest, b.members].some(leavesClients)) return [];
       const isWhole = others.some((group) => group.isWhole);
       return { by, unplaced, a: { selector: selectorFor(rest, members, by), members: rest, isWhole }, b };
     }),

@@ -1,6 +1,7 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
 import type { Message } from "../../base/message.ts";
 import { censusMember } from "../census/member.ts";
+import { tornBy } from "../census/oneCluster.ts";
 import { sidePairs, sidesOfMerge } from "../census/sides.ts";
 import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
@@ -89,21 +90,22 @@ function verdictOf(findings: readonly Finding[], { allClear }: Proof): Verdict {
   return findings.some(isMerge) ? "mix" : findings.length > 0 ? "problem" : "unknown";
 }
 
-/** The sides of the first merge: the two declared lanes, or the census's groups that fit it. */
+/** The sides of the first merge: the two declared lanes unless they tear a cluster apart, or the census's groups that fit it. */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = findings.find(isMerge);
   const members = pools.flatMap(({ present }) => present);
   if (merge === undefined || members.some(({ ip }) => ip === "")) return undefined;
   const named = new Set(merge.members.map(({ name }) => name));
+  const distinct = [...new Map(members.map((member) => [memberKey(member), member])).values()].map(
+    censusMember,
+  );
   const [a, b, ...others] = lanes;
   if (a !== undefined && b !== undefined && b.allBut === undefined && others.length === 0) {
     const [inA = [], inB = []] = [a, b].map((lane) => members.filter((member) => isInLane(lane, member)));
     if (inA.length === 0 || inB.length === 0 || inA.length + inB.length !== members.length) return undefined;
-    return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
+    if (tornBy([inA.map(censusMember), inB.map(censusMember)]) === undefined)
+      return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }
-  const distinct = [...new Map(members.map((member) => [memberKey(member), member])).values()];
-  const pair = sidesOfMerge(sidePairs(distinct.map(censusMember), evidence.raft), ({ name }) =>
-    named.has(name),
-  );
+  const pair = sidesOfMerge(sidePairs(distinct, evidence.raft), ({ name }) => named.has(name));
   return pair && [pair.a.selector, pair.b.selector];
 }

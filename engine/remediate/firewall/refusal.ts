@@ -4,11 +4,13 @@
 import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import { tornBy } from "../../diagnose/census/oneCluster.ts";
 import { ipOf, isSafeToIsolate } from "../../diagnose/evidence/raft.ts";
 import { copyFirst, FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster, RosterMember } from "./roster.ts";
 import { lineText } from "./plainText.ts";
+import { sideChoices } from "./sideChoices.ts";
 import type { SideKey, SideRule, SidesRule, Split } from "./sides.ts";
 import type { PolicyOptions } from "./policy.ts";
 
@@ -22,6 +24,7 @@ export interface PolicyRefusal {
     | "noAddress"
     | "noCommonFamily"
     | "emptySide"
+    | "oneCluster"
     | "raftUnread"
     | "raftHoldsBoth";
   readonly message: Message;
@@ -47,6 +50,8 @@ export function refusalOf(
     maskedAddress(split) ??
     emptySide(split, rule) ??
     noCommonFamily(split) ??
+    // Rules may isolate any single member.
+    (split.a.length > 1 && split.b.length > 1 ? oneCluster(roster, split) : undefined) ??
     raftHoldsBoth(roster, split, rule) ??
     (options.isRaftChecked ? undefined : raftUnread(roster, split))
   );
@@ -162,6 +167,29 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
     message: msg`No member of one side has a known address.`,
     advice: msg`Read the pool itself (HOST:PORT) or a list that shows addresses.`,
     members: silent,
+  };
+}
+
+/** Refuses sides that can't each be a cluster, such as servers against their clients, and offers some that can. */
+export function oneCluster(roster: Roster, { a, b }: Split): PolicyRefusal | undefined {
+  const torn = roster.kind === "serf" || roster.kind === "memberlist" ? undefined : tornBy([a, b]);
+  if (torn === undefined) return undefined;
+  const names = namesText(torn.members);
+  const choices = sideChoices(roster);
+  const better = choices.find((pair) => pair.a.isWhole && pair.b.isWhole) ?? choices[0];
+  return {
+    kind: "oneCluster",
+    message:
+      torn.kind === "server"
+        ? msg`These sides can't each be a cluster: ${names} and the other servers are one set.`
+        : roster.kind === "ring"
+          ? msg`These sides can't each be a cluster: ${names} would lose all ingesters.`
+          : msg`These sides can't each be a cluster: ${names} would lose all servers.`,
+    advice:
+      better === undefined
+        ? msg`Put each cluster on one side, with all its members. To remove members that don't belong to any, stop them.`
+        : msg`The sides may be ${lineText(better.a.selector, 200)} and ${lineText(better.b.selector, 200)}.`,
+    members: [],
   };
 }
 

@@ -10,6 +10,7 @@ import {
   mayShareRaft,
   lanWanMerge,
   namesText,
+  oneCluster,
   sharedRaft,
   sharedRaftText,
   unreadRows,
@@ -91,6 +92,8 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
       );
     const empty = (["a", "b"] as const).find((side) => split[side].length === 0);
     if (empty !== undefined) return fail(t`No members are on the side "${lineText(rule[empty].name, 40)}".`);
+    const torn = detected.kind === "bridge" ? undefined : oneCluster(roster, split);
+    if (torn !== undefined) return fail(t`${torn.message} ${torn.advice}`);
   }
   return ok({
     id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,

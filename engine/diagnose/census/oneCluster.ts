@@ -1,0 +1,79 @@
+/**
+ * Finds sides that are parts of one cluster: clients and their servers, or a server and the rest of its set. In a
+ * ring, the ingesters count as the servers.
+ */
+import { systemOfName } from "../../view/ring.ts";
+import { NO_POD } from "../evidence/pods.ts";
+import { isWhole } from "./census.ts";
+import { findClusters } from "./clusters.ts";
+import type { CensusMember } from "./member.ts";
+import { environmentOf, isIngester, stemWords } from "./names.ts";
+
+type Members = readonly CensusMember[];
+
+/** The members that one side takes from a cluster of the other. */
+export interface Torn<Member> {
+  readonly kind: "clients" | "server";
+  readonly members: readonly Member[];
+}
+
+/**
+ * What the sides tear from their own cluster; undefined if each can be a cluster, or one has only stray members.
+ * Clients may be strays if the servers keep other clients, and no second cluster in the pool has them. For a
+ * guess, it is enough that nothing shows them to be strays.
+ */
+export function tornBy<Member extends CensusMember>(
+  sides: readonly [readonly Member[], readonly Member[]],
+  isGuess = false,
+): Torn<Member> | undefined {
+  const [a = [], b = []] = sides.map((side) => side.filter(({ state }) => state !== "left"));
+  const all = [...a, ...b];
+  const isServer = all.some((member) => member.isServer)
+    ? (member: CensusMember) => member.isServer
+    : isIngester;
+  return takenBy(a, b) ?? takenBy(b, a);
+
+  function takenBy(side: readonly Member[], other: readonly Member[]): Torn<Member> | undefined {
+    const [servers, otherServers] = [side.filter(isServer), other.filter(isServer)];
+    if (servers.length > 1 || otherServers.length === 0) return undefined;
+    const mayBeOwn = ownedBy(otherServers);
+    const [server] = servers;
+    if (server !== undefined) {
+      const isNeeded = mayBeOwn(server) && isWhole(all, all) && !isWhole(side, all) && !isWhole(other, all);
+      const isAlike = side.length === 1 && otherServers.every((each) => stemOf(each) === stemOf(server));
+      return isNeeded && (isGuess || isAlike) ? { kind: "server", members: servers } : undefined;
+    }
+    const clients = side.filter(mayBeOwn);
+    if (clients.length === 0) return undefined;
+    const keepsClients = other.some((member) => !isServer(member) && mayBeOwn(member));
+    const members = isGuess || !keepsClients ? clients : inClusters(clients);
+    return members.length === 0 ? undefined : { kind: "clients", members };
+  }
+
+  function inClusters(clients: readonly Member[]): Member[] {
+    const clusters = findClusters(all)?.clusters.filter(({ members }) => members.some(isServer));
+    const placed = new Set(clusters?.[1] === undefined ? [] : clusters.flatMap(({ members }) => members));
+    return clients.filter((client) => placed.has(client));
+  }
+}
+
+/** Tests whether a member may belong to these servers: it has the datacenter of one, and no mark that differs. */
+function ownedBy(servers: Members): (member: CensusMember) => boolean {
+  const owners = servers.map((server) => ({ datacenter: server.datacenter, marks: marksOf(server) }));
+  return (member) => {
+    const own = marksOf(member);
+    return owners.some(
+      ({ datacenter, marks }) =>
+        datacenter === member.datacenter &&
+        marks.every((mark, at) => mark === "" || own[at] === "" || mark === own[at]),
+    );
+  };
+}
+
+function marksOf({ name, release = "" }: CensusMember): string[] {
+  return [environmentOf(name), systemOfName(name), release === NO_POD ? "" : release];
+}
+
+function stemOf({ name }: CensusMember): string {
+  return stemWords(name).join();
+}
