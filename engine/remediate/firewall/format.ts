@@ -30,7 +30,7 @@ export interface FirewallFormat {
   readonly title: Message;
   readonly group: "Host" | "Router" | "Cloud" | "Kubernetes" | "Agent configuration";
   /**
-   * Whether the format renders a script with a rollback timer, and an undo script. If not, its header says
+   * Whether the format renders a script with a rollback timer, an undo script, and the bare rules. If not, its header says
    * how to undo it.
    */
   readonly isScript: boolean;

@@ -8,7 +8,7 @@ import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
 import { comments, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
-import { styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
+import { forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
 import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "./windows.ts";
 import type { PoolType } from "../../view/view.ts";
 
@@ -18,6 +18,18 @@ export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, s
     ...comments(header(plan, set)),
     "set -u",
     ...(set.targets.length === 0 ? nothingToDo(set) : commands(plan, set, style)),
+  ].join("\n")}\n`;
+}
+
+/** The commands that the script comes down to, without its waits and checks: one line for each member. */
+export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string {
+  return `${[
+    ...comments([
+      `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}. Run them on one of its agents, once it shows each name as failed or left.`,
+    ]),
+    ...set.targets.map(({ name, prune }) =>
+      forceLeaveLine(plan, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
+    ),
   ].join("\n")}\n`;
 }
 

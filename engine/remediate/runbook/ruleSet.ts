@@ -18,7 +18,7 @@ export type BlockedPorts = "gossip" | "gossipAndRpc";
 export interface CaseRuleSet {
   readonly policy: Policy;
   readonly format: FirewallFormat;
-  /** The rules, the undo script if the format has one, and a README. */
+  /** The rules, the undo script and the bare rules if the format has them, and a README. */
   readonly files: readonly RuleFile[];
 }
 
@@ -145,6 +145,8 @@ function steps({ group }: FirewallFormat, confirmWithinSeconds: number): string[
     t`4. \`sh rules.sh confirm\` on all of them: keeps the rules.`,
     t`5. \`sh rules.sh verify\` on all of them: shows whether the rules are in place and drop packets.`,
     t`6. When the pools are separate for good, or if anything looks wrong, run \`sh undo.sh\`. It works without any files from \`apply\`.`,
+    "",
+    t`The \`.txt\` file beside the script has the bare rules that it loads, for a quick review.`,
     "",
     t`With most tools, the rules are gone after a reboot (the header says which). Apply them again before the agent starts.`,
   ];

@@ -5,8 +5,8 @@
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat } from "../format.ts";
 import { hostTargets, type Policy, type RuleTarget } from "../policy.ts";
-import { hostFiles } from "./hostScript.ts";
-import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
+import { hostFiles, type HostParts } from "./hostScript.ts";
+import { chainName, countMatches, dropMatches, familiesOf } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
 
 export const firewalld: FirewallFormat = {
@@ -52,6 +52,7 @@ export const firewalld: FirewallFormat = {
         "  done",
         "}",
       ],
+      ...bareParts(policy),
       dryRun: [
         "firewall-cmd --state >/dev/null 2>&1 || { echo 'firewalld is not running' >&2; return 1; }",
         '"rules_${side}_4" | iptables-restore -w 5 --test --noflush || return 1',
@@ -76,6 +77,10 @@ export const firewalld: FirewallFormat = {
     }),
 };
 
+function direct(task: string, family: 4 | 6, words: string): string {
+  return `firewall-cmd --direct --${task} ipv${family} raw ${words}`;
+}
+
 function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
   const chain = chainName(policy);
   return [
@@ -84,4 +89,23 @@ function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string
     ...dropMatches(policy, target, family).map((match) => `-A ${chain} ${match}`),
     "COMMIT",
   ];
+}
+
+function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+  const chain = chainName(policy);
+  return {
+    bare: (target) =>
+      familiesOf(policy).flatMap((family) => [
+        direct("add-chain", family, chain),
+        ...dropMatches(policy, target, family).map((match) =>
+          direct("add-rule", family, `${chain} 0 ${match}`),
+        ),
+        direct("add-rule", family, `PREROUTING 0 -j ${chain}`),
+      ]),
+    bareUndo: familiesOf(policy).flatMap((family) => [
+      direct("remove-rule", family, `PREROUTING 0 -j ${chain}`),
+      direct("remove-rules", family, chain),
+      direct("remove-chain", family, chain),
+    ]),
+  };
 }

@@ -94,7 +94,12 @@ export function fn(name: string, body: readonly string[]): string[] {
 
 /** A function that prints `content`, taken literally by the shell. */
 export function heredoc(name: string, content: readonly string[]): string[] {
-  return [`${name}() { cat <<'LANEKEEPER_END'`, ...content, "LANEKEEPER_END", "}"];
+  return [...withInput(`${name}() { cat`, content), "}"];
+}
+
+/** A command that gets `content` as its input. */
+export function withInput(command: string, content: readonly string[]): string[] {
+  return [`${command} <<'LANEKEEPER_END'`, ...content, "LANEKEEPER_END"];
 }
 
 /** A variable with a list of words, a few to a line. Words are addresses and ranges, never names. */

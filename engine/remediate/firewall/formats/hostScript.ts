@@ -28,6 +28,9 @@ export interface HostParts {
   readonly names: readonly string[];
   /** Functions and variables of the rules themselves. */
   readonly rules: readonly string[];
+  /** For `rules.txt`: the plain commands that load the same rules on a target, and those that remove them. */
+  readonly bare: (target: RuleTarget) => readonly string[];
+  readonly bareUndo: readonly string[];
   /** Checks the rules of `$side` without loading them. */
   readonly dryRun: readonly string[];
   /** Loads them; a second time changes nothing. */
@@ -55,7 +58,26 @@ export function hostFiles(policy: Policy, parts: HostParts): RuleFile[] {
   return [
     { name: "rules.sh", languageId: "shellscript", text: rulesScript(policy, parts) },
     { name: "undo.sh", languageId: "shellscript", text: undoScript(policy, parts) },
+    { name: "rules.txt", languageId: "plaintext", text: bareRules(policy, parts) },
   ];
+}
+
+function bareRules({ id, revision, a, b }: Policy, parts: HostParts): string {
+  const places = {
+    A: `On every host of side A, ${a.name}:`,
+    B: `On every host of side B, ${b.name}:`,
+    R: "On every router between the two sides:",
+  };
+  return lines([
+    ...comments([
+      `Lanekeeper rule set ${id}, revision ${revision}, ${parts.title}: the bare rules`,
+      "The script loads exactly these. By hand, they have no rollback timer, and nothing checks where they run.",
+    ]),
+    ...parts.targets.flatMap((target) => ["", ...comments([places[target.key]]), ...parts.bare(target)]),
+    "",
+    "# To remove them:",
+    ...parts.bareUndo,
+  ]);
 }
 
 function rulesScript(policy: Policy, parts: HostParts): string {

@@ -7,15 +7,17 @@
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
 import { hostTargets, routerTargets, type Policy, type RuleTarget } from "../policy.ts";
-import { chainName, countMatches, dropMatches } from "./iptablesRules.ts";
-import { hostFiles } from "./hostScript.ts";
-import { heredoc } from "./header.ts";
+import { chainName, countMatches, dropMatches, familiesOf } from "./iptablesRules.ts";
+import { hostFiles, type HostParts } from "./hostScript.ts";
+import { heredoc, withInput } from "./header.ts";
 
 /**
  * A router has one rule for each pair of source and target. More rules than this slow down every forwarded
  * packet.
  */
 const ROUTER_RULES_MAX = 500;
+
+const PROGRAMS = { 4: "iptables", 6: "ip6tables" } as const;
 
 export const iptables: FirewallFormat = {
   id: "iptables",
@@ -72,6 +74,7 @@ function files(policy: Policy, title: string, targets: readonly RuleTarget[]): R
       "wants_family() { \"rules_${side}_$1\" | grep -q '^-A'; }",
       'enter() { "$1" -w 5 -t raw -C PREROUTING -j "$chain" 2>/dev/null || "$1" -w 5 -t raw -I PREROUTING 1 -j "$chain"; }',
     ],
+    ...bareParts(policy),
     dryRun: [
       "wants_family 4 || wants_family 6 || return 1",
       'if wants_family 4; then "rules_${side}_4" | "$ipv4-restore" -w 5 --test --noflush || return 1; fi',
@@ -113,4 +116,18 @@ function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string
     ...dropMatches(policy, target, family).map((match) => `-A ${chainName(policy)} ${match}`),
     "COMMIT",
   ];
+}
+
+function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+  const chain = chainName(policy);
+  return {
+    bare: (target) =>
+      familiesOf(policy).flatMap((family) => [
+        ...withInput(`${PROGRAMS[family]}-restore --noflush`, restoreBlock(policy, target, family)),
+        `${PROGRAMS[family]} -t raw -I PREROUTING 1 -j ${chain}`,
+      ]),
+    bareUndo: familiesOf(policy).flatMap((family) =>
+      ["-D PREROUTING -j", "-F", "-X"].map((task) => `${PROGRAMS[family]} -t raw ${task} ${chain}`),
+    ),
+  };
 }

@@ -42,3 +42,8 @@ export function countMatches(policy: Policy, target: RuleTarget): number {
 export function chainName({ id }: Policy): string {
   return `LANEKEEPER_${id.toUpperCase()}`;
 }
+
+/** The address families that have rules. Both sides have the same. */
+export function familiesOf({ statements }: Policy): (4 | 6)[] {
+  return ([4, 6] as const).filter((family) => statements.some((statement) => statement.family === family));
+}

@@ -11,7 +11,7 @@ import { tagText } from "../plainText.ts";
 import type { Traffic } from "../ports.ts";
 import { hostTargets, routerTargets, type Policy, type Statement, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
-import { heredoc } from "./header.ts";
+import { heredoc, withInput } from "./header.ts";
 
 export const nftables: FirewallFormat = {
   id: "nftables",
@@ -47,6 +47,8 @@ function files(policy: Policy, title: string, targets: readonly RuleTarget[]): R
     ],
     names: [`table='lanekeeper_${policy.id}'`],
     rules: targets.flatMap((target) => heredoc(`rules_${target.key}`, ruleset(policy, target))),
+    bare: (target) => withInput("nft -f -", ruleset(policy, target)),
+    bareUndo: [`nft delete table inet lanekeeper_${policy.id}`],
     dryRun: ['"rules_$side" | nft -c -f -'],
     load: ['"rules_$side" | nft -f -'],
     unload: ['if nft -t list table inet "$table" >/dev/null 2>&1; then nft delete table inet "$table"; fi'],

@@ -5,8 +5,8 @@
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat } from "../format.ts";
 import { hostTargets, type Policy, type RuleTarget } from "../policy.ts";
-import { hostFiles } from "./hostScript.ts";
-import { countMatches, dropMatches } from "./iptablesRules.ts";
+import { hostFiles, type HostParts } from "./hostScript.ts";
+import { countMatches, dropMatches, familiesOf } from "./iptablesRules.ts";
 import { heredoc } from "./header.ts";
 
 export const ufw: FirewallFormat = {
@@ -53,6 +53,7 @@ export const ufw: FirewallFormat = {
         "  done",
         "}",
       ],
+      ...bareParts(policy),
       dryRun: [
         `is_active || { echo "ufw is not active" >&2; return 1; }`,
         'with_block "$etc/before.rules" 4 | iptables-restore -w 5 --test --noflush || return 1',
@@ -84,7 +85,31 @@ const NOTES = [
   "The rules stay after a reboot, but the rollback timer doesn't. To remove them, run undo.",
 ];
 
+const FILES = { 4: "before.rules", 6: "before6.rules" } as const;
+const CHAINS = { 4: "ufw-before-input", 6: "ufw6-before-input" } as const;
+
 function block(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
-  const chain = family === 4 ? "ufw-before-input" : "ufw6-before-input";
-  return dropMatches(policy, target, family).map((match) => `-A ${chain} ${match}`);
+  return dropMatches(policy, target, family).map((match) => `-A ${CHAINS[family]} ${match}`);
+}
+
+function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+  return {
+    bare: (target) => [
+      ...familiesOf(policy).flatMap((family) => [
+        `# Put these lines into /etc/ufw/${FILES[family]}, before its first -A ${CHAINS[family]}:`,
+        `# BEGIN lanekeeper ${policy.id}`,
+        ...block(policy, target, family),
+        `# END lanekeeper ${policy.id}`,
+      ]),
+      "# Then run:",
+      "ufw reload",
+    ],
+    bareUndo: [
+      ...familiesOf(policy).map(
+        (family) =>
+          `sed -i '/^# BEGIN lanekeeper ${policy.id}$/,/^# END lanekeeper ${policy.id}$/d' /etc/ufw/${FILES[family]}`,
+      ),
+      "ufw reload",
+    ],
+  };
 }

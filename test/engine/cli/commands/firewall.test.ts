@@ -118,7 +118,7 @@ describe("lanekeeper firewall", () => {
       encoding: "utf8",
     });
     expect(status).toBe(0);
-    expect(readdirSync(output).sort()).toEqual(["README.md", "rules.sh", "undo.sh"]);
+    expect(readdirSync(output).sort()).toEqual(["README.md", "rules.sh", "rules.txt", "undo.sh"]);
     expect(readFileSync(path.join(output, "README.md"), "utf8")).toContain(
       "How to know that the pools are isolated",
     );

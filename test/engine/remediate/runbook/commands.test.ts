@@ -47,7 +47,7 @@ function reading(agent: number, foreign: MemberState): ListReading {
 describe("a cut", () => {
   it("is the whole set of the firewall, and closes the gossip port only", () => {
     const { files, lines, afterwards } = made(journalOf("pools"), { kind: "block", ports: "gossip" });
-    expect(files.map(({ name }) => name)).toEqual(["rules.sh", "undo.sh", "README.md"]);
+    expect(files.map(({ name }) => name)).toEqual(["rules.sh", "undo.sh", "rules.txt", "README.md"]);
     expect(files[0]?.text).toContain("8301");
     expect(files[0]?.text).not.toMatch(/\b830[02]\b/);
     expect(lines).toEqual(["sh rules.sh check", "sh rules.sh apply"]);
@@ -86,13 +86,15 @@ describe("a cut", () => {
     expect(second.files.map(({ name }) => name)).toEqual([
       "rules-rpc.sh",
       "undo.sh",
+      "rules-rpc.txt",
       "README-rpc.md",
       "rules.sh",
+      "rules.txt",
     ]);
-    expect(second.files.at(-1)).toEqual(rules);
-    expect(jsonText([second.lines, second.afterwards, second.files.slice(0, -1)])).not.toContain("rules.sh");
+    expect(second.files.at(-2)).toEqual(rules);
+    expect(jsonText([second.lines, second.afterwards, second.files.slice(0, -2)])).not.toContain("rules.sh");
     expect(made(withOffer(first, "cut gossipAndRpc", LATER), { kind: "rollBack" })).toMatchObject({
-      files: [rules],
+      files: [rules, { name: "rules.txt" }],
       lines: ["sh rules.sh apply --confirm-within 0"],
     });
   });

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
-import { forceLeaveScript } from "../../../../engine/remediate/runbook/forceLeaveScript.ts";
+import { bareForceLeave, forceLeaveScript } from "../../../../engine/remediate/runbook/forceLeaveScript.ts";
 import type { LeavePlan, LeaveSet } from "../../../../engine/remediate/runbook/forceLeave.ts";
 import {
   LEAVE_STYLES,
@@ -309,5 +309,34 @@ describe("a force-leave script", () => {
     const { status, stderr, left } = run([], OWN, { refused });
     expect({ status, left }).toEqual({ status: 1, left: [] });
     expect(stderr).toContain("every name was left out");
+  });
+});
+
+describe("the bare commands", () => {
+  const targets = [
+    { name: "web-1", prune: false },
+    { name: "-web-2", prune: true },
+    { name: `$(touch\${IFS}${canary})`, prune: false },
+  ];
+  const set: LeaveSet = { on: "a", sideName: "dc1", ownCount: 2, otherCount: 3, targets, refused: [] };
+  const plan = { partition: "", settleSeconds: 0, batchSize: 5, pauseSeconds: 0, notes: [] };
+
+  it("force out the members that the script does", () => {
+    const called = (): string => readFileSync(calls, "utf8").replaceAll("\0--\0", "\0");
+    const list = ["own-1 - alive", "own-2 - alive", ...targets.map(({ name }) => `${name} - failed`)];
+    run([], `${list.join("\n")}\n`, { targets });
+    const byScript = called();
+    rmSync(calls);
+    spawnSync("sh", ["-c", STAND_INS + bareForceLeave({ ...plan, kind: "serf", poolType: "lan" }, set)]);
+    expect(called()).toBe(byScript);
+    expect(byScript.trim().split("\n")).toHaveLength(3);
+    expect(existsSync(canary)).toBe(false);
+  });
+
+  it.each([
+    ["consul", "wan", "consul force-leave -wan web-1"],
+    ["nomad", "wan", "nomad server force-leave web-1"],
+  ] as const)("are those of %s", (kind, poolType, line) => {
+    expect(bareForceLeave({ ...plan, kind, poolType }, set).split("\n")).toContain(line);
   });
 });

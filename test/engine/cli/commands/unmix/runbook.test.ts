@@ -127,6 +127,7 @@ describe("unmix plan", () => {
       "README.md",
       "journal.json",
       "rules.sh",
+      "rules.txt",
       "runbook.md",
       "undo.sh",
     ]);
