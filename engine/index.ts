@@ -41,18 +41,20 @@ export { areOnePool } from "./diagnose/verdict/onePool.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
 export type { Journal } from "./remediate/runbook/journal.ts";
-export type { IsolationRow, Observation } from "./remediate/runbook/observation.ts";
+export type { IsolationRow } from "./remediate/runbook/observation.ts";
 export type { RunbookStatus } from "./remediate/runbook/runbook.ts";
 export type { PoolsRead } from "./remediate/runbook/runbookPools.ts";
 export type { ShownCommands } from "./remediate/runbook/commands.ts";
+export type { AllowedCommands, RunbookDriver, RunbookState } from "./remediate/runbook/driver.ts";
+export type { Verification } from "./remediate/runbook/verification.ts";
 export type { Action } from "./remediate/runbook/step.ts";
 export type { PoolUpdate } from "./view/poolMirror.ts";
 export type { Playback } from "./view/playback.ts";
 export { parseFilter } from "./view/filter.ts";
 export {
+  commandBlocks,
   copyNotice,
   edgeOfFinding,
-  forceLeaveObstacle,
   isIsolationNext,
   offersRules,
   NO_REMEDIATION,

@@ -10,7 +10,6 @@ export { explain } from "./diagnose/explain/explain.ts";
 export { explainMarkdown } from "./diagnose/explain/explainText.ts";
 export { firewallFormatOf, FIREWALL_FORMATS } from "./remediate/firewall/formats/index.ts";
 export { parseSide, sideChoices } from "./remediate/firewall/sideChoices.ts";
-export { readPaste } from "./diagnose/input/paste.ts";
 export { serversOf } from "./remediate/runbook/raftChecks.ts";
 export { unreadAgents } from "./remediate/runbook/readingsView.ts";
 export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";
@@ -36,37 +35,25 @@ export { poolFamilies } from "./observe/metrics/poolFamilies.ts";
 export { IncidentReport } from "./observe/recording/incidentReport.ts";
 export { Redactor } from "./observe/recording/redact.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";
-export { agentLists, readLists } from "./remediate/runbook/observation.ts";
-export { hasSharedRaft, openCase } from "./remediate/runbook/case.ts";
-export { commandsOf } from "./remediate/runbook/commands.ts";
-export { LEAVE_DEFAULTS, planForceLeave } from "./remediate/runbook/forceLeave.ts";
-export { forceLeaveScript } from "./remediate/runbook/forceLeaveScript.ts";
+export { isShortCure, openCase } from "./remediate/runbook/case.ts";
+export { requestForceLeave } from "./remediate/runbook/leaveRequest.ts";
+export { forceLeaveFiles } from "./remediate/runbook/forceLeaveScript.ts";
 export { planIsolation } from "./remediate/runbook/isolation.ts";
-export { isolationMarkdown } from "./remediate/runbook/isolationReport.ts";
-export { hasRollbackTimer, rowsOf, rowsSoFar } from "./remediate/runbook/isolationReport.ts";
+export { hasRollbackTimer, rowsSoFar } from "./remediate/runbook/isolationReport.ts";
 export {
   fromStoredJournal,
   JOURNAL_VERSION,
   openJournal,
   toStoredJournal,
 } from "./remediate/runbook/journal.ts";
-export { judgeLists } from "./remediate/runbook/isolationReport.ts";
-export { combineObservations, NOTHING_SEEN, observeEvidence } from "./remediate/runbook/observation.ts";
-export { isIsolationStep, needsPerson, usefulStatements } from "./remediate/runbook/runbook.ts";
-export { runIsolation } from "./remediate/runbook/isolation.ts";
-export {
-  runbookStatus,
-  recordVerification,
-  observe,
-  offer,
-  resume,
-  recordStatement,
-} from "./remediate/runbook/runbook.ts";
+export { remainingOf } from "./remediate/runbook/commands.ts";
+export { RunbookDriver } from "./remediate/runbook/driver.ts";
+export { poolVerification, runbookVerification, verify } from "./remediate/runbook/verification.ts";
+export { isIsolationStep, resume } from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
-export { casePlan, runbookView, stillAllowed } from "./remediate/runbook/runbookView.ts";
-export { correctClockSetback } from "./remediate/runbook/clockSetback.ts";
-export { defaultStyle, forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
+export { runbookView } from "./remediate/runbook/runbookView.ts";
+export { forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";

@@ -233,7 +233,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
     /** Adds what an agent of a runbook printed to its readings. */
     addOutput: v.strictObject({
       runbook: shortText,
-      agent: v.number(),
+      agent: v.exactOptional(v.number()),
       text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)),
     }),
     /** Gives the runbook the access that its `missingAccess` names. */
@@ -244,7 +244,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
      * Shows the commands of an action that the runbook allows now, and records that they may have been run.
      */
     runbookCommands: v.strictObject({ runbook: shortText, action: shortText }),
-    /** Types a line of the shown commands into a terminal, where the user reads it and sends it, or not. */
+    /** Types a block of the shown commands into a terminal, where the user reads it and sends it, or not. */
     typeCommand: v.strictObject({
       runbook: shortText,
       line: v.pipe(v.string(), v.maxLength(LINE_LENGTH_MAX)),
@@ -255,7 +255,11 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
     saveRunbookFiles: v.strictObject({ runbook: shortText, commands: shortText }),
     openRunbookFile: v.strictObject({ runbook: shortText, commands: shortText, file: shortText }),
     /** Records what the user confirms about the open step. */
-    sayOfStep: v.strictObject({ runbook: shortText, step: shortText, what: v.picklist(["done", "kept"]) }),
+    sayOfStep: v.strictObject({
+      runbook: shortText,
+      step: shortText,
+      what: v.picklist(["done", "kept", "firewall"]),
+    }),
     sayStopped: v.strictObject({ runbook: shortText }),
     /** Shows the whole record as a document. */
     openRunbook: v.strictObject({ runbook: shortText }),

@@ -48,13 +48,17 @@ export interface RunbookView {
   readonly isAttached: boolean;
   /** `Read through dc1 LAN (10.1.0.4:8301).`; "" if nothing was read. */
   readonly through: string;
-  /** Undefined for a ring. */
+  /** The short cure reads nothing by itself: the user pastes what the servers print. */
+  readonly isShortCure: boolean;
+  /** Undefined for a ring, and for the short cure. */
   readonly readings: ReadingsView | undefined;
   /** Why the only safe action now is to go back; "" if all is well. */
   readonly alarm: string;
   readonly steps: readonly StepView[];
   /** The open step; undefined once all are done. */
   readonly now: NowView | undefined;
+  /** What is left to do once all steps are done, and the commands that list the data to review. */
+  readonly remaining: { readonly notes: readonly string[]; readonly lines: readonly string[] } | undefined;
   /** Undefined if the runbook isolates nothing. */
   readonly isolation: IsolationView | undefined;
   /** The last lines of the runbook's record, newest first. */
@@ -78,6 +82,9 @@ export interface StepView {
   readonly takes: string;
 }
 
+/** `done`: the step is done. `kept`: the rules stay. `firewall`: the firewall runbook replaces the short cure. */
+export type Answer = "done" | "kept" | "firewall";
+
 /** The step that is open. */
 export interface NowView {
   readonly step: string;
@@ -99,7 +106,11 @@ export interface NowView {
   /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
   /** What a person may confirm now. */
-  readonly statements: readonly ("done" | "kept")[];
+  readonly statements: readonly Answer[];
+  /** Whether the step waits for the output of its commands. */
+  readonly needsOutput: boolean;
+  /** Whether `missing` forbids going on. */
+  readonly isStopped: boolean;
   readonly canVerify: boolean;
   readonly missingAccess: MissingAccess | undefined;
 }
@@ -164,6 +175,23 @@ export interface CommandsView {
   /** Lines to run only after a check. Never copied together with `lines`. */
   readonly afterwards?: { readonly check: string; readonly lines: readonly string[] } | undefined;
   readonly notes: readonly string[];
+}
+
+/** The lines for one group of hosts. `hosts` is "" if the lines don't name any. */
+export interface CommandBlock {
+  readonly hosts: string;
+  readonly lines: readonly string[];
+}
+
+/** A line that begins with `#` names the hosts for the lines below it. */
+export function commandBlocks(lines: readonly string[]): CommandBlock[] {
+  const blocks: { hosts: string; lines: string[] }[] = [];
+  for (const line of lines) {
+    if (line.startsWith("# ")) blocks.push({ hosts: line.slice(2), lines: [] });
+    else if (blocks.length === 0) blocks.push({ hosts: "", lines: [line] });
+    else blocks.at(-1)?.lines.push(line);
+  }
+  return blocks;
 }
 
 /** A pair of members that a verification tests, or will test. Ids are those of `IsolationView.members`. */

@@ -152,7 +152,7 @@ function runbookHandlers(poolId: string, services: Services) {
       return run(UNMIX_COMMANDS.rehearse, { runbookId: runbook });
     },
     openRunbookFile: ({ runbook, commands, file }) => on(runbook).openFile(runbook, commands, file),
-    sayOfStep: ({ runbook, step, what }) => on(runbook).confirm(runbook, step, what),
+    sayOfStep: ({ runbook, step, what }) => on(runbook).answer(runbook, step, what),
     sayStopped: ({ runbook }) => on(runbook).markStopped(runbook),
     openRunbook: ({ runbook }) => on(runbook).openRecord(runbook),
   } satisfies Partial<Handlers>;

@@ -3,7 +3,7 @@
  * it can't work yet.
  */
 import * as vscode from "vscode";
-import { forceLeaveObstacle, rosterOfView, splitMembers } from "../../engine/index.ts";
+import { rosterOfView } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../documents.ts";
@@ -28,32 +28,21 @@ async function generateForceLeave({ sessions }: Services, click: Click): Promise
   if (roster.kind === "ring") throw new Error(textOf(tools.RING_WAY));
   const sides = await withAllAssigned(roster, chosen.sides);
   if (sides === undefined) return;
-  const split = splitMembers(roster.members, sides);
   const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
-  const options = { ...tools.LEAVE_DEFAULTS, lists: tools.agentLists(view, split), batchSize, pauseSeconds };
-  const plan = tools.planForceLeave(roster, split, { a: sides.a.name, b: sides.b.name }, options);
-  // Against "the rest", only the chosen members leave.
-  const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
+  const { plan, sets, onlyName, obstacle } = tools.requestForceLeave({ roster, view }, sides, {
+    batchSize,
+    pauseSeconds,
+  });
   const ready = sets.filter(({ targets }) => targets.length > 0);
-  const leaving = sides.rest === "b" ? split.a : split.b;
-  const obstacle = forceLeaveObstacle(
-    view,
-    leaving.map(({ id }) => id),
-  );
-  const [only, ...more] = leaving;
-  const isOneMember = sides.rest !== undefined && only !== undefined && more.length === 0;
-
-  if (obstacle !== "" && (ready.length === 0 || isOneMember))
+  if (obstacle !== "")
     throw new NeedsFirst(obstacle, t`Separate Pools…`, UNMIX_COMMANDS.start, [{ poolId: view.info.id }]);
   const [refused] = sets.flatMap((set) => set.refused);
   if (ready.length === 0 && refused !== undefined)
     throw new Error(t`${refused.name} can't be force-left: ${refused.reason}. ${refused.advice}`);
-  if (isOneMember) return offerLine(tools.forceLeaveLine(plan, only.name));
+  if (onlyName !== undefined) return offerLine(tools.forceLeaveLine(plan, onlyName));
   // The script to run first is opened last, so that it is in front.
-  for (const set of ready.reverse()) {
-    const text = tools.forceLeaveScript(plan, set, tools.defaultStyle(plan.kind));
-    await openDocument({ name: `force-leave-${set.on}.sh`, languageId: "shellscript", text });
-  }
+  for (const file of ready.flatMap((set) => tools.forceLeaveFiles(plan, set)).reverse())
+    await openDocument(file);
 }
 
 async function offerLine(line: string): Promise<void> {

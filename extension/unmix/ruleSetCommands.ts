@@ -56,9 +56,9 @@ async function verifySides(sessions: Sessions, reports: ReportPages, click: Clic
   if (subject === undefined || session === undefined || sides === undefined) return;
   const split = splitMembers(rosterOfView(subject.view).members, sides);
   const names = { a: sides.a.name, b: sides.b.name };
-  const { planIsolation } = await loadTools();
-  const question = { plan: planIsolation(split), split, names, hasTimer: false };
-  await verifyIsolation(session, question, onPage(reports));
+  const verification = (await loadTools()).poolVerification(() => session.view ?? subject.view, split);
+  const verified = await verifyIsolation(session, verification, { names, hasTimer: false });
+  if (verified !== undefined) await reports.open(t`Isolation`, verified.markdown);
 }
 
 async function verifySet(
@@ -76,14 +76,15 @@ async function verifySet(
   if (session === undefined) throw new Error(t`Observe ${set.pool} first. Its members have to be asked.`);
   const { planIsolation } = await loadTools();
   const plan = planIsolation({ ...set.members, apart: [], unassigned: [], contested: [] });
-  const question = { plan, names: set.names, hasTimer: set.hasTimer };
-  const verified = await verifyIsolation(session, question, onPage(reports));
-  if (verified !== undefined)
-    await ruleSets.recordVerification(set.id, verified.results, verified.isConfirmed);
-}
-
-function onPage(reports: ReportPages): (markdown: string) => Promise<void> {
-  return (markdown) => reports.open(t`Isolation`, markdown);
+  const verified = await verifyIsolation(
+    session,
+    { plan },
+    {
+      ...set,
+      record: (results, isConfirmed) => ruleSets.recordVerification(set.id, results, isConfirmed),
+    },
+  );
+  if (verified !== undefined) await reports.open(t`Isolation`, verified.markdown);
 }
 
 async function forget(ruleSets: RuleSets, { id, policyId }: RuleSetRecord): Promise<void> {

@@ -1,6 +1,7 @@
 /** What a user can do on the page of a runbook: show commands, confirm, or verify. */
 import * as vscode from "vscode";
-import type { Action, Journal, RoundResult, RuleFile } from "../../engine/index.ts";
+import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
+import type { Answer } from "../../engine/view/remediation.ts";
 import { t } from "../../webview/l10n.ts";
 import { openDocument, saveFiles, type ReportPages } from "../documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -19,36 +20,37 @@ export class RunbookActions {
 
   /** Records that the commands of the action `key` were shown. Throws if the action is no longer allowed. */
   async showCommands(id: string, key: string): Promise<void> {
-    const { actionKey, runbookStatus, commandsOf, offer } = await loadTools();
-    const { journal, seen, status } = await this.find(id);
-    const action = status.actions.find((each) => actionKey(each) === key);
-    if (action === undefined) throw new Error(outdatedText());
-    const commands = commandsOf({ journal, seen, nowMs: Date.now() }, action);
-    if (!commands.ok) throw new Error(commands.error);
-    await this.runbooks.change(id, (now, seenNow) => {
-      const nowMs = Date.now();
-      const isAllowed = runbookStatus(now, seenNow, nowMs).actions.some((each) => actionKey(each) === key);
-      if (!isAllowed) throw new Error(outdatedText());
-      return offer(now, seenNow, action, nowMs);
-    });
-    await this.runbooks.show(id, status.current?.id ?? "", commands.value);
+    const { actionKey } = await loadTools();
+    const [step, commands] = await this.runbooks.change(
+      id,
+      (driver) =>
+        [
+          driver.state().status.current?.id ?? "",
+          driver.show((action) => actionKey(action) === key)[0],
+        ] as const,
+    );
+    if (commands?.ok !== true) throw new Error(commands?.error ?? outdatedText());
+    await this.runbooks.show(id, step, commands.value);
   }
 
   /** The action whose commands the page shows under `key`. Throws if the readings no longer allow it. */
   async shownAction(id: string, key: string): Promise<{ action: Action; journal: Journal }> {
-    const { actionKey, stillAllowed } = await loadTools();
-    const open = await this.find(id);
-    const shown = stillAllowed(open, Date.now()).find(({ action }) => actionKey(action) === key);
-    if (shown === undefined) throw new Error(outdatedText());
-    return { action: shown.action, journal: open.journal };
+    const { actionKey } = await loadTools();
+    const { shown, journal } = await this.find(id);
+    const { action } = shown.find((each) => actionKey(each.action) === key) ?? {};
+    if (action === undefined) throw new Error(outdatedText());
+    return { action, journal };
   }
 
-  /** Types one of the shown lines into the active terminal, without pressing Enter. */
+  /** Types one of the shown blocks into the active terminal, as one line and without pressing Enter. */
   async typeLine(id: string, line: string): Promise<void> {
-    const { commands } = await this.find(id);
-    const isShown = commands.some(({ lines, afterwards }) =>
-      [...lines, ...(afterwards?.lines ?? [])].includes(line),
-    );
+    const { remainingOf } = await loadTools();
+    const { shown, journal, status } = await this.find(id);
+    const remaining = status.current === undefined ? remainingOf(journal)?.commands : undefined;
+    const isShown = [remaining, ...shown.map(({ commands }) => commands)]
+      .flatMap((commands) => [commands?.lines ?? [], commands?.afterwards?.lines ?? []])
+      .flatMap(commandBlocks)
+      .some(({ lines }) => lines.join("; ") === line);
     // A control character could send the line.
     if (!isShown || /\p{Cc}/u.test(line)) throw new Error(outdatedText());
     const terminal = vscode.window.activeTerminal ?? vscode.window.createTerminal("Lanekeeper");
@@ -68,18 +70,14 @@ export class RunbookActions {
     await saveFiles(`runbook-${id}-${step}`, await this.shownFiles(id, commands), true);
   }
 
-  /** Adds a member list or Raft configuration that the user says `agent` has just printed. */
-  async addOutput(id: string, agent: number, text: string): Promise<void> {
-    const { observeEvidence, readPaste } = await loadTools();
-    const { journal } = await this.find(id);
-    const reporter = journal.case.members[agent]?.name ?? "";
-    const { evidence } = readPaste(text, reporter);
-    const seen = observeEvidence([{ evidence, reporter }], journal.case, Date.now());
-    if (seen.lists.length + seen.raft.length === 0)
-      throw new Error(
-        t`No complete member list or Raft configuration found. Paste the whole output of one command.`,
-      );
-    await this.runbooks.addPasted(id, seen);
+  /** Adds output that the user says was just printed: by `agent`, unless it names its servers itself. */
+  async addOutput(id: string, agent: number | undefined, text: string): Promise<void> {
+    const added = await this.runbooks.change(id, (driver) => {
+      const name = driver.journal.case.members[agent ?? -1]?.name ?? "";
+      return driver.paste({ text, name, agent: name, atMs: driver.nowMs });
+    });
+    if (!added.ok) throw new Error(added.error);
+    for (const warning of added.value) void vscode.window.showWarningMessage(warning.replaceAll("](", "] ("));
   }
 
   /** Opens the whole record as a document. */
@@ -88,25 +86,19 @@ export class RunbookActions {
   }
 
   private async shownFiles(id: string, commands: string): Promise<readonly RuleFile[]> {
-    const shown = (await this.find(id)).commands.find((each) => each.id === commands);
+    const shown = (await this.find(id)).shown.find((each) => each.commands.id === commands);
     if (shown === undefined) throw new Error(outdatedText());
-    return shown.files;
+    return shown.commands.files;
   }
 
-  /** Records what the user confirmed about `step`, if that is still the current step. */
-  async confirm(id: string, step: string, what: "done" | "kept"): Promise<void> {
-    const { recordStatement } = await loadTools();
-    const { status, statements } = await this.find(id);
-    const current = status.current?.id;
-    if (current === undefined || current !== step || !statements.includes(what))
+  /** Records the user's answer about `step`, if that is still the current step. */
+  async answer(id: string, step: string, answer: Answer): Promise<void> {
+    if (!(await this.runbooks.change(id, (driver) => driver.answer(step, answer))))
       throw new Error(outdatedText());
-    await this.runbooks.change(id, (now) => recordStatement(now, { step: current, what }, Date.now()));
   }
 
   async markStopped(id: string): Promise<void> {
-    const { recordStatement } = await loadTools();
-    const { journal, status } = await this.find(id);
-    const step = status.current?.id;
+    const { journal } = await this.find(id);
     const items = journal.case.members.map(({ name, ip, id: member }) => ({
       label: name,
       description: ip,
@@ -114,8 +106,7 @@ export class RunbookActions {
     }));
     const placeHolder = t`Which agent is stopped for good?`;
     const member = (await pickOne(items, { placeHolder, matchOnDescription: true }))?.member;
-    if (member === undefined || step === undefined) return;
-    await this.runbooks.change(id, (now) => recordStatement(now, { step, what: "down", member }, Date.now()));
+    if (member !== undefined) await this.runbooks.change(id, (driver) => driver.markStopped(member));
   }
 
   /**
@@ -123,27 +114,27 @@ export class RunbookActions {
    * journal, and shown on the runbook's page.
    */
   async verify(id: string): Promise<void> {
-    const { casePlan, hasRollbackTimer, recordVerification, rowsOf, rowsSoFar } = await loadTools();
+    const { hasRollbackTimer, rowsSoFar, runbookVerification } = await loadTools();
     const { journal, poolId } = await this.find(id);
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`This pool is no longer observed.`);
-    const onRound = (results: readonly RoundResult[]): void =>
-      void this.runbooks.setRunning(id, rowsSoFar(journal, results));
+    const verification = runbookVerification(journal, () => (session.view ? [session.view] : []));
+    if (!verification.ok) throw new Error(outdatedText());
     try {
-      const question = {
-        plan: casePlan(journal),
-        names: journal.case.names,
-        hasTimer: hasRollbackTimer(journal.case),
-        onRound,
-      };
-      const verified = await verifyIsolation(session, question, async (markdown, isWhole) => {
-        if (!isWhole) await this.reports.open(t`Isolation`, markdown);
-      });
-      if (verified === undefined) return;
-      const { results, isConfirmed } = verified;
-      const rows = rowsOf(journal, results);
-      if (!rows.ok) throw new Error(rows.error);
-      await this.runbooks.change(id, (now) => recordVerification(now, rows.value, isConfirmed, Date.now()));
+      const { markdown, isWhole } =
+        (await verifyIsolation(session, verification.value, {
+          names: journal.case.names,
+          hasTimer: hasRollbackTimer(journal.case),
+          onRound: (results) => void this.runbooks.setRunning(id, rowsSoFar(journal, results)),
+          record: async (results, isConfirmed) => {
+            await this.runbooks.setRunning(id, undefined);
+            const recorded = await this.runbooks.change(id, (driver) =>
+              driver.recordPings(results, isConfirmed),
+            );
+            if (!recorded.ok) throw new Error(recorded.error);
+          },
+        })) ?? {};
+      if (markdown !== undefined && isWhole === false) await this.reports.open(t`Isolation`, markdown);
     } finally {
       await this.runbooks.setRunning(id, undefined);
     }
@@ -195,7 +186,8 @@ export class RunbookPages implements vscode.Disposable {
     await this.runbooks.resumed;
     const runbook = this.runbooks.get(id);
     if (runbook === undefined) return t`This runbook was removed.`;
-    const { journal, status, commands, through } = runbook;
+    const { journal, status, shown, through } = runbook;
+    const commands = shown.map((each) => each.commands);
     const { runbookMarkdown } = await loadTools();
     return runbookMarkdown(journal, status, commands, Date.now(), through);
   }

@@ -4,16 +4,18 @@
  */
 import * as vscode from "vscode";
 import type {
+  AllowedCommands,
   IsolationRow,
   Journal,
   MissingAccess,
-  Observation,
   PoolsRead,
   RunbookCase,
-  RunbookStatus,
+  RunbookDriver,
+  RunbookState,
   ShownCommands,
   StoredJournal,
 } from "../../engine/index.ts";
+import { formatAddress } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
@@ -27,7 +29,6 @@ const STATE_KEY = "lanekeeper.runbooks";
 const RUNBOOKS_MAX = 20;
 /** Runbooks are checked on a timer, not on updates of the pool, because some steps only wait. */
 const CHECK_INTERVAL_MS = 3_000;
-const PASTES_MAX = 200;
 /** The kinds of problem that a token can fix. */
 const REFUSALS: readonly string[] = ["forbidden", "partial"];
 
@@ -46,24 +47,17 @@ type StoredEntry = Omit<Entry, "journal"> & { readonly journal: StoredJournal };
 interface Transient {
   shown?: { readonly step: string; readonly commands: readonly ShownCommands[] };
   running?: readonly IsolationRow[] | undefined;
-  pasted?: readonly Observation[];
   readers?: RaftReaders | undefined;
 }
 
 /** One runbook, as it was at the last check. */
-export interface OpenRunbook extends Entry {
+export interface OpenRunbook extends Entry, RunbookState {
   readonly isAttached: boolean;
-  readonly seen: Observation;
   /** The pools that were read, in a sentence. */
   readonly through: string;
-  readonly status: RunbookStatus;
-  /** What the user can confirm about the current step now. */
-  readonly statements: readonly ("done" | "kept")[];
-  /** True if it waits for the user, not for the pool. */
-  readonly needsPerson: boolean;
   readonly canVerify: boolean;
-  /** The commands that were shown for the current step in this window. */
-  readonly commands: readonly ShownCommands[];
+  /** The commands that were shown for the current step in this window, and are still allowed. */
+  readonly shown: readonly AllowedCommands[];
   /** The results so far of a verification that is running. */
   readonly running: readonly IsolationRow[] | undefined;
   readonly missingAccess: MissingAccess | undefined;
@@ -129,8 +123,9 @@ export class Runbooks implements vscode.Disposable {
   async open(poolId: string, runbookCase: RunbookCase): Promise<void> {
     const { openJournal, testClusterOf } = await loadTools();
     await this.resumed;
-    const journal = openJournal(runbookCase, Date.now());
-    const view = this.sessions.get(poolId)?.view;
+    const { view, pool } = this.sessions.get(poolId) ?? {};
+    const opened = openJournal(runbookCase, Date.now());
+    const journal = pool?.api?.kind === "consulHttp" ? withApi(opened, pool.api.url, pool.api) : opened;
     const testCluster = view && testClusterOf(view);
     for (const oldest of this.entries.slice(RUNBOOKS_MAX - 1)) await this.remove(oldest.journal.case.id);
     await this.store([
@@ -140,26 +135,26 @@ export class Runbooks implements vscode.Disposable {
     await this.check();
   }
 
-  /** Replaces the journal by what `change` returns. */
-  async change(id: string, change: (journal: Journal, seen: Observation) => Journal): Promise<void> {
+  /** Lets `change` act on the runbook with the latest readings, and stores the result. */
+  async change<T>(id: string, change: (driver: RunbookDriver) => T): Promise<T> {
+    await this.resumed;
     const tools = await loadTools();
-    await this.update(id, (entry) => {
-      const seen = this.read(tools, entry).seen ?? tools.NOTHING_SEEN;
-      return { ...entry, journal: change(tools.correctClockSetback(entry.journal, Date.now()), seen) };
-    });
+    const entry = this.entries.find(({ journal }) => journal.case.id === id);
+    if (entry === undefined) throw new Error(t`This runbook was removed.`);
+    const driver = this.driverOf(tools, entry);
+    const result = change(driver);
+    driver.advance();
+    await this.update(id, (before) => ({ ...before, journal: driver.journal }));
+    return result;
   }
 
   async setApi(id: string, api: ServerApi): Promise<void> {
     await this.update(id, (entry) => {
       this.stopReaders(id);
-      return { ...entry, api };
+      const { ip = "" } = entry.journal.case.members.find(({ isServer }) => isServer) ?? {};
+      const url = `${api.scheme}://${formatAddress({ ip, port: api.port })}`;
+      return { ...entry, api, journal: withApi(entry.journal, url, api.tls) };
     });
-  }
-
-  async addPasted(id: string, seen: Observation): Promise<void> {
-    const transient = this.transientOf(id);
-    transient.pasted = [...(transient.pasted ?? []), seen].slice(-PASTES_MAX);
-    await this.check();
   }
 
   async show(id: string, step: string, commands: ShownCommands): Promise<void> {
@@ -212,7 +207,10 @@ export class Runbooks implements vscode.Disposable {
       const journal = tools.fromStoredJournal(stored.journal);
       if (journal.version !== tools.JOURNAL_VERSION) return undefined;
       const nowMs = Date.now();
-      const entry = { ...stored, journal: tools.resume(tools.correctClockSetback(journal, nowMs), nowMs) };
+      const entry = {
+        ...stored,
+        journal: tools.resume(new tools.RunbookDriver(journal, nowMs).journal, nowMs),
+      };
       // A damaged journal throws here, and not later in every check of all runbooks.
       this.evaluate(tools, entry);
       return entry;
@@ -229,12 +227,11 @@ export class Runbooks implements vscode.Disposable {
   /** Advances every runbook by the latest readings. */
   private async check(): Promise<void> {
     const tools = await loadTools();
-    const nowMs = Date.now();
     const before = this.entries;
     this.entries = before.map((entry) => {
-      const { seen } = this.read(tools, entry);
-      const journal = tools.correctClockSetback(entry.journal, nowMs);
-      return { ...entry, journal: seen === undefined ? journal : tools.observe(journal, seen, nowMs) };
+      const driver = this.driverOf(tools, entry);
+      driver.advance();
+      return { ...entry, journal: driver.journal };
     });
     this.publish(tools);
     for (const runbook of this.checked) this.updateReaders(tools, runbook);
@@ -270,21 +267,21 @@ export class Runbooks implements vscode.Disposable {
   }
 
   private evaluate(tools: Tools, entry: Entry): OpenRunbook {
-    const { journal } = entry;
-    const nowMs = Date.now();
-    const { seen: read, through } = this.read(tools, entry);
-    const seen = read ?? tools.NOTHING_SEEN;
-    const status = tools.runbookStatus(journal, seen, nowMs);
+    const { seen: live, through } = this.read(tools, entry);
+    const driver = new tools.RunbookDriver(entry.journal, Date.now(), live);
+    const state = driver.state();
+    const { journal, status } = state;
+    const isShortCure = tools.isShortCure(journal.case);
     const { shown, running, readers } = this.transientOf(journal.case.id);
     const problems = [...(readers?.problems() ?? [])];
     const apiProblems = new Map(problems.map(([id, { message, advice }]) => [id, t`${message} ${advice}`]));
-    const unread = tools.unreadAgents({ journal, seen, nowMs });
+    const unread = tools.unreadAgents(state);
     const refused = new Set(problems.flatMap(([id, { kind }]) => (REFUSALS.includes(kind) ? [id] : [])));
     const lacksAccess = unread.withoutRaft.filter(({ id }) => refused.has(id) || !readers?.hasAnswered(id));
     const apiProblem = lacksAccess.map(({ id }) => apiProblems.get(id)).find(Boolean) ?? "";
     // Lanekeeper runs the members of a test cluster itself, and they have no API.
     const access =
-      entry.testCluster === undefined
+      entry.testCluster === undefined && !isShortCure
         ? missingAccess({
             ...unread,
             gossipPool: this.gossipPool(entry),
@@ -293,15 +290,14 @@ export class Runbooks implements vscode.Disposable {
         : undefined;
     return {
       ...entry,
-      isAttached: read !== undefined,
-      seen,
+      ...state,
+      isAttached: live !== undefined || isShortCure,
       through,
-      status,
-      statements: tools.usefulStatements(journal, seen, nowMs),
-      needsPerson: tools.needsPerson(journal, status, seen, nowMs),
       canVerify:
-        read !== undefined && this.gossipPool(entry)?.via === undefined && tools.isIsolationStep(status),
-      commands: shown !== undefined && shown.step === status.current?.id ? shown.commands : [],
+        live !== undefined && this.gossipPool(entry)?.via === undefined && tools.isIsolationStep(status),
+      shown: driver.stillAllowed(
+        shown !== undefined && shown.step === status.current?.id ? shown.commands : [],
+      ),
       running,
       missingAccess: access,
       apiProblems,
@@ -309,15 +305,18 @@ export class Runbooks implements vscode.Disposable {
     };
   }
 
+  private driverOf(tools: Tools, entry: Entry): RunbookDriver {
+    return new tools.RunbookDriver(entry.journal, Date.now(), this.read(tools, entry).seen);
+  }
+
   private read(tools: Tools, { poolId: id, testCluster, journal }: Entry): PoolsRead {
-    const { readers, pasted = [] } = this.transientOf(journal.case.id);
+    const { readers } = this.transientOf(journal.case.id);
     // A pool whose thread has failed still has its last view, which proves nothing.
     const watched = [...this.sessions.list(), ...(readers?.list() ?? [])].flatMap(
       ({ view, aheadMs, hasEnded }) => (hasEnded || view === undefined ? [] : [{ view, aheadMs }]),
     );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
-    const { seen, through } = tools.observePools(watched, own, journal.case, Date.now());
-    return { through, seen: seen && tools.combineObservations([seen, ...pasted], Date.now()) };
+    return tools.observePools(watched, own, journal.case, Date.now());
   }
 
   private async store(entries: readonly Entry[]): Promise<void> {
@@ -335,4 +334,14 @@ export class Runbooks implements vscode.Disposable {
       this.timer = undefined;
     } else this.timer ??= setInterval(() => void this.check(), CHECK_INTERVAL_MS);
   }
+}
+
+/** The commands for hosts name the API's port and certificates. The editor never contacts `access`. */
+function withApi(journal: Journal, url: string, tls: ServerApi["tls"]): Journal {
+  const { caFile, clientCertFile, clientKeyFile, serverName } = tls;
+  const files = {
+    ...(caFile && { caFile }),
+    ...(clientCertFile && clientKeyFile && { clientCertFile, clientKeyFile }),
+  };
+  return { ...journal, access: { http: [url], ...files, ...(serverName && { tlsServerName: serverName }) } };
 }

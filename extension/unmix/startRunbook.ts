@@ -28,6 +28,7 @@ import { askForSides, chooseView, evidentSides, selectionIn, sideQuestion, undec
 /** The answers so far. */
 interface Draft {
   readonly openCase: Tools["openCase"];
+  readonly isShortCure: Tools["isShortCure"];
   readonly globalState: vscode.Memento;
   readonly view: PoolView;
   readonly selection: readonly MemberId[];
@@ -49,10 +50,14 @@ export async function askForCase(
 ): Promise<{ readonly poolId: string; readonly runbookCase: RunbookCase } | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
-  const [{ openCase }, firewallFormat] = await Promise.all([loadTools(), usualFirewallFormat(globalState)]);
+  const [{ openCase, isShortCure }, firewallFormat] = await Promise.all([
+    loadTools(),
+    usualFirewallFormat(globalState),
+  ]);
   const selection = selectionIn(sessions, view);
   const draft: Draft = {
     openCase,
+    isShortCure,
     globalState,
     view,
     selection,
@@ -66,7 +71,9 @@ export async function askForCase(
   const stepsNow = (): readonly Step[] => [
     ...(clicked === undefined ? [askSides] : []),
     ...draft.groups.map(askGroup),
-    ...(isRing(view) ? [] : [isKindInDoubt(draft) ? askKind : askFirewallFormat]),
+    ...(isRing(view) || hasNoMoreQuestions(draft)
+      ? []
+      : [isKindInDoubt(draft) ? askKind : askFirewallFormat]),
   ];
   const steps = () => stepsNow().map((step) => (frame: StepFrame) => step(frame, draft));
   const first = clicked === undefined && sides !== undefined ? 1 : 0;
@@ -125,11 +132,7 @@ const askKind: Step = async (frame, draft) => {
     description: textOf(draft.firewallFormat.title),
     mergeKind: undefined,
   };
-  const { hasSharedRaft } = await loadTools();
-  const guess = opened?.ok === true ? opened.value : undefined;
-  // Without a finding, the guess is plain pools. If the sides may share Raft, the safe runbook comes first.
-  const isRaftAtRisk = guess?.kind === "pools" && guess.certainty === "possible" && hasSharedRaft(guess);
-  const kinds = kindChoices(isRaftAtRisk ? "raft" : (guess?.kind ?? "pools"), hasRaft);
+  const kinds = kindChoices(opened?.ok === true ? opened.value.kind : "pools", hasRaft);
   const result = await pickStep(frame, placeHolder, [...kinds, format]);
   if (result.kind !== "next") return result;
   draft.kind = result.value.mergeKind;
@@ -141,6 +144,13 @@ const askKind: Step = async (frame, draft) => {
 /** Labels separate rings, so there is no firewall format to choose. */
 function isRing(view: PoolView): boolean {
   return rosterOfView(view).kind === "ring";
+}
+
+/** The short cure finds out by itself whether Raft is shared, and sides that are refused need no more questions. */
+function hasNoMoreQuestions(draft: Draft): boolean {
+  const opened = caseOf({ ...draft, kind: undefined });
+  if (opened?.ok === false) return draft.placements.size === draft.groups.length;
+  return opened !== undefined && draft.isShortCure(opened.value);
 }
 
 /** A kind is in doubt unless it is certain, or is a likely plain merge that puts no Raft at risk. */

@@ -195,7 +195,7 @@ describe.skipIf(isSkipped)("a runbook of a pool that was confirmed before it was
     await page.getByLabel("Paste the output of").fill("no member list");
     await page.getByLabel("Printed just now by").selectOption({ index: 0 });
     await page.getByRole("button", { name: "Add Output" }).click();
-    await page.getByText("No complete member list or Raft configuration found").waitFor();
+    await page.getByText("A runbook needs the complete output of one agent").waitFor();
     await workbench.screenshot("mixed-paste");
     await page.locator("vscode-button", { hasText: "Include These Members" }).click();
     await workbench.row("4 of 9: Isolate").waitFor();

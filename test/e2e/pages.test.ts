@@ -6,16 +6,17 @@ import { pageHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.t
 import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
-import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
-import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
-import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
-import { runbookView } from "../../engine/remediate/runbook/runbookView.ts";
 import { NO_EVENTS } from "../../engine/view/event.ts";
 import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { ADVANCED_PAGES, ALL_POOLS, PAGES, type Push } from "../../webview/protocol.ts";
 import { skip } from "../support/agents/agents.ts";
-import { OPENED_AT_MS, sampleJournal } from "../extension/unmix/sampleJournal.ts";
+import {
+  OPENED_AT_MS,
+  sampleJournal,
+  shownCommands,
+  viewOfRunbook,
+} from "../extension/unmix/sampleJournal.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { samplePush } from "../webview/sampleDay.ts";
@@ -242,20 +243,16 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       ...sampleJournal(),
       verified: { freeze: OPENED_AT_MS, evidence: OPENED_AT_MS, lanes: OPENED_AT_MS },
     };
-    const context = { journal, seen: NOTHING_SEEN, nowMs: OPENED_AT_MS };
-    const status = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
-    const commands = status.actions.flatMap((action) => {
-      const made = commandsOf(context, action);
-      return made.ok ? [made.value] : [];
-    });
-    const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
-    const runbook = runbookView({ ...facts, commands, statements: ["done"], canVerify: true }, OPENED_AT_MS);
+    const shown = shownCommands(journal, OPENED_AT_MS);
+    const runbook = viewOfRunbook(journal, OPENED_AT_MS, { shown, answers: ["done"], canVerify: true });
     const remediation: Push = { kind: "remediation", remediation: { runbooks: [runbook] } };
     const page = await open("a", [snapshot(merged), remediation, { kind: "page", page: "separate" }], scheme);
     if (scheme === "light") await page.setViewportSize(NARROW);
     const step = await page.getByRole("heading", { name: ": Isolate" }).boundingBox();
     expect(step?.y).toBeLessThan(NARROW.height / 5);
-    await page.getByRole("button", { name: "Put into terminal: sh rules.sh apply" }).click({ trial: true });
+    await page
+      .getByRole("button", { name: "Put into terminal: sh rules.sh check; sh rules.sh apply" })
+      .click({ trial: true });
     await look(page, `runbook-${scheme}`);
   });
 });

@@ -252,8 +252,10 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await workbench.page.locator(".statusbar-item", { hasText: "Separating 4/9" }).click();
     const dashboard = await workbench.webview(".foot");
     await dashboard.locator("h2", { hasText: ": Isolate" }).waitFor();
-    await dashboard.getByRole("button", { name: "Copy sh rules.sh apply" }).click();
-    await expect.poll(() => workbench.clipboard(), { timeout: PATIENCE_MS }).toBe("sh rules.sh apply");
+    await dashboard.getByRole("button", { name: "Copy sh rules.sh check; sh rules.sh apply" }).click();
+    await expect
+      .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
+      .toBe("sh rules.sh check\nsh rules.sh apply");
     await dashboard.getByText(/What was read: 4 of 4 member lists \(oldest .* ago\)/).waitFor();
     await dashboard.getByText("Test the isolation with pings").click();
     await dashboard.locator(".isolation", { hasText: "Sends 20 small UDP packets in 4 rounds" }).waitFor();

@@ -51,7 +51,7 @@ describe.skipIf(isSkipped)("two Serf pools without tags", () => {
     await operator.finishRunbook();
 
     expect(operator.steps.join("\n")).not.toContain("Raft");
-    expect(operator.copied.filter((text) => text.includes("\n"))).toEqual([]);
+    expect(operator.copied.filter((text) => /apply[^]*confirm/.test(text))).toEqual([]);
     for (const host of HOSTS) {
       const own = HOSTS.filter((other) => other[0] === host[0]);
       expect([host, await serf.alive(host, own)]).toEqual([host, true]);

@@ -52,10 +52,14 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
         ...common,
         name: "x-1",
         ip: THERE,
-        join: HERE,
+        server: true,
         extra: { ...shared, encrypt_verify_outgoing: false },
       }),
     );
+    // Each has elected itself, so neither takes the other into its Raft.
+    await eventually("the join", async () => {
+      return (await run(`consul join ${THERE}`, { CONSUL_HTTP_TOKEN: MANAGEMENT })).code === 0;
+    });
     await eventually("both to be in one pool", async () => (await agents[0]?.members())?.length === 2);
     const rights = {
       whole: 'node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" } operator = "write"',
@@ -104,7 +108,7 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
     const token = { CONSUL_HTTP_TOKEN_FILE: file("whole.token") };
     const rules = await run(`lanekeeper firewall ${SIDES} --http --raft-is-apart`, token);
     expect([rules.code, rules.out], rules.err).toEqual([0, expect.stringContaining(THERE)]);
-    const plan = await run(`lanekeeper unmix plan ${SIDES} --http -o by-api`, token);
+    const plan = await run(`lanekeeper unmix plan ${SIDES} --http --kind pools -o by-api`, token);
     expect(plan.code, plan.err).toBe(0);
     const next = await run("lanekeeper unmix next by-api", token);
     expect([next.code, next.out], next.err).toEqual([0, expect.stringContaining("one member list")]);
@@ -122,11 +126,11 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
   });
 
   it("is continued by the command that a runbook prints", async () => {
-    const plan = `lanekeeper unmix plan ${SIDES} --from ${HERE}:8301 --key-file key.txt -o taken-apart`;
+    const plan = `lanekeeper unmix plan ${SIDES} --from ${HERE}:8301 --key-file key.txt --kind pools -o taken-apart`;
     const { out, err } = await run(plan);
     const printed = /^ +(lanekeeper unmix next .+)/m.exec(out)?.[1] ?? "";
     expect(printed, err).toContain("--done 1");
-    const next = await run(printed);
+    const next = await run(printed, { CONSUL_HTTP_TOKEN: MANAGEMENT });
     expect(next).toMatchObject({ code: 0, err: expect.not.stringContaining("encrypted") });
     expect(next.out).toContain("member lists, ");
   });

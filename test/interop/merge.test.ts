@@ -162,7 +162,8 @@ describe("Consul datacenters", () => {
       // The tags alone prove nothing. The pool's clock does, and either may be seen first.
       expect(finding.certainty === "certain").toBe(evidence.includes("joined another pool first"));
       expect(evidence).toContain("may be merged too");
-      expect(worded(finding.firstStep)).not.toMatch(/(?<!Don't )apply firewall rules/);
+      expect(worded(finding.firstStep)).toMatch(/^Copy Raft's folder/);
+      expect(worded(finding.firstStep)).not.toMatch(/(?<!Don't [^.]*)apply firewall rules/);
       expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
       await lists(s1, "c2");
       const members = await outputsOf("R-bootstrap-members", [[s1, "members", "-detailed"]]);

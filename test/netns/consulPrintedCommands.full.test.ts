@@ -1,6 +1,7 @@
 /**
  * Two Consul clusters that are both named dc1, with three servers and a client each, were merged before
- * anybody looked. They are separated by the printed commands alone, from `observe` to the runbook's end.
+ * anybody looked. The short cure stops, because the marks are mistyped. They are separated with a firewall, by
+ * the printed commands alone, from `observe` to the runbook's end.
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
@@ -40,14 +41,18 @@ describe.skipIf(isSkipped).each([
 
   it("are separated, each with its own keys, and none of the other's without a warning", async () => {
     await startMerged();
-    const operator = new Operator(await consul.driven(HOSTS));
-    await operator.follow(`lanekeeper observe ${consul.lab.ip("a1")}:8301 --once`, 20);
+    const operator = new Operator(await consul.driven(HOSTS, "lan", { MARK_A: "typo-a", MARK_B: "typo-b" }));
+    const observe = `lanekeeper observe ${consul.lab.ip("a1")}:8301 --once`;
+    await expect(operator.follow(observe, 5)).rejects.toThrow(/Neither side can stay/);
+    const [instead = ""] = /lanekeeper unmix say \S+ firewall/.exec(operator.transcript()) ?? [];
+    operator.typed.length = 0;
+    await operator.follow(instead, 20);
 
     const [shown, transcript] = [operator.shownSteps(), operator.transcript()];
     expect(shown.length).toBeLessThanOrEqual(Number(/^Step 1 of (\d+)/m.exec(transcript)?.[1]));
     if (clientAddr === "0.0.0.0") {
       expect(shown, transcript).toEqual([...new Set(shown)]);
-      expect(operator.typed.slice(1).filter(({ code }) => code !== 0)).toEqual([]);
+      expect(operator.typed.filter(({ code }) => code !== 0)).toEqual([]);
       expect(transcript).not.toContain("Save what this prints");
     }
     // Whether one side kept a Raft of its own is up to chance.

@@ -7,7 +7,15 @@ import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
 import { Drive, type Driven } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
-import { fileOn, logContents, NOT_NOW, runAsAdvised, saveAsAdvised, snapshotContents } from "./savedData.ts";
+import {
+  copyOn,
+  fileOn,
+  logContents,
+  NOT_NOW,
+  runAsAdvised,
+  saveAsAdvised,
+  snapshotContents,
+} from "./savedData.ts";
 
 const obstacle = labObstacle(["consul"], ["nft", "iptables", "curl"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
@@ -35,9 +43,9 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     let driven: Driven;
     let drive: Drive;
     const loser = (): "a" | "b" => (drive.journal.survivor === "a" ? "b" : "a");
-    /** The snapshot that the runbook's first step is to write. It is named like the copy of the log. */
+    /** The snapshot that the runbook's first step is to write. */
     const snapshotOf = (side: string): string =>
-      fileOn(driven, `${side}1`, `side-${side}.raft`).replace(/raft$/, "snap");
+      `${raft.lab.folder}/${side}1/lanekeeper-${drive.journal.case.id.slice(-4)}-side-${side}.snap`;
 
     beforeAll(async () => {
       // Coordinates are all that an idle site writes. At the default timing, a busy machine causes no elections.
@@ -70,7 +78,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       await drive.run("isolate");
       for (const side of ["a", "b"]) {
         const file = snapshotOf(side);
-        const saved = existsSync(file) ? snapshotContents(file) : logContents(file.replace(/snap$/, "raft"));
+        const saved = existsSync(file) ? snapshotContents(file) : logContents(copyOn(driven, `${side}1`));
         expect(saved).toContain(`of-${side}`);
       }
       if (id === "stalled") expect(existsSync(snapshotOf("a"))).toBe(false);

@@ -28,6 +28,7 @@ import {
   type RunbookStatus,
 } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
+import { commandBlocks } from "../../engine/view/remediation.ts";
 import { complaints } from "./generated.ts";
 import type { Lab } from "./lab.ts";
 import { worded } from "../support/worded.ts";
@@ -68,7 +69,9 @@ export class Drive {
   ) {
     const opened = openCase(roster, sides, { ...options, nowMs: Date.now() });
     if (!opened.ok) throw new Error(opened.error);
-    this.journal = openJournal(opened.value, Date.now());
+    // shortCure.ts tests the runbook without a firewall.
+    const firewall = opened.value.kind === "raft" && { firewallReason: "This is a test." };
+    this.journal = openJournal({ ...opened.value, ...firewall }, Date.now());
   }
 
   get board(): RunbookStatus {
@@ -178,28 +181,25 @@ export class Drive {
 }
 
 export interface PrintedBlock {
+  /** The hosts that run the lines at the same time. */
   readonly hosts: readonly string[];
   readonly lines: readonly string[];
 }
 
 /** A line such as `# first the clients: on a2 and b2` names the hosts for the next lines; without one, `where` does. */
 export function blocksOf(
-  lines: readonly string[],
+  printed: readonly string[],
   where: string,
   { hosts: all, member }: Driven,
 ): PrintedBlock[] {
   const hostOf = (name: string): string[] => all.filter((host) => member(host) === name);
   const one = /^On ONE agent of [^,]+, (\S+)\. /.exec(where)?.[1];
   if (one === undefined && where.startsWith("On ONE agent")) throw new Error(where);
-  const blocks: { hosts: readonly string[]; lines: string[] }[] = [];
-  for (const line of lines) {
-    const told = /^# (?:(.*): )?on (.+)$/.exec(line);
-    if (told !== null) {
-      const named = (told[2] ?? "").split(/, | and /).flatMap(hostOf);
-      blocks.push({ hosts: /\bone of them\b/.test(told[1] ?? "") ? named.slice(0, 1) : named, lines: [] });
-    } else if (blocks.length === 0) {
-      blocks.push({ hosts: one === undefined ? all : hostOf(one), lines: [line] });
-    } else blocks.at(-1)?.lines.push(line);
-  }
-  return blocks;
+  return commandBlocks(printed).flatMap(({ hosts, lines }) => {
+    const [, when = "", names] = /^(?:(.*): )?on (.+)$/.exec(hosts) ?? [];
+    if (names === undefined) return [{ hosts: one === undefined ? all : hostOf(one), lines }];
+    const named = names.split(/, | and /).flatMap(hostOf);
+    if (when.includes("one at a time")) return named.map((host) => ({ hosts: [host], lines }));
+    return [{ hosts: /\bone of them\b/.test(when) ? named.slice(0, 1) : named, lines }];
+  });
 }

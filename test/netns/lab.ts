@@ -3,6 +3,7 @@
  * what an agent sends crosses real links, and rules are applied exactly as generated. Needs root.
  */
 import { execFile, execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -168,6 +169,12 @@ export class Lab {
 
   log(name: string): string {
     return this.logs.get(name) ?? "";
+  }
+
+  /** Resolves when the program has ended. */
+  async ended(name: string): Promise<void> {
+    const child = this.children.get(name);
+    if (child?.exitCode === null && child.signalCode === null) await once(child, "exit");
   }
 
   async stop(name: string, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {

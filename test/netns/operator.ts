@@ -2,7 +2,7 @@
  * An operator at a terminal on one host of the lab, who knows one address and nothing else. Every further
  * command, of Lanekeeper or on a host, is copied from what the command before it printed.
  */
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { blocksOf, type Driven } from "./drive.ts";
 import { complaints } from "./generated.ts";
@@ -15,11 +15,15 @@ export interface Typed extends Outcome {
 export class Operator {
   /** Lanekeeper's commands, in order. */
   readonly typed: Typed[] = [];
+  /** What the commands of the last step printed on the hosts. */
+  lastOutput = "";
   private readonly folder: string;
 
   constructor(
     private readonly driven: Driven,
     private readonly host = "rt",
+    /** Gets each step before its commands are run. */
+    private readonly read: (step: string) => Promise<void> = () => Promise.resolve(),
   ) {
     this.folder = path.join(driven.lab.folder, host);
     // A copy, because `dist` may be rebuilt in the minutes that a runbook takes.
@@ -32,12 +36,16 @@ export class Operator {
   async follow(first: string, commandsMax: number): Promise<void> {
     for (let command = first; ;) {
       const { stdout } = await this.type(command);
+      if (/^ {2}STOP /m.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
+      await this.read(stdout);
+      for (const section of stdout.split("\n\n")) {
+        if (section.startsWith("To run:")) await this.runOnHosts(section);
+        if (section.startsWith("Save what this prints")) await this.collectOutput(section);
+        const file = /^Save all that it prints in (\S+)\./.exec(section)?.[1];
+        if (file !== undefined) writeFileSync(path.join(this.folder, file), this.lastOutput);
+      }
       if (stdout.startsWith("Done: ")) return;
       if (this.typed.length >= commandsMax) throw new Error(`too many commands:\n${this.transcript()}`);
-      for (const section of stdout.split("\n\n")) {
-        if (section.startsWith("To run: ")) await this.runOnHosts(section);
-        if (section.startsWith("Save what this prints")) await this.collectOutput(section);
-      }
       const next = /(?:^ {4}|: +|(?:Then|If not) +)(lanekeeper unmix (?:plan|next) .*)$/m.exec(stdout)?.[1];
       if (next === undefined) throw new Error(`no next command:\n${this.transcript()}`);
       command = next;
@@ -79,7 +87,9 @@ export class Operator {
   /** Copies the section's files to the hosts that it names, and runs its lines there, block by block. */
   private async runOnHosts(section: string): Promise<void> {
     const { lab, env } = this.driven;
-    const [, where = "", ...rest] = section.split("\n");
+    const [, ...rest] = section.split("\n");
+    const [where = ""] = rest;
+    this.lastOutput = "";
     const files = /^ {2}Files: (.*)$/m.exec(section)?.[1]?.split(" ") ?? [];
     // A sentence between two groups of lines ends the first group. Lines for emergencies are left out.
     const groups =
@@ -99,6 +109,12 @@ export class Operator {
       );
       const failures = complaints(outcomes);
       if (failures.length > 0) throw new Error(`${failures.join("\n")}\n${this.transcript()}`);
+      this.lastOutput += outcomes.map(({ stdout }) => stdout).join("");
+      if (process.env["LK_TRANSCRIPT"] !== undefined)
+        appendFileSync(
+          `${process.env["LK_TRANSCRIPT"]}.hosts`,
+          outcomes.map(({ stdout, stderr }) => stdout + stderr).join(""),
+        );
     }
   }
 

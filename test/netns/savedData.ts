@@ -1,5 +1,5 @@
 /** Runs the commands that a text advises for saving data, and looks into the snapshots that they write. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { textOf, type Message } from "../../engine/base/message.ts";
@@ -31,26 +31,29 @@ export async function runAsAdvised(
 export async function saveAsAdvised(driven: Driven, host: string, advice: Message): Promise<string> {
   const folder = path.join(driven.lab.folder, host);
   const before = readdirSync(folder);
-  const mayRepeat = (error: unknown): boolean =>
-    [textOf(advice), String(error)].every((text) => text.includes(NOT_NOW));
+  await runAsAdvised(driven, host, advice, "cp -a");
   const end = Date.now() + TRIES_MS;
   const outcome = await eventually(`a snapshot on ${host}`, async () => {
     try {
       await runAsAdvised(driven, host, advice, "snapshot save");
       return "saved";
     } catch (error) {
-      if (mayRepeat(error)) return Date.now() > end && "refused";
+      if (String(error).includes(NOT_NOW)) return Date.now() > end && "refused";
       throw error;
     }
   });
-  if (outcome === "refused") {
-    const [, toCopy = ""] = /copy the folder `(.*?)`/.exec(textOf(advice)) ?? [];
-    return logContents(path.join(driven.env(host)["DATA_DIR"] ?? "", toCopy));
-  }
+  if (outcome === "refused") return logContents(copyOn(driven, host));
   const [written = ""] = readdirSync(folder).filter(
     (name) => !before.includes(name) && name.endsWith(".snap"),
   );
   return snapshotContents(path.join(folder, written));
+}
+
+/** The first copy of Raft's folder on a server. */
+export function copyOn({ env }: Driven, host: string): string {
+  const data = env(host)["DATA_DIR"] ?? "";
+  const folder = existsSync(path.join(data, "server")) ? path.join(data, "server") : data;
+  return path.join(folder, readdirSync(folder).find((name) => name.startsWith("raft.copy-")) ?? "no copy");
 }
 
 /** The file on the host whose name ends like this. */

@@ -4,12 +4,16 @@
  */
 import { createServer, type Server } from "node:http";
 import path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "./lab.ts";
 
 export interface Unit {
   /** Starts it over its old data, and waits until it answers, as a unit of Type=notify does. */
   readonly start: (host: string) => Promise<void>;
 }
+
+/** systemd's RestartSec. */
+const RESTART_MS = 100;
 
 const SYSTEMCTL = (socket: string, host: string): string => `#!/bin/sh
 verb=$1; signal=SIGTERM
@@ -21,10 +25,14 @@ exec curl -sS --fail --max-time 90 --unix-socket ${socket} "http://unit/${host}/
 export class Units {
   private readonly server: Server;
   private readonly socket: string;
+  /** The latest start of each agent that is meant to run. */
+  private readonly wanted = new Map<string, symbol>();
 
   constructor(
     private readonly lab: Lab,
     private readonly unit: Unit,
+    /** Restarts an agent that ends by itself, like systemd's Restart=always. */
+    private readonly isSupervising = false,
   ) {
     this.socket = path.join(lab.folder, "units.sock");
     this.server = createServer((request, response) => {
@@ -51,13 +59,15 @@ export class Units {
   }
 
   close(): void {
+    this.wanted.clear();
     this.server.close();
   }
 
-  private async perform(host: string, verb: string, signal: string): Promise<void> {
+  async perform(host: string, verb: string, signal = "SIGTERM"): Promise<void> {
+    this.wanted.delete(host);
     switch (verb) {
       case "start":
-        return this.unit.start(host);
+        return this.start(host);
       case "stop":
         return this.lab.stop(host, "SIGTERM");
       case "kill":
@@ -65,5 +75,19 @@ export class Units {
       default:
         throw new Error(`no such word: ${verb}`);
     }
+  }
+
+  private async start(host: string): Promise<void> {
+    const run = Symbol(host);
+    this.wanted.set(host, run);
+    await this.unit.start(host);
+    if (this.isSupervising) void this.supervise(host, run);
+  }
+
+  private async supervise(host: string, run: symbol): Promise<void> {
+    await this.lab.ended(host);
+    await pause(RESTART_MS);
+    // A stop may end the agent before it answers.
+    if (this.wanted.get(host) === run) await this.start(host).catch(() => undefined);
   }
 }

@@ -12,9 +12,9 @@
   const { id, action, title, where, files, lines, afterwards, notes } = $derived(commands);
 </script>
 
-<section class="commands" aria-label={title}>
-  <h3>{title}</h3>
-  <p class="where">{where}</p>
+<section class="commands" aria-label={title || t`Commands`}>
+  {#if title !== ""}<h3>{title}</h3>{/if}
+  {#if where !== ""}<p class="where">{where}</p>{/if}
   {#if files.length > 0}
     <p class="offers-row">
       <span>{t`Files:`}</span>

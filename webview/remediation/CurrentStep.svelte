@@ -9,6 +9,7 @@
   import Commands from "./Commands.svelte";
   import JoinLines from "./JoinLines.svelte";
   import MissingAccess from "./MissingAccess.svelte";
+  import PasteOutput from "./PasteOutput.svelte";
   import { waitOf } from "./progress.ts";
   import Readings from "./Readings.svelte";
   import StepReasons from "./StepReasons.svelte";
@@ -22,6 +23,12 @@
   /** What is missing unfolds by itself once the step takes longer than one round of readings, or than it should. */
   const READING_ROUND_MS = 45_000;
   const isOverdue = $derived(dashboard.nowMs - now.sinceMs > Math.max(now.longestMs, READING_ROUND_MS));
+
+  const ANSWERS = {
+    done: t`Mark as Done`,
+    kept: t`Keep the Rules Permanently`,
+    firewall: t`Use a Firewall Instead`,
+  };
 
   let card: HTMLElement | undefined;
   // The step before may have ended far down the page, and a new step may begin with an outage warning.
@@ -65,14 +72,18 @@
     <p class="message" role="status">{title}: <Sentence text={error} /></p>
   {/each}
   <MissingAccess {runbook} {now} />
+  {#if now.needsOutput}<PasteOutput runbook={runbook.id} label={t`Paste all that it prints:`} />{/if}
+  {#each now.isStopped ? now.missing : [] as sentence (sentence)}
+    <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={sentence} /></p>
+  {/each}
   {#if now.statements.length > 0}
     <div class="confirm">
       {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
       <p class="offers-row">
         {#each now.statements as what (what)}
           <Button
-            label={what === "kept" ? t`Keep the Rules Permanently` : t`Mark as Done`}
-            look={what === "kept" ? "secondary" : "primary"}
+            label={ANSWERS[what]}
+            look={what === "done" ? "primary" : "secondary"}
             onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what })}
           />
         {/each}
@@ -84,14 +95,14 @@
   {/if}
 
   <div class="step-progress">
-    {#if now.missing.length > 0}
+    {#if now.missing.length > 0 && !now.isStopped}
       <details open={isOverdue}>
         <summary aria-live="polite">{t`Status: ${now.progress}`}</summary>
         <ul>
           {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
         </ul>
       </details>
-    {:else if now.confirm === ""}
+    {:else if now.confirm === "" && !now.isStopped}
       <p aria-live="polite">{t`Status: ${now.progress}`}</p>
     {/if}
     {#each now.sides as { name, good, of } (name)}
@@ -113,6 +124,9 @@
   <details>
     <summary>{t`Why, what to do if it fails, and how to undo it`}</summary>
     <StepReasons {step} />
+    {#if now.step === "stopAll" && runbook.isShortCure}
+      <PasteOutput runbook={runbook.id} label={t`Newer output of step 2, from all servers:`} />
+    {/if}
     <Button
       label={t`Mark an Agent as Stopped…`}
       look="link"

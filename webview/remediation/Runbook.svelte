@@ -3,8 +3,10 @@
   import type { RunbookView } from "../../engine/view/remediation.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import CommandLines from "./CommandLines.svelte";
   import CurrentStep from "./CurrentStep.svelte";
   import Isolation from "./Isolation.svelte";
   import StepList from "./StepList.svelte";
@@ -21,7 +23,18 @@
     {#if now !== undefined && current !== undefined}
       {#key now.step}<CurrentStep {runbook} {now} step={current} />{/key}
     {:else}
-      <section class="card finished"><p>{t`✔ All steps are done. The two pools are separate.`}</p></section>
+      <section class="card finished">
+        {#if runbook.remaining === undefined}
+          <p>{t`✔ All steps are done. The two pools are separate.`}</p>
+        {:else}
+          <h2>{t`✔ The two clusters are separate. This is left to do:`}</h2>
+          <ul>
+            {#each runbook.remaining.notes as note (note)}<li><Sentence text={note} /></li>{/each}
+          </ul>
+          <h3>{t`List the data to review`}</h3>
+          <CommandLines runbook={id} lines={runbook.remaining.lines} />
+        {/if}
+      </section>
     {/if}
     {#if isolation !== undefined && (isVerified || now?.canVerify === true)}
       <details class="card isolation" open={isVerified}>
@@ -67,7 +80,7 @@
             onclick={() => dashboard.send("poolCommand", { command: "compare" })}
           />{/if}
       {/if}
-      {#if now !== undefined}
+      {#if now !== undefined && !runbook.isShortCure}
         <Button
           label={t`Rehearse on a Simulated Copy`}
           look="link"

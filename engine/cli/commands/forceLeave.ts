@@ -13,10 +13,9 @@ import {
 } from "../../remediate/firewall/sides.ts";
 import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
 import { RING_WAY, RUN } from "../../diagnose/verdict/steps.ts";
-import { agentLists, reportedLists } from "../../remediate/runbook/observation.ts";
-import { LEAVE_DEFAULTS, planForceLeave } from "../../remediate/runbook/forceLeave.ts";
-import { forceLeaveScript } from "../../remediate/runbook/forceLeaveScript.ts";
-import { defaultStyle, LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
+import { forceLeaveFiles } from "../../remediate/runbook/forceLeaveScript.ts";
+import { requestForceLeave } from "../../remediate/runbook/leaveRequest.ts";
+import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { parseFilter } from "../../view/filter.ts";
@@ -98,23 +97,18 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   const isOneSided = options.filter !== undefined;
   const empty = (["a", "b"] as const).find((key) => split[key].length === 0);
   if (empty !== undefined) return exitWith(1, emptyText(isOneSided, empty, sides.value[empty].name));
-  const names = { a: sides.value.a.name, b: sides.value.b.name };
-  const lists = view === undefined ? reportedLists(source.value.lists, split) : agentLists(view, split);
-  const plan = planForceLeave(roster, split, names, { ...LEAVE_DEFAULTS, lists, batchSize, pauseSeconds });
-  const sets = plan.sets.filter(({ on }) => !isOneSided || on === "a");
+  const { plan, sets, obstacle } = requestForceLeave(source.value, sides.value, { batchSize, pauseSeconds });
   for (const { sideName, targets, refused } of sets) {
     warn(`${sideName}: ${targets.length} to force-leave, ${refused.length} left out`);
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
-  const texts = sets.map((set) => ({
-    name: `force-leave-${set.on}.sh`,
-    text: forceLeaveScript(plan, set, style ?? defaultStyle(roster.kind)),
-  }));
+  if (obstacle !== "") return exitWith(1, obstacle);
+  const files = sets.map((set) => forceLeaveFiles(plan, set, style));
   if (options.output === undefined) {
-    for (const { name, text } of texts)
-      process.stdout.write(`${texts.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
+    for (const [{ name, text }] of files)
+      process.stdout.write(`${files.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
   } else {
-    const outputs = generatedFilesIn(options.output, texts);
+    const outputs = generatedFilesIn(options.output, files.flat());
     const written = writeFiles(outputs, { createFolders: true });
     if (!written.ok) return exitWith(2, written.error.message);
     warn(`wrote ${outputs.map(({ path }) => path).join(", ")}`);

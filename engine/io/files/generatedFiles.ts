@@ -5,7 +5,7 @@ import type { OutputFile } from "./writeFiles.ts";
 
 /** How generated files begin, in this release and in earlier ones. */
 const HEADERS: readonly RegExp[] = [
-  /^(?:#!.*\s+)?# (?:Removes the )?Lanekeeper (?:rule set|force-leave commands) /,
+  /^(?:#!.*\s+)?# (?:Removes the )?Lanekeeper (?:rule set|(?:force-leave|cure) commands) /,
   /^# (?:Rule set `|Unmix runbook )\w/,
   // A runbook's peers.json, which can't have a comment.
   /^\[\n {2}\{\n {4}"id": "[\w-]+",\n {4}"address": "[^"]+",\n {4}"non_voter": false\n/,

@@ -10,6 +10,7 @@ import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
 import { writeFiles, type OutputFile } from "./writeFiles.ts";
+import { isShortCure, otherSide } from "../../remediate/runbook/case.ts";
 import { correctClockSetback } from "../../remediate/runbook/clockSetback.ts";
 import {
   fromStoredJournal,
@@ -125,6 +126,7 @@ const member = v.object({
   system: v.exactOptional(v.string()),
   partition: v.exactOptional(v.string()),
   nodeId: v.exactOptional(v.string()),
+  release: v.exactOptional(v.string()),
   side: v.picklist(["a", "b", "apart"]),
   alsoAt: v.exactOptional(v.array(v.object({ ip: v.string(), port: whole }))),
 });
@@ -132,7 +134,8 @@ const member = v.object({
 const runbookCase = v.object({
   // The id becomes part of file names.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
-  edition: v.exactOptional(v.literal(2)),
+  edition: v.exactOptional(v.picklist([2, 3])),
+  firewallReason: v.exactOptional(v.string()),
   kind: v.picklist(Object.values(KIND_LETTERS)),
   certainty: v.picklist(["certain", "likely", "possible"]),
   pool: v.string(),
@@ -167,6 +170,7 @@ const access = v.object({
   http: texts,
   rpc: texts,
   tokenFile: text,
+  tokenFileB: text,
   authFile: text,
   caFile: text,
   clientCertFile: text,
@@ -182,6 +186,40 @@ const readings = v.object({
     v.object({ ...reading, states: v.string(), isPartial: v.boolean(), unknownMembers: v.array(v.string()) }),
   ),
   raft: v.array(v.object({ ...reading, peers: v.array(peer) })),
+});
+
+const savedFile = { path: v.string(), takenAtMs: whole };
+const names = v.array(v.string());
+
+const report = v.object({
+  agent: whole,
+  task: v.picklist(["save", "check"]),
+  isRefused: v.boolean(),
+  files: v.array(
+    v.object({
+      ...savedFile,
+      index: whole,
+      isCurrent: v.boolean(),
+      marks: v.array(side),
+      servers: v.array(side),
+    }),
+  ),
+  peers: v.array(peer),
+  alive: v.array(whole),
+  listed: v.array(whole),
+  unknownMembers: names,
+  datacenters: names,
+  hasNewKey: v.boolean(),
+  isRestored: v.boolean(),
+});
+
+const decision = v.object({
+  stays: side,
+  file: v.object({ ...savedFile, agent: whole, isClean: v.boolean() }),
+  isOverwritten: v.boolean(),
+  order: v.array(whole),
+  cleanIndex: v.object({ a: whole, b: whole }),
+  datacenters: names,
 });
 
 const journal = v.object({
@@ -208,7 +246,10 @@ const journal = v.object({
   isolation: v.optional(
     v.object({ atMs: whole, rows: v.array(row), isConfirmed: v.optional(v.boolean(), false) }),
   ),
+  reports: v.optional(v.array(report)),
+  decision: v.optional(decision),
   alarm: v.string(),
+  doubt: v.optional(v.object({ sinceMs: whole, reason: v.string() })),
   resumedAtMs: whole,
   oldFiles: v.optional(v.record(v.string(), whole)),
   access: v.optional(access),
@@ -233,7 +274,19 @@ export function parseJournal(text: string): Result<Journal, string> {
   const newer = newerFormat(version, JOURNAL_VERSION);
   if (newer !== undefined) return fail(newer);
   const found = v.safeParse(journal, json);
-  if (found.success) return ok(fromStoredJournal(found.output));
+  if (found.success) return checkDecision(fromStoredJournal(found.output));
   const [issue] = found.issues;
   return fail(`${v.getDotPath(issue) ?? "the whole"}: ${issue.message.replace(/ but received.*/s, "")}`);
+}
+
+function checkDecision(read: Journal): Result<Journal, string> {
+  const { decision: made, case: opened, verified } = read;
+  if (made === undefined)
+    return isShortCure(opened) && verified.survivor !== undefined
+      ? fail("decision: it is missing, although its step is done")
+      : ok(read);
+  const isOfLeavingSide = (id: number): boolean => opened.members[id]?.side === otherSide(made.stays);
+  return [made.file.agent, ...made.order].every(isOfLeavingSide)
+    ? ok(read)
+    : fail("decision: it names a server that isn't on the side that leaves");
 }

@@ -7,6 +7,9 @@ import { coveringRanges, missingRanges } from "../../observe/client/admission.ts
 import { looksLikeTunnel, splitMember } from "../../observe/client/tunnels.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { CONSUL_API_PORTS, parseApiUrl } from "../../protocol/products/apiUrl.ts";
+import { commandBlocks } from "../../view/remediation.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { serverTools } from "./agentText.ts";
 import { hasSharedRaft, type CaseMember } from "./case.ts";
 import { agentsToRead } from "./checks.ts";
 import type { Access, Journal } from "./journal.ts";
@@ -21,6 +24,7 @@ export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
   http: "--http",
   rpc: "--rpc",
   tokenFile: "--token-file",
+  tokenFileB: "--token-file-b",
   authFile: "--auth-file",
   caFile: "--ca-file",
   clientCertFile: "--client-cert-file",
@@ -78,6 +82,10 @@ export function withoutLoopback({ gossip = [], http = [], rpc = [], ...rest }: A
   return { ...rest, ...Object.fromEntries(kept) };
 }
 
+export function isOnSideB({ case: { members } }: Journal, url: string): boolean {
+  return members.some(({ side, ip }) => side === "b" && ip !== "" && ip === placeOf(url).host);
+}
+
 function placeOf(text: string, usualPort = 1): { readonly host: string; readonly port: number } {
   const place = text.includes("://") ? parseApiUrl(text) : parseHostPort(splitMember(text).place, usualPort);
   return place.ok ? place.value : { host: "", port: 0 };
@@ -104,20 +112,48 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   };
 }
 
-/**
- * The likely URL of each server's HTTP API, since gossip doesn't advertise it. It has the scheme of
- * `knownUrl`, and also its port if that URL is a member's own.
- */
+/** The likely URL of each server's HTTP API, since gossip doesn't advertise it. */
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
-  const { members, poolKind } = journal.case;
+  const { scheme, port } = likelyApi(journal, knownUrl);
+  return agentsToRead(journal)
+    .filter(({ isServer, ip }) => isServer && ip !== "")
+    .map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
+}
+
+/** The scheme of `knownUrl`, and also its port if that URL is a member's own. */
+function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "") {
   const parsed = parseApiUrl(knownUrl);
   const known = parsed.ok ? parsed.value : undefined;
   const scheme = known?.url.startsWith("https:") === true ? "https" : "http";
   const usualPort = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
   const port = known !== undefined && members.some(({ ip }) => ip === known.host) ? known.port : usualPort;
-  return agentsToRead(journal)
-    .filter(({ isServer, ip }) => isServer && ip !== "")
-    .map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
+  return { scheme, port, isDefault: scheme === "http" && port === usualPort };
+}
+
+/** A line that calls the product's command line, by itself or through one of our scripts. */
+const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|^sh (?:force-leave|cure\.sh (?!reset))/;
+
+/** If the API is known to have TLS or another port, each block that calls it first says so in variables. */
+export function withApiSettings(journal: Journal, lines: readonly string[]): readonly string[] {
+  const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
+  const { scheme, port, isDefault } = likelyApi(journal, http[0]);
+  if (isDefault) return lines;
+  const { addressVariable, variablePrefix } = serverTools(journal.case.poolKind);
+  const settings = Object.entries({
+    [addressVariable]: `${scheme}://127.0.0.1:${port}`,
+    [`${variablePrefix}_CACERT`]: caFile,
+    [`${variablePrefix}_CLIENT_CERT`]: clientCertFile,
+    [`${variablePrefix}_CLIENT_KEY`]: clientKeyFile,
+    [`${variablePrefix}_TLS_SERVER_NAME`]: tlsServerName,
+  }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
+  );
+  // Stays English: it is a command.
+  return commandBlocks(lines).flatMap((block) => [
+    ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
+    ...(block.lines.some((line) => CALLS_API.test(line)) ? [`export ${settings.join(" ")}`] : []),
+    ...block.lines,
+  ]);
 }
 
 function needsRaft({ case: runbookCase }: Journal): boolean {

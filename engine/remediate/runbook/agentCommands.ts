@@ -191,13 +191,13 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
     title: t`Restart the servers without their snapshot of the WAN pool`,
     where: t`Root on ${servers.length} servers, never two of one side at a time.`,
     files: [],
-    lines: servers.flatMap((server) => [
-      ...onEach([server]),
+    lines: [
+      ...onEach(servers, t`one at a time`),
       stopLine(runbookCase.poolKind),
       `rm -f "\${${DATA_DIR}:?}/serf/remote.snapshot"`,
       startLine(runbookCase.poolKind),
       "until consul operator raft list-peers; do sleep 1; done",
-    ]),
+    ],
     notes: [
       RUN_NOTE,
       DATA_DIR_NOTE,

@@ -38,44 +38,70 @@ export function hostNames(members: readonly CaseMember[]): string {
   return textOf(listed(names, Infinity));
 }
 
-// The commands that save and compare a server's state, and the folder of Raft's files. Source: consul
-// command/snapshot; nomad command/operator_snapshot_*.go, nomad/server.go setupRaft.
-
+/**
+ * The commands and files of a product with Raft. Source: consul command/snapshot; nomad
+ * command/operator_snapshot_*.go, nomad/server.go setupRaft.
+ */
 export interface ServerTools {
+  readonly program: string;
+  /** The prefix of the variables that its command line reads. */
+  readonly variablePrefix: string;
+  readonly addressVariable: string;
+  readonly tokenVariable: string;
   /** Followed by `save`, `inspect` or `restore`. */
   readonly snapshot: string;
-  /**
-   * What to run before a snapshot is tried again. After servers were added, Raft takes no snapshot until
-   * something is written. Consul writes by itself; an idle Nomad needs a harmless write.
-   */
-  readonly beforeRetry: string;
+  readonly listPeers: string;
+  readonly forceLeave: string;
+  readonly keygen: string;
+  /** After servers were added, Raft takes no snapshot until something is written. */
+  readonly harmlessWrite: string;
   /** Lists the data of the server that it runs on: top-level keys, or jobs. */
   readonly listData: string;
-  /** Prints a checksum of this server's own state. It is equal on all servers of one Raft cluster. */
-  readonly stateSum: string;
+  /** Prints this server's own keys or jobs. They are equal on all servers of one Raft cluster. */
+  readonly exportData: string;
+  /** Lists what a user would look through for the other side's data. */
+  readonly review: readonly string[];
   /** The folder with `node-id`, `raft` and `serf`, as a shell word without its closing quote. */
   readonly folder: string;
   readonly rpcPort: number;
 }
 
+const CONSUL: ServerTools = {
+  program: "consul",
+  variablePrefix: "CONSUL",
+  addressVariable: "CONSUL_HTTP_ADDR",
+  tokenVariable: "CONSUL_HTTP_TOKEN",
+  snapshot: "consul snapshot",
+  listPeers: "consul operator raft list-peers",
+  forceLeave: "consul force-leave",
+  keygen: "consul keygen",
+  harmlessWrite: "consul kv delete lanekeeper-no-such-key",
+  listData: "consul kv get -stale -keys",
+  exportData: "consul kv export -stale ''",
+  review: ["consul kv get -keys -separator=''", "consul catalog services"],
+  folder: `"\${${DATA_DIR}:?}`,
+  rpcPort: CONSUL_PORTS.rpc,
+};
+
+const NOMAD: ServerTools = {
+  program: "nomad",
+  variablePrefix: "NOMAD",
+  addressVariable: "NOMAD_ADDR",
+  tokenVariable: "NOMAD_TOKEN",
+  snapshot: "nomad operator snapshot",
+  listPeers: "nomad operator raft list-peers",
+  forceLeave: "nomad server force-leave",
+  keygen: "nomad operator gossip keyring generate",
+  harmlessWrite: NOMAD_WRITE,
+  listData: `nomad operator api '/v1/jobs?stale&namespace=*&pretty' </dev/null | sed -n '/"ID"/p'`,
+  exportData: "nomad operator api '/v1/jobs?stale&namespace=*' </dev/null",
+  review: ["nomad namespace list", "nomad job status -namespace='*'", "nomad var list -namespace='*'"],
+  folder: `"\${${DATA_DIR}:?}/server`,
+  rpcPort: NOMAD_PORTS.rpc,
+};
+
 export function serverTools(kind: PoolKind): ServerTools {
-  return kind === "nomad"
-    ? {
-        snapshot: "nomad operator snapshot",
-        beforeRetry: `${NOMAD_WRITE}; sleep 5`,
-        listData: `nomad operator api '/v1/jobs?stale&namespace=*&pretty' </dev/null | sed -n '/"ID"/p'`,
-        stateSum: "nomad operator api '/v1/jobs?stale&namespace=*' </dev/null | cksum",
-        folder: `"\${${DATA_DIR}:?}/server`,
-        rpcPort: NOMAD_PORTS.rpc,
-      }
-    : {
-        snapshot: "consul snapshot",
-        beforeRetry: "sleep 5",
-        listData: "consul kv get -stale -keys",
-        stateSum: "consul kv export -stale '' | cksum",
-        folder: `"\${${DATA_DIR}:?}`,
-        rpcPort: CONSUL_PORTS.rpc,
-      };
+  return kind === "nomad" ? NOMAD : CONSUL;
 }
 
 /** The port that the server advertises, or else its product's usual one. */

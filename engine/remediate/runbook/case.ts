@@ -31,9 +31,11 @@ export interface RunbookCase {
   readonly id: string;
   /**
    * Decides which steps the runbook has, so that a stored one keeps them. Absent in those of the first
-   * edition.
+   * edition. The third has the short cure.
    */
-  readonly edition?: 2;
+  readonly edition?: 2 | 3;
+  /** Why a shared Raft is separated with a firewall, and not by the short cure. */
+  readonly firewallReason?: string;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
@@ -95,9 +97,8 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     const torn = detected.kind === "bridge" ? undefined : oneCluster(roster, split);
     if (torn !== undefined) return fail(t`${torn.message} ${torn.advice}`);
   }
-  return ok({
+  const runbookCase: RunbookCase = {
     id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
-    edition: 2,
     ...detected,
     pool: lineText(roster.name),
     poolKind: roster.kind,
@@ -107,7 +108,40 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     firewallFormat: options.firewallFormat,
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
     openedAtMs: options.nowMs,
-  });
+  };
+  // Until Raft was read, its runbook is the safe one: it saves the data first, and finds out.
+  const isRaftUnread = options.kind === undefined && (roster.raft ?? []).length === 0;
+  const mayBeRaft = detected.kind === "pools" && isRaftUnread && hasSharedRaft(runbookCase);
+  return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
+}
+
+/** The case as a runbook of this edition. A shared Raft gets the short cure, unless the members forbid it. */
+export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): RunbookCase {
+  const firewallReason = kind === "raft" ? whyNotShortCure(runbookCase) : undefined;
+  const certainty = kind === runbookCase.kind ? runbookCase.certainty : "certain";
+  return { ...runbookCase, edition: 3, kind, certainty, ...(firewallReason && { firewallReason }) };
+}
+
+function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
+  const { members } = runbookCase;
+  if (!hasSharedRaft(runbookCase)) return t`This list doesn't show two clusters with their servers.`;
+  if (members.some(({ release = "" }) => release !== ""))
+    return t`Kubernetes starts a stopped pod again, with its old data.`;
+  const ambiguous = ambiguousMembers(runbookCase);
+  const namesakes = members.filter(({ id }) => ambiguous.has(id));
+  if (namesakes.length > 0) return t`A force-leave could hit either side: ${namesText(namesakes)}.`;
+  const shared = sharedDatacenter(runbookCase);
+  const unplaced = caseSplit(runbookCase).apart.filter(
+    ({ isServer, datacenter, state }) => isServer && datacenter === shared && state === "alive",
+  );
+  return unplaced.length === 0 ? undefined : t`These servers are on neither side: ${namesText(unplaced)}.`;
+}
+
+/** The datacenter, or Nomad's region, in which both sides have servers. */
+export function sharedDatacenter({ members }: RunbookCase): string | undefined {
+  const servers = members.filter(({ isServer }) => isServer);
+  const ofA = new Set(servers.filter(({ side }) => side === "a").map(({ datacenter }) => datacenter));
+  return servers.find(({ side, datacenter }) => side === "b" && ofA.has(datacenter))?.datacenter;
 }
 
 /**
@@ -118,6 +152,10 @@ export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "
   if (shared === undefined || kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined)
     return undefined;
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
+}
+
+export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boolean {
+  return kind === "raft" && edition === 3 && firewallReason === undefined;
 }
 
 /** The roster of a case, for the modules that generate commands. */

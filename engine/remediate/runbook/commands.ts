@@ -8,12 +8,13 @@ import { joinMessages, t, textOf } from "../../base/message.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
 import { mayRun } from "../firewall/sides.ts";
+import { withApiSettings } from "./access.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { hostNames } from "./agentText.ts";
 import { caseRoster, caseSplit, otherSide, type CaseMember } from "./case.ts";
 import { memberNames, readingsSince } from "./checks.ts";
 import { LEAVE_DEFAULTS, planForceLeave, type LeaveSet } from "./forceLeave.ts";
-import { forceLeaveScript } from "./forceLeaveScript.ts";
+import { forceLeaveFiles } from "./forceLeaveScript.ts";
 import { downMembers, offeredAt, type Journal } from "./journal.ts";
 import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultStyle } from "./leaveStyles.ts";
@@ -27,7 +28,9 @@ import {
   saveCommands,
 } from "./raftCommands.ts";
 import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
-import { actionKey, type Action, type ActionCommands, type Context } from "./step.ts";
+import { cureCommands } from "./shortCure/commands.ts";
+import { actionKey, type Action, type ActionCommands, type Context, type Remaining } from "./step.ts";
+import { runbookOf } from "./steps/index.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
 import { freshMs } from "./windows.ts";
 
@@ -39,7 +42,22 @@ export function commandsId(action: Action): string {
 /** The error is a sentence that says why there are no commands, and what to do instead. */
 export function commandsOf(context: Context, action: Action): Result<ShownCommands, string> {
   const made = make(context, action);
-  return made.ok ? ok({ ...made.value, id: commandsId(action) }) : made;
+  return made.ok ? ok({ ...withApi(context.journal, made.value), id: commandsId(action) }) : made;
+}
+
+/** What is left to do once all steps are done; undefined for nothing. */
+export function remainingOf(journal: Journal): Remaining | undefined {
+  const remaining = runbookOf(journal.case).remaining?.(journal);
+  return remaining && { ...remaining, commands: withApi(journal, remaining.commands) };
+}
+
+function withApi(journal: Journal, commands: ActionCommands): ActionCommands {
+  const { lines, afterwards } = commands;
+  return {
+    ...commands,
+    lines: withApiSettings(journal, lines),
+    ...(afterwards && { afterwards: { ...afterwards, lines: withApiSettings(journal, afterwards.lines) } }),
+  };
 }
 
 export type ShownCommands = ActionCommands & { readonly id: string };
@@ -49,6 +67,8 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
   const practice = isOnOneLoopbackAddress(journal.case) ? practiceCommands(journal.case, action) : undefined;
   if (practice !== undefined) return ok(practice);
   switch (action.kind) {
+    case "cure":
+      return ok(cureCommands(journal, action.task));
     case "block":
       return blockCommands(journal, action.ports);
     case "lift":
@@ -208,7 +228,7 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   });
   const [first, second] = plan.sets;
   const set = restricted(first.on === on ? first : second, context, action);
-  const name = `force-leave-${on}${prune ? "-prune" : ""}.sh`;
+  const name = `force-leave-${on}${prune ? "-prune" : ""}`;
   const whom = memberNames(membersOf(context, action));
   const settleSeconds = scriptSettleMs(context.journal) / 1_000;
   const style = defaultStyle(runbookCase.poolKind);
@@ -217,10 +237,8 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
       ? t`Forget ${whom} on ${runbookCase.names[on]}`
       : t`Force-leave ${whom} on ${runbookCase.names[on]}`,
     where: whereText(context, action, readings),
-    files: [
-      { name, languageId: "shellscript", text: forceLeaveScript({ ...plan, settleSeconds }, set, style) },
-    ],
-    lines: set.targets.length === 0 ? [] : [`sh ${name}`],
+    files: forceLeaveFiles({ ...plan, settleSeconds }, set, style, name),
+    lines: set.targets.length === 0 ? [] : [`sh ${name}.sh`],
     notes: [
       ...(prune ? [t`This is optional. It tidies the lists, and the pools are separate without it.`] : []),
       t`Read all agents again afterwards: an exit code of 0 does not prove that any other agent received it.`,

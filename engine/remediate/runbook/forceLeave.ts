@@ -7,8 +7,8 @@ import { msg, series, t, type Message } from "../../base/message.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { RING_WAY } from "../../diagnose/verdict/steps.ts";
-import { lanWanMerge } from "../firewall/refusal.ts";
+import { copyFirst, listPeers, RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { lanWanMerge, mayShareRaft } from "../firewall/refusal.ts";
 import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
 import { settleMs } from "./windows.ts";
@@ -133,6 +133,7 @@ export function planForceLeave(
     batchSize: Math.max(1, options.batchSize),
     pauseSeconds: Math.max(0, options.pauseSeconds),
     notes: [
+      ...(mayShareRaft(roster, split) ? [sharedRaftNote(roster)] : []),
       ...(partition === "" ? [] : [partitionNote(partition)]),
       ...unread.map((side) => unreadNote(lineText(names[side], 40))),
       ...notesOf(roster, options),
@@ -292,6 +293,10 @@ function mayPrune({ id }: RosterMember, { prune, lists, listsAreComplete }: Leav
   return prune && listsAreComplete && lists.length > 0 && lists.every((list) => list.stateOf(id) === "left");
 }
 
+function sharedRaftNote({ kind }: Roster): string {
+  return t`The two sides may share Raft. ${copyFirst(kind)} If \`${listPeers(kind)}\` shows servers of both sides, force-leave them only when \`lanekeeper unmix plan\` says so.`;
+}
+
 function unreadNote(side: string): string {
   return t`No agent of ${side} was read when this was generated, so only the script itself checks the names for that side.`;
 }
@@ -312,7 +317,6 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
     const wanNames = servers.map(({ name, datacenter }) => lineText(wanName(name, datacenter), 60));
     notes.push(
       t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
-      t`If \`consul operator raft list-peers -stale\` shows servers of both sides on any server, Raft is merged. Then force-leave the other side's servers one at a time, on the leader's side only, and read the peers after each.`,
     );
   }
   return notes;

@@ -6,9 +6,10 @@
  */
 import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
+import type { RuleFile } from "../firewall/format.ts";
 import { comments, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
-import { forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
+import { defaultStyle, forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
 import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "./windows.ts";
 import type { PoolType } from "../../view/view.ts";
 
@@ -19,6 +20,19 @@ export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, s
     "set -u",
     ...(set.targets.length === 0 ? nothingToDo(set) : commands(plan, set, style)),
   ].join("\n")}\n`;
+}
+
+/** The script, and beside it its bare commands. */
+export function forceLeaveFiles(
+  plan: Omit<LeavePlan, "sets">,
+  set: LeaveSet,
+  style = defaultStyle(plan.kind),
+  name = `force-leave-${set.on}`,
+): readonly [script: RuleFile, bare: RuleFile] {
+  return [
+    { name: `${name}.sh`, languageId: "shellscript", text: forceLeaveScript(plan, set, style) },
+    { name: `${name}.txt`, languageId: "plaintext", text: bareForceLeave(plan, set) },
+  ];
 }
 
 /** The commands that the script comes down to, without its waits and checks: one line for each member. */

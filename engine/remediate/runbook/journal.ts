@@ -6,6 +6,7 @@ import { t, textOf, type Message } from "../../base/message.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import type { RunbookCase } from "./case.ts";
 import type { IsolationRow, RaftMember } from "./observation.ts";
+import type { Report } from "./shortCure/report.ts";
 import {
   fromPublicKind,
   KIND_LETTERS,
@@ -19,6 +20,7 @@ export const JOURNAL_VERSION = 1;
 
 /** The steps of all runbooks. */
 export const STEP_IDS = [
+  "copy",
   "backup",
   "freeze",
   "evidence",
@@ -99,6 +101,8 @@ export interface Access {
   /** Addresses of Serf's RPC. */
   readonly rpc?: readonly string[];
   readonly tokenFile?: string;
+  /** For the agents of side B, instead of `tokenFile`. */
+  readonly tokenFileB?: string;
   readonly authFile?: string;
   readonly caFile?: string;
   readonly clientCertFile?: string;
@@ -122,7 +126,28 @@ export interface StoredList extends StoredReading {
 }
 
 export interface StoredRaft extends StoredReading {
-  readonly peers: readonly (Omit<RaftMember, "id"> & { readonly id?: number | undefined })[];
+  readonly peers: readonly RaftMember[];
+}
+
+/** What the short cure has decided from the servers' reports. */
+export interface Decision {
+  readonly stays: SideKey;
+  /** The newest snapshot with the leaving side's own data. */
+  readonly file: {
+    readonly agent: number;
+    readonly path: string;
+    readonly takenAtMs: number;
+    /** Whether it is from before the merge, and so holds nothing of the other side. */
+    readonly isClean: boolean;
+  };
+  /** Whether the leaving side's servers have lost their own data already. */
+  readonly isOverwritten: boolean;
+  /** The leaving servers in the order in which they leave: the leader last, so that there is one election. */
+  readonly order: readonly number[];
+  /** For each side, a Raft index from before the merge: no key below it was written by the other side. */
+  readonly cleanIndex: Readonly<Record<SideKey, number>>;
+  /** Other datacenters or regions. The leaving side's new key would cut it off from them. */
+  readonly datacenters: readonly string[];
 }
 
 export interface Journal {
@@ -146,11 +171,16 @@ export interface Journal {
   readonly survivor?: SideKey | undefined;
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
+  /** The short cure: the newest report of each server, for the open step. */
+  readonly reports?: readonly Report[] | undefined;
+  readonly decision?: Decision | undefined;
   /** Rings: the names that members had after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
   readonly isolation?: StoredVerification | undefined;
   /** The problem that must be fixed or rolled back before the steps continue; "" if there is none. */
   readonly alarm: string;
+  /** A problem that one reading showed. No commands are offered until a later one confirms or refutes it. */
+  readonly doubt?: { readonly sinceMs: number; readonly reason: string } | undefined;
   /** When the runbook was opened or resumed. Older readings no longer lead to offers. */
   readonly resumedAtMs: number;
   /**

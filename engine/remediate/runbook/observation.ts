@@ -36,7 +36,7 @@ export interface RaftReading {
 
 export interface RaftMember {
   /** Undefined if the peer isn't a member of the case. */
-  readonly id: number | undefined;
+  readonly id?: number | undefined;
   readonly raftId: string;
   readonly voter: boolean;
   readonly leader: boolean;
@@ -293,7 +293,7 @@ export function memberIdLookup({ members }: RunbookCase): MemberIdLookup {
   return (name, ip) => exact.get(`${name}\n${ip}`) ?? (ip === "" ? names.get(name) : undefined);
 }
 
-function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
+export function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
   // Peers are matched by address, because Raft names a server "(unknown)" until it has rejoined gossip.
   const second = wanAliases(runbookCase);
   const members = runbookCase.members.filter(({ id }) => !second.has(id));

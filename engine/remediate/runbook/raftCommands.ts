@@ -22,7 +22,7 @@ import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { downMembers, type Journal } from "./journal.ts";
-import type { ActionCommands } from "./step.ts";
+import type { ActionCommands, Remaining } from "./step.ts";
 
 export function saveCommands(journal: Journal): ActionCommands {
   const { poolKind } = journal.case;
@@ -51,7 +51,7 @@ export function saveCommands(journal: Journal): ActionCommands {
     notes: [
       t`The line after \`inspect\` lists that server's data. Check that it belongs to the server's own side.`,
       t`Run this against the server itself, not a client or a load balancer. \`-stale\` makes that server answer instead of the leader.`,
-      t`The loop tries for half a minute, and never replaces a file. If all servers of a side answer \`cannot take snapshot now\`, go on: a later step takes the snapshot.`,
+      t`The loop tries for half a minute, and never replaces a file. If all servers of a side answer \`cannot take snapshot now\`, continue: a later step takes the snapshot.`,
       t`The files hold all data and tokens of the cluster. Keep them where only its operators can read them.`,
       DATA_DIR_NOTE,
     ],
@@ -62,9 +62,9 @@ export function saveCommands(journal: Journal): ActionCommands {
  * An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own.
  */
 function saveLines(kind: PoolKind, file: string): string[] {
-  const { snapshot, beforeRetry } = serverTools(kind);
+  const { snapshot, harmlessWrite } = serverTools(kind);
   return [
-    `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${beforeRetry}; done`,
+    `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${harmlessWrite} || :; sleep 5; done`,
     `chmod 600 ${file}`,
   ];
 }
@@ -133,7 +133,9 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const otherServers = runningServers(journal, otherSide(on));
   const leaderFile = snapshotName(journal.case, otherSide(on), "-leader");
   const [own, other] = [names[on], names[otherSide(on)]];
-  const { snapshot, listData, stateSum } = serverTools(poolKind);
+  const { snapshot, listData, exportData } = serverTools(poolKind);
+  // Without a token, every server gives the same empty or refused answer. Stays English: it is a command.
+  const stateSum = `data=$(${exportData}); case $data in "["*"{"*) echo "$data" | cksum ;; *) echo "no sum: the answer is empty or was refused" >&2; false ;; esac`;
   return {
     title: t`Restore the data of ${own}`,
     where: t`Restore on a server of ${own} only. Then compare the data on the servers of both sides.`,
@@ -156,11 +158,34 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
       ],
     },
     notes: [
+      poolKind === "nomad" ? t`The sums cover only jobs.` : t`The sums cover only KV keys.`,
+      t`With ACLs, the servers of ${own} may know only the token of ${other} until the restore, and their own afterwards.`,
       t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
       t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
       saveLateNote(journal, on),
       t`${other} keeps everything that either side wrote while they were merged, and may hold older data of ${own} too. Check its data as well.`,
     ],
+  };
+}
+
+const STILL_FEDERATED = msg`If one side is federated, the other datacenters keep both sides in one WAN pool, and send requests to either. Separate that pool too: observe it with --plane wan.`;
+
+/** What is left to do when the runbook has ended. */
+export function reviewAfterRestore(journal: Journal): Remaining {
+  const { names, poolKind } = journal.case;
+  const servers = sidesOf(journal.case).flatMap((side) => runningServers(journal, side).slice(0, 1));
+  const isConsul = poolKind === "consul";
+  const lines = [
+    ...onEach(servers),
+    ...serverTools(poolKind).review,
+    ...(isConsul ? ["consul members -wan"] : []),
+  ];
+  return {
+    notes: [
+      msg`${names.a} and ${names.b} may each hold data of the other, unless you restored a backup from before the merge. Values may have been overwritten or deleted.`,
+      ...(isConsul ? [STILL_FEDERATED] : []),
+    ],
+    commands: { title: t`List the data to review`, where: "", files: [], lines, notes: [] },
   };
 }
 

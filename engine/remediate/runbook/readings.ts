@@ -72,11 +72,7 @@ export function recallReadings(journal: Journal, nowMs: number): Observation {
   return {
     atMs: nowMs,
     lists: lists.map(toListReading),
-    raft: raft.map(({ agent, atMs, peers }) => ({
-      server: agent,
-      atMs,
-      peers: peers.map((peer) => ({ ...peer, id: peer.id })),
-    })),
+    raft: raft.map(({ agent, atMs, peers }) => ({ server: agent, atMs, peers })),
     unknownMembers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
     returns: [],
   };

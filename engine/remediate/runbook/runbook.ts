@@ -7,7 +7,7 @@
  * Invariant: after `resume`, readings from before it lead to no commands.
  */
 import { assert } from "../../base/assert.ts";
-import { msg, t, textOf } from "../../base/message.ts";
+import { msg, t, textOf, type Message } from "../../base/message.ts";
 import type { CaseMember } from "./case.ts";
 import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
 import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type StepId } from "./journal.ts";
@@ -15,6 +15,7 @@ import type { IsolationRow, Observation } from "./observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
 import { actionKey, type Action, type Check, type Context, type Step } from "./step.ts";
+import { waitText } from "./windows.ts";
 
 export interface StepProgress {
   readonly step: Step;
@@ -45,8 +46,11 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
   if (problem !== undefined) {
     const alarm = textOf(problem.reason);
     if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
-    return next.alarm === alarm ? next : addToLog({ ...next, alarm }, nowMs, alarm);
+    if (!isConfirmed({ journal: next, seen, nowMs }))
+      return { ...next, doubt: { sinceMs: next.doubt?.sinceMs ?? nowMs, reason: alarm } };
+    return next.alarm === alarm ? next : addToLog({ ...next, alarm, doubt: undefined }, nowMs, alarm);
   }
+  if (next.doubt !== undefined) next = { ...next, doubt: undefined };
   if (next.alarm !== "") next = addToLog({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
   // One observation may close several steps in a row.
   for (let turn = 0; turn < steps.length; turn += 1) {
@@ -59,6 +63,21 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     next = addToLog({ ...done, stepSinceMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
   }
   return next;
+}
+
+/** An election, or a member that refutes its failure, takes less than this. */
+const SECOND_READING_MS = 10_000;
+
+/** Whether the problem is also in readings that were taken well after the first one that showed it. */
+function isConfirmed({ journal, seen, nowMs }: Context): boolean {
+  if (journal.alarm !== "") return true;
+  const isLater = ({ atMs }: { readonly atMs: number }): boolean =>
+    atMs >= (journal.doubt?.sinceMs ?? Infinity) + SECOND_READING_MS;
+  const later = { lists: seen.lists.filter(isLater), raft: seen.raft.filter(isLater) };
+  const rings = (seen.rings ?? []).filter(isLater);
+  return (
+    runbookOf(journal.case).relapse({ journal, seen: { ...seen, ...later, rings }, nowMs }) !== undefined
+  );
 }
 
 /** A step starts from readings of at most this age, ms: time enough to collect them by hand. */
@@ -149,13 +168,17 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
   const problem = relapse(context);
-  const alarm = textOf(problem?.reason ?? journal.alarm);
+  const isCertain = problem !== undefined && (problem.backTo !== undefined || isConfirmed(context));
+  const alarm = isCertain ? textOf(problem.reason) : journal.alarm;
+  const doubt = alarm === "" ? (problem?.reason ?? journal.doubt?.reason) : undefined;
+  const progress = steps.map((step): StepProgress => ({
+    step,
+    state: step === current ? "current" : journal.verified[step.id] === undefined ? "ahead" : "done",
+    verifiedAtMs: journal.verified[step.id],
+  }));
+  if (doubt !== undefined) return { steps: progress, current, check: inDoubt(doubt), actions: [], alarm };
   return {
-    steps: steps.map((step) => ({
-      step,
-      state: step === current ? "current" : journal.verified[step.id] === undefined ? "ahead" : "done",
-      verifiedAtMs: journal.verified[step.id],
-    })),
+    steps: progress,
     current,
     check: current?.check(context) ?? FINISHED,
     actions:
@@ -163,6 +186,14 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
         ? (current?.actions?.(context) ?? [])
         : [...(problem?.mend ?? []), ...rollbackActions(journal)],
     alarm,
+  };
+}
+
+function inDoubt(reason: Message): Check {
+  return {
+    isDone: false,
+    progress: msg`one reading showed a problem, so a second one is needed`,
+    missing: [msg`Only if a reading ${waitText(SECOND_READING_MS)} later shows the same: ${reason}`],
   };
 }
 
@@ -223,6 +254,7 @@ function reopenStep(journal: Journal, backTo: StepId, reason: string, nowMs: num
     verified: Object.fromEntries(kept),
     stepSinceMs: nowMs,
     alarm: "",
+    doubt: undefined,
   };
   return addToLog(open, nowMs, t`Open again from ${backTo} on. ${reason}`, { reopenedFor: reason });
 }
@@ -254,18 +286,6 @@ export function isIsolationStep({ current }: RunbookStatus): boolean {
 /** Whether the pools end up separate without this action too. */
 export function isOptional(action: Action): boolean {
   return action.kind === "forceLeave" && action.prune;
-}
-
-/** Whether the runbook waits for a person, not for the pool. */
-export function needsPerson(
-  journal: Journal,
-  status: RunbookStatus,
-  seen: Observation,
-  nowMs: number,
-): boolean {
-  return (
-    status.alarm !== "" || status.actions.length > 0 || usefulStatements(journal, seen, nowMs).length > 0
-  );
 }
 
 /**

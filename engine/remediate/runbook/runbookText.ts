@@ -9,9 +9,10 @@ import { lineText } from "../firewall/plainText.ts";
 import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
 import { capital } from "../../diagnose/verdict/words.ts";
 import type { RunbookCase } from "./case.ts";
+import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
-import type { ActionCommands, Step } from "./step.ts";
+import { instructionOf, type ActionCommands, type Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
 /** The title of each kind of merge. */
@@ -85,7 +86,8 @@ function nowSection(
   through: string,
 ): string[] {
   const { current, check, alarm } = status;
-  if (current === undefined) return [`## ${t`Now`}`, "", t`All steps are done.`, ""];
+  if (current === undefined)
+    return [`## ${t`Now`}`, "", t`All steps are done.`, "", ...remainingLines(journal)];
   return [
     `## ${t`Now: ${current.title}`}`,
     "",
@@ -100,6 +102,16 @@ function nowSection(
   ];
 }
 
+function remainingLines(journal: Journal): string[] {
+  const remaining = remainingOf(journal);
+  if (remaining === undefined) return [];
+  return [
+    ...remaining.notes.map((note) => `- ${markdownSentence(note)}`),
+    "",
+    ...commandLines(remaining.commands),
+  ];
+}
+
 /** Commands appear only on request, so that the record has the time when they were shown. */
 function nothingShown({ actions }: RunbookStatus): string {
   return actions.length === 0
@@ -109,10 +121,8 @@ function nothingShown({ actions }: RunbookStatus): string {
 
 function commandLines({ title, where, files, lines, afterwards, notes }: ActionCommands): string[] {
   return [
-    `### ${markdownSentence(title)}`,
-    "",
-    markdownSentence(where),
-    "",
+    ...(title === "" ? [] : [`### ${markdownSentence(title)}`, ""]),
+    ...(where === "" ? [] : [markdownSentence(where), ""]),
     ...(files.length === 0 ? [] : [t`Files: ${files.map(({ name }) => `\`${name}\``).join(", ")}.`, ""]),
     // No line of shell begins with a tilde, so none can close this fence.
     ...(lines.length === 0 ? [] : ["~~~sh", ...lines, "~~~", ""]),
@@ -136,7 +146,7 @@ function stepLines(
   const rows = [
     ...(outage === undefined ? [] : [t`**Outage:** ${markdownSentence(outage)}`]),
     t`Why: ${step.why}`,
-    t`Do: ${step.instruction}`,
+    t`Do: ${markdownSentence(instructionOf(step, journal))}`,
     t`Done when: ${step.doneWhen}`,
     ...(takes === "" ? [] : [t`Takes: ${takes}`]),
     ...(state === "current" ? [t`Seen: ${markdownSentence(status.check.progress)}`] : []),

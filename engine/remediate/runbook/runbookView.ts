@@ -14,32 +14,29 @@ import {
   type RunbookView,
   type StepView,
 } from "../../view/remediation.ts";
-import { caseSplit, type RunbookCase } from "./case.ts";
-import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
-import { planIsolation, type IsolationPlan } from "./isolation.ts";
+import { caseSplit, isShortCure, type RunbookCase } from "./case.ts";
+import { commandsId, commandsOf, remainingOf } from "./commands.ts";
+import type { AllowedCommands, RunbookState } from "./driver.ts";
+import type { IsolationPlan } from "./isolation.ts";
 import { judgeLists, pairsOf, reportIsolation } from "./isolationReport.ts";
-import { downMembers, type Journal, type Statement } from "./journal.ts";
-import type { IsolationRow, Observation } from "./observation.ts";
+import type { Journal } from "./journal.ts";
+import type { IsolationRow } from "./observation.ts";
 import { readingsView } from "./readingsView.ts";
-import { runbookStatus, type RunbookStatus, type StepProgress } from "./runbook.ts";
+import type { StepProgress } from "./runbook.ts";
 import { kindTitle, windowText } from "./runbookText.ts";
-import { actionKey, currentInstruction, type Action } from "./step.ts";
+import { actionKey, currentInstruction, instructionOf, type Action } from "./step.ts";
+import { casePlan } from "./verification.ts";
 
 /** Maximum number of lines of the record that the page gets. */
 const RECORD_MAX = 50;
 
 /** All that the view of a runbook is made from. */
-export interface RunbookFacts {
-  readonly journal: Journal;
-  readonly status: RunbookStatus;
-  readonly seen: Observation;
+export interface RunbookFacts extends RunbookState {
   readonly isAttached: boolean;
   /** The pools that were read, in a sentence. */
   readonly through: string;
-  /** Commands that were shown for the open step. */
-  readonly commands: readonly ShownCommands[];
-  /** What the user can confirm now. */
-  readonly statements: readonly Exclude<Statement["what"], "down">[];
+  /** Commands that were shown for the open step, and are still allowed. */
+  readonly shown: readonly AllowedCommands[];
   /** Whether a verification may be asked for now. */
   readonly canVerify: boolean;
   /** Rows of the verification that is running; undefined if there is none. */
@@ -50,8 +47,8 @@ export interface RunbookFacts {
 }
 
 export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
-  const { journal, status, seen, isAttached, through, apiProblems = new Map() } = facts;
-  const shown = stillAllowed(facts, nowMs);
+  const { journal, status, seen, shown, isAttached, through, apiProblems = new Map() } = facts;
+  const remaining = status.current === undefined ? remainingOf(journal) : undefined;
   const actions = [...status.actions, ...shown.map(({ action }) => action)];
   const { id, kind, certainty, names, pool } = journal.case;
   return {
@@ -62,39 +59,20 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
     certainty,
     isAttached,
     through,
-    readings: readingsView({ journal, seen, nowMs }, apiProblems),
+    isShortCure: isShortCure(journal.case),
+    readings: isShortCure(journal.case) ? undefined : readingsView({ journal, seen, nowMs }, apiProblems),
     alarm: status.alarm,
     steps: status.steps.map((step) => stepView(journal, step, actions)),
-    now: nowView(facts, shown, nowMs),
+    now: nowView(facts, nowMs),
+    remaining: remaining && {
+      notes: remaining.notes.map((note) => textOf(note)),
+      lines: remaining.commands.lines,
+    },
     isolation: status.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
     record: [...journal.log.slice(-RECORD_MAX)]
       .reverse()
       .map(({ atMs, text }) => ({ atMs, text: lineText(text, 2_000) })),
   };
-}
-
-interface Shown {
-  readonly action: Action;
-  readonly commands: ShownCommands;
-}
-
-/**
- * The shown commands that the latest readings still allow. Showing some commands holds them back until the
- * next reading, so they are judged as if this step had shown none.
- */
-export function stillAllowed(
-  { journal, seen, commands: all }: Pick<RunbookFacts, "journal" | "seen" | "commands">,
-  nowMs: number,
-): Shown[] {
-  const offered = journal.offered.filter(({ atMs }) => atMs < journal.stepSinceMs);
-  const actions = all.length === 0 ? [] : runbookStatus({ ...journal, offered }, seen, nowMs).actions;
-  return actions.flatMap((action) => {
-    const commands = all.find(({ id }) => id === commandsId(action));
-    if (commands === undefined) return [];
-    // Which agent still needs the commands changes with the readings.
-    const latest = commandsOf({ journal, seen, nowMs }, action);
-    return [{ action, commands: latest.ok ? { ...commands, where: latest.value.where } : commands }];
-  });
 }
 
 function stepView(
@@ -108,7 +86,9 @@ function stepView(
     verifiedAtMs: verifiedAtMs ?? 0,
     title: textOf(step.title),
     why: textOf(step.why),
-    instruction: textOf(state === "current" ? currentInstruction(step, actions) : step.instruction),
+    instruction: textOf(
+      state === "current" ? currentInstruction(step, journal, actions) : instructionOf(step, journal),
+    ),
     outage: textOf(step.outage?.(journal) ?? ""),
     doneWhen: textOf(step.doneWhen),
     otherwise: textOf(step.otherwise),
@@ -117,8 +97,8 @@ function stepView(
   };
 }
 
-function nowView(facts: RunbookFacts, shown: readonly Shown[], nowMs: number): NowView | undefined {
-  const { journal, status, statements, canVerify, missingAccess } = facts;
+function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
+  const { journal, status, shown, answers, canVerify, missingAccess } = facts;
   const { current, check } = status;
   if (current === undefined) return undefined;
   const window = current.window?.(journal);
@@ -134,24 +114,26 @@ function nowView(facts: RunbookFacts, shown: readonly Shown[], nowMs: number): N
     longestMs: window?.toMs ?? 0,
     actions: actionViews(facts, nowMs),
     commands: shown.map(commandsView),
-    statements,
+    statements: answers,
+    needsOutput: current.report !== undefined,
+    isStopped: check.isStopped === true,
     canVerify,
     missingAccess,
   };
 }
 
-function actionViews({ journal, status, seen, commands }: RunbookFacts, nowMs: number): ActionView[] {
+function actionViews({ journal, status, seen, shown }: RunbookFacts, nowMs: number): ActionView[] {
   return status.actions.map((action): ActionView => {
     const made = commandsOf({ journal, seen, nowMs }, action);
     const id = commandsId(action);
-    const known = { id, key: actionKey(action), isShown: commands.some((each) => each.id === id) };
+    const known = { id, key: actionKey(action), isShown: shown.some(({ commands }) => commands.id === id) };
     return made.ok
       ? { ...known, title: made.value.title, where: made.value.where, error: "" }
       : { ...known, title: t`No commands can be written`, where: "", error: made.error };
   });
 }
 
-function commandsView({ action, commands }: Shown): CommandsView {
+function commandsView({ action, commands }: AllowedCommands): CommandsView {
   const { id, title, where, files, lines, afterwards, notes } = commands;
   return {
     id,
@@ -163,14 +145,6 @@ function commandsView({ action, commands }: Shown): CommandsView {
     afterwards,
     notes: notes.map((note) => textOf(note)),
   };
-}
-
-/** Plans a verification without the members that are stopped, since they cannot answer. */
-export function casePlan(journal: Journal): IsolationPlan {
-  const split = caseSplit(journal.case);
-  const down = downMembers(journal);
-  const up = (side: "a" | "b") => split[side].filter(({ id }) => !down.has(id));
-  return planIsolation({ ...split, a: up("a"), b: up("b") });
 }
 
 function isolationView({ journal, seen, running }: RunbookFacts): IsolationView {

@@ -9,6 +9,9 @@ import type { Window } from "./windows.ts";
 /** The rounds of restarts that separate rings. */
 export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
 
+/** What the short cure has the user run, in this order. */
+export type CureTask = "copy" | "save" | "stop" | "remove" | "reset" | "restore" | "check" | "review";
+
 /** What people are asked to run. The commands themselves are made in `commands.ts`. */
 export type Action =
   /** Applies firewall rules. Those that leave the servers' RPC port open can't cost a quorum. */
@@ -20,6 +23,7 @@ export type Action =
       readonly prune: boolean;
     }
   | { readonly kind: "rejoin"; readonly members: readonly number[] }
+  | { readonly kind: "cure"; readonly task: CureTask }
   | { readonly kind: "saveSnapshots" }
   /** The side's servers refuse RPC connections from those of the other side, and still open their own. */
   | { readonly kind: "guardRpc"; readonly on: SideKey }
@@ -39,8 +43,9 @@ export type Action =
   | { readonly kind: "rollBack" };
 
 export interface ActionCommands {
+  /** "" if the step's title says it. */
   readonly title: string;
-  /** Who runs it, and where; one sentence. */
+  /** Who runs it, and where; one sentence, or "" if the lines say it. */
   readonly where: string;
   /** Files to save and to copy to the machines where they are run. */
   readonly files: readonly RuleFile[];
@@ -71,6 +76,10 @@ export interface Check {
   readonly missing: readonly Message[];
   /** That sentence of `missing` which only a person can confirm. */
   readonly confirm?: Message;
+  /** Whether that confirmation is all that the step waits for. */
+  readonly isManual?: boolean;
+  /** Whether the readings forbid going on, and waiting won't help. */
+  readonly isStopped?: boolean;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
   /** How many agents of each side show what is wanted, if the step counts agents. */
@@ -100,8 +109,10 @@ export interface Step {
   readonly title: Message;
   /** The step has nothing to do or to check in this case. */
   readonly isNeedless?: boolean;
-  /** The one thing to do. For the open step, show `currentInstruction` instead. */
-  readonly instruction: Message;
+  /** The one thing to do. */
+  readonly instruction: Message | ((journal: Journal) => Message);
+  /** The task of `cure.sh` whose output decides this step. */
+  readonly report?: "save" | "check";
   /**
    * Who loses service once the instruction is followed. It is shown before the commands, and never folded.
    */
@@ -126,6 +137,14 @@ export interface Runbook {
   readonly steps: readonly Step[];
   /** Called with each observation, before the check of the current step. */
   readonly relapse: (context: Context) => Relapse | undefined;
+  readonly remaining?: (journal: Journal) => Remaining;
+}
+
+/** What is left to do after the last step. */
+export interface Remaining {
+  readonly notes: readonly Message[];
+  /** They list the data to review. */
+  readonly commands: ActionCommands;
 }
 
 /**
@@ -138,6 +157,8 @@ export function actionKey(action: Action): string {
       return `cut ${action.ports}`;
     case "forceLeave":
       return `forceLeave ${action.on}${action.prune ? " prune" : ""}`;
+    case "cure":
+      return `cure ${action.task}`;
     case "restart":
       return `restart ${action.round}`;
     case "resetServer":
@@ -151,12 +172,16 @@ export function actionKey(action: Action): string {
   }
 }
 
+export function instructionOf({ instruction }: Step, journal: Journal): Message {
+  return typeof instruction === "function" ? instruction(journal) : instruction;
+}
+
 /**
  * The instruction of the open step, given the actions that are allowed now: no order comes without its
  * commands.
  */
-export function currentInstruction(step: Step, actions: readonly Action[]): Message {
-  if (step.actions === undefined || actions.length > 0) return step.instruction;
+export function currentInstruction(step: Step, journal: Journal, actions: readonly Action[]): Message {
+  if (step.actions === undefined || actions.length > 0) return instructionOf(step, journal);
   return (
     step.meanwhile ?? msg`Don't run anything yet. The commands of this step need a new reading of all agents.`
   );
@@ -166,7 +191,13 @@ export function currentInstruction(step: Step, actions: readonly Action[]): Mess
 export function confirmationCheck(isDone: boolean, what: Message): Check {
   return isDone
     ? { isDone, progress: msg`you confirmed it`, missing: [] }
-    : { isDone, progress: msg`waiting for your confirmation`, missing: [what], confirm: what };
+    : {
+        isDone,
+        progress: msg`waiting for your confirmation`,
+        missing: [what],
+        confirm: what,
+        isManual: true,
+      };
 }
 
 /** A step whose result can't be observed. It is done when a person confirms it. */

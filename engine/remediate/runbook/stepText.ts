@@ -6,11 +6,20 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { t, textOf, type Message } from "../../base/message.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
 import { lineText } from "../firewall/plainText.ts";
+import { isShortCure } from "./case.ts";
+import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import { stepNumber, type RunbookStatus } from "./runbook.ts";
 import { progressText, windowText } from "./runbookText.ts";
-import { currentInstruction, type ActionCommands, type Context, type Step } from "./step.ts";
+import {
+  currentInstruction,
+  instructionOf,
+  type ActionCommands,
+  type Check,
+  type Context,
+  type Step,
+} from "./step.ts";
 import { waitText } from "./windows.ts";
 
 export interface StepTextOptions {
@@ -45,9 +54,9 @@ export function stepText(
   status: RunbookStatus,
   { commands = [], pathOf = (name) => name, why = false, terminal = PIPE }: StepTextOptions = {},
 ): string {
-  const { current, alarm, steps, actions } = status;
-  if (current === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
+  const { current, alarm, steps, actions, check } = status;
   const { journal } = context;
+  if (current === undefined) return doneText(journal, terminal);
   const format = (rows: readonly Row[]): string[] =>
     rows.flatMap(([label, text = ""]) =>
       text === "" ? [] : [wrapped(`  ${label.padEnd(11)}`, escapeControlChars(textOf(text)), terminal)],
@@ -55,9 +64,16 @@ export function stepText(
   // During an alarm, the only commands are those that mend it.
   const orders: Row[] = [
     [t`WENT BACK`, reopenedReason(journal)],
+    ...(check.isStopped === true ? missingOf(check) : []).map((each): Row => [
+      t`STOP`,
+      lineText(each, SENTENCE_LENGTH_MAX),
+    ]),
     [t`OUTAGE`, current.outage?.(journal)],
     // Commands that were just offered are no longer among the actions.
-    [t`do`, commands.length > 0 ? current.instruction : currentInstruction(current, actions)],
+    [
+      t`do`,
+      commands.length > 0 ? instructionOf(current, journal) : currentInstruction(current, journal, actions),
+    ],
   ];
   return `${[
     headline(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`, terminal),
@@ -66,9 +82,22 @@ export function stepText(
       : [headline(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`, terminal)]),
     ...format(progressRows(context, status, why)),
     ...format([[t`takes`, windowText(journal, current)], ...(why ? reasonRows(current) : [])]),
+    ...format([
+      [t`to undo`, why || (isShortCure(journal.case) && current.report === undefined) ? current.goBack : ""],
+    ]),
     ...commands
       .flatMap((each) => commandLines(each, pathOf))
       .flatMap((text) => text.split("\n").map(escapeControlChars)),
+  ].join("\n")}\n`;
+}
+
+function doneText(journal: Journal, terminal: Terminal): string {
+  const remaining = remainingOf(journal);
+  if (remaining === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
+  return `${[
+    t`Done: the two clusters are separate. This is left to do:`,
+    ...remaining.notes.map((note) => wrapped("  - ", escapeControlChars(textOf(note)), terminal)),
+    ...commandLines(remaining.commands, (name) => name).map(escapeControlChars),
   ].join("\n")}\n`;
 }
 
@@ -81,12 +110,19 @@ function reopenedReason({ log, stepSinceMs, verified }: Journal): string | undef
     : lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX);
 }
 
-function progressRows({ seen, nowMs }: Context, status: RunbookStatus, isComplete: boolean): Row[] {
-  const missing = status.check.missing.filter((each) => each !== status.check.confirm);
+/** Without the question, which follows the commands. */
+function missingOf({ missing, confirm }: Check): Message[] {
+  return missing.filter((each) => each !== confirm);
+}
+
+function progressRows({ journal, seen, nowMs }: Context, status: RunbookStatus, isComplete: boolean): Row[] {
+  const awaitsFirstReport = status.current?.report !== undefined && (journal.reports ?? []).length === 0;
+  if (status.check.isStopped === true || awaitsFirstReport) return [];
+  const missing = missingOf(status.check);
   const shown = isComplete ? missing : missing.slice(0, MISSING_MAX);
   const hidden = missing.length - shown.length;
   return [
-    [t`now`, progressText(status, nowMs)],
+    [t`now`, status.check.isManual === true ? "" : progressText(status, nowMs)],
     ...shown.map((each): Row => [t`missing`, lineText(each, SENTENCE_LENGTH_MAX)]),
     [t`missing`, hidden === 0 ? undefined : t`${hidden} more, which --why shows.`],
     [t`last read`, ageText(seen, nowMs)],
@@ -111,12 +147,11 @@ function ageText({ lists, raft }: Observation, nowMs: number): string {
   ].join("; ");
 }
 
-function reasonRows({ why, doneWhen, otherwise, goBack }: Step): Row[] {
+function reasonRows({ why, doneWhen, otherwise }: Step): Row[] {
   return [
     [t`why`, why],
     [t`done when`, doneWhen],
     [t`if not`, otherwise],
-    [t`to undo`, goBack],
   ];
 }
 
@@ -127,8 +162,8 @@ function commandLines(
   const indent = (line: string): string => `    ${line}`;
   return [
     "",
-    t`To run: ${title}`,
-    `  ${where}`,
+    title === "" ? t`To run:` : t`To run: ${title}`,
+    ...(where === "" ? [] : [`  ${where}`]),
     ...(files.length === 0 ? [] : [`  ${t`Files: ${files.map(({ name }) => pathOf(name)).join(" ")}`}`]),
     ...lines.map(indent),
     ...(afterwards === undefined ? [] : [`  ${afterwards.check}`, ...afterwards.lines.map(indent)]),

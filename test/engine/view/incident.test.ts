@@ -1,13 +1,10 @@
 import { expect, it } from "vitest";
 import { IncidentReport } from "../../../engine/observe/recording/incidentReport.ts";
-import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus } from "../../../engine/remediate/runbook/runbook.ts";
-import { runbookView } from "../../../engine/remediate/runbook/runbookView.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import { firstContact } from "../../../engine/view/incident.ts";
 import type { RunbookView } from "../../../engine/view/remediation.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
-import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/sampleJournal.ts";
+import { OPENED_AT_MS, sampleJournal, viewOfRunbook } from "../../extension/unmix/sampleJournal.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 
 const view = samplePool(500);
@@ -24,10 +21,7 @@ function summary(views: readonly PoolView[], runbook?: RunbookView, isRedacted =
 }
 
 function finished(verifiedAtMs: number): RunbookView {
-  const journal = sampleJournal();
-  const status = runbookStatus(journal, NOTHING_SEEN, OPENED_AT_MS);
-  const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", running: undefined };
-  const open = runbookView({ ...facts, commands: [], statements: [], canVerify: false }, OPENED_AT_MS);
+  const open = viewOfRunbook(sampleJournal(), OPENED_AT_MS);
   const steps = open.steps.map((step) => ({ ...step, state: "done", verifiedAtMs }) as const);
   return { ...open, steps, now: undefined, record: [{ atMs: verifiedAtMs, text: "blocked east" }] };
 }

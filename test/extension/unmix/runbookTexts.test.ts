@@ -1,12 +1,8 @@
 import { expect, it } from "vitest";
 import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
+import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
-import {
-  runbookStatus,
-  needsPerson,
-  observe,
-  recordStatement,
-} from "../../../engine/remediate/runbook/runbook.ts";
+import { runbookStatus, observe, recordStatement } from "../../../engine/remediate/runbook/runbook.ts";
 import {
   reopenedNotice,
   barText,
@@ -19,8 +15,7 @@ import { OPENED_AT_MS, sampleJournal } from "./sampleJournal.ts";
 const now = OPENED_AT_MS + 1_000;
 
 function factsOf(journal: Journal): RunbookFacts {
-  const status = runbookStatus(journal, NOTHING_SEEN, now);
-  return { journal, status, isAttached: true, needsPerson: needsPerson(journal, status, NOTHING_SEEN, now) };
+  return { ...new RunbookDriver(journal, now).state(), isAttached: true };
 }
 /** All steps before `id` are done. */
 function upTo(id: string): Journal {

@@ -1,4 +1,7 @@
 /** A runbook of the sample pool, its datacenters on two sides. */
+import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
+import { runbookView, type RunbookFacts } from "../../../engine/remediate/runbook/runbookView.ts";
+import type { RunbookView } from "../../../engine/view/remediation.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../engine/remediate/runbook/journal.ts";
@@ -24,4 +27,22 @@ export function sampleJournal(kind: "pools" | "lan-wan" = "pools"): Journal {
   });
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, OPENED_AT_MS);
+}
+
+/** The page of an observed pool's runbook. */
+export function viewOfRunbook(
+  journal: Journal,
+  nowMs: number,
+  facts: Partial<RunbookFacts> = {},
+): RunbookView {
+  const state = new RunbookDriver(journal, nowMs, facts.seen).state();
+  const idle = { isAttached: true, through: "", shown: [], canVerify: false, running: undefined };
+  return runbookView({ ...state, ...idle, ...facts }, nowMs);
+}
+
+/** Shows all commands of the open step, and returns those that `changed` still allows. */
+export function shownCommands(journal: Journal, nowMs: number, changed: Partial<Journal> = {}) {
+  const driver = new RunbookDriver(journal, nowMs);
+  const shown = driver.show(() => true).flatMap((commands) => (commands.ok ? [commands.value] : []));
+  return new RunbookDriver({ ...driver.journal, ...changed }, nowMs).stillAllowed(shown);
 }

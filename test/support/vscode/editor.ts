@@ -8,6 +8,7 @@ import Module, { createRequire } from "node:module";
 import path from "node:path";
 import type * as vscode from "vscode";
 import type { LanekeeperApi } from "../../../extension/types.d.ts";
+import type { FromExtension, PostedPush } from "../../../webview/protocol.ts";
 import { standIn } from "./standIn.ts";
 
 type Listener = (event: unknown) => void;
@@ -27,6 +28,11 @@ interface Extension {
 export class Editor {
   /** Messages that the user saw, in order. */
   readonly said: string[] = [];
+  /** What the dashboard that was opened last was sent. */
+  readonly pushed: PostedPush[] = [];
+  private page: (request: unknown) => Promise<void> = () => Promise.resolve();
+  private readonly errors = new Map<number, string>();
+  private requests = 0;
   readonly workspaceState: Memento;
   readonly globalState: Memento;
   readonly secrets: Secrets;
@@ -74,6 +80,13 @@ export class Editor {
     return Promise.resolve(this.commands.get(command)?.(...words));
   }
 
+  /** Sends a request as the dashboard that was opened last. Returns the error; "" if there was none. */
+  async ask(request: string, params: unknown = {}): Promise<string> {
+    const id = (this.requests += 1);
+    await this.page({ id, request, params });
+    return this.errors.get(id) ?? "";
+  }
+
   /** The rows of a tree view below another one, as the commands get them. */
   async children(view: string, parent?: unknown): Promise<readonly object[]> {
     return ((await this.trees.get(view)?.getChildren(parent)) ?? []) as object[];
@@ -107,6 +120,19 @@ export class Editor {
     for (const each of this.subscriptions) each.dispose();
   }
 
+  private webview(): object {
+    return {
+      cspSource: "",
+      asWebviewUri: (uri: Uri) => uri,
+      onDidReceiveMessage: (listener: Editor["page"]) => (this.page = listener),
+      postMessage: (message: FromExtension) => {
+        if (message.kind === "error") this.errors.set(message.id, message.message);
+        if (message.kind === "push") this.pushed.push(message.push);
+        return Promise.resolve(true);
+      },
+    };
+  }
+
   private vscode(): unknown {
     const api = { activate: () => Promise.resolve(this.api) };
     const say = (message: string): Promise<undefined> => {
@@ -135,6 +161,8 @@ export class Editor {
         showErrorMessage: say,
         // The user takes what is offered first.
         showQuickPick: (items: readonly unknown[]) => Promise.resolve(items[0]),
+        createWebviewPanel: () =>
+          withRest({ title: "", visible: true, active: true, webview: this.webview() }),
         createTreeView: (id: string, options: vscode.TreeViewOptions<unknown>) => {
           this.trees.set(id, options.treeDataProvider);
           return withRest({ visible: true, selection: [] });

@@ -1,12 +1,13 @@
 /**
  * Plays the engineer on call, in a real VS Code on a lab's router. It knows only what the runbook's page
- * shows: it saves the files, copies each line with its button, and runs it on the hosts that the page names.
+ * shows: it saves the files, copies each block with its button, and runs it on the hosts that the page names.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Frame, Locator } from "playwright-core";
+import { commandBlocks } from "../../../engine/view/remediation.ts";
 import { blocksOf, type Driven } from "../../netns/drive.ts";
 import { complaints } from "../../netns/generated.ts";
 import { eventually } from "../agents/agents.ts";
@@ -19,6 +20,8 @@ const STEP_MS_MAX = 240_000;
 const ALARM_MS_MAX = 30_000;
 /** Commands are repeated after this time if the page then names another agent. */
 const REPEAT_MS = 30_000;
+
+const PASTE_HERE = "Paste all that it prints";
 
 /** What the page shows of the current step, read at one moment. */
 interface StepOnPage {
@@ -44,6 +47,8 @@ export class Operator {
   readonly steps: string[] = [];
   /** Everything that the page put on the clipboard. */
   readonly copied: string[] = [];
+  /** What the commands that ran last printed on the hosts. */
+  lastOutput = "";
 
   private constructor(
     readonly workbench: Workbench,
@@ -90,7 +95,7 @@ export class Operator {
   }
 
   /** Follows the runbook to its end. Throws on a lasting alarm, and if a command fails or a step doesn't end. */
-  async finishRunbook(): Promise<void> {
+  async finishRunbook(read: (step: string) => Promise<void> = () => Promise.resolve()): Promise<void> {
     const page = await this.workbench.webview(".runbook");
     await this.workbench.run("Notifications: Clear All Notifications");
     const ran = new Map<string, { readonly where: string; readonly atMs: number }>();
@@ -100,6 +105,7 @@ export class Operator {
         [title, deadline] = [step.title, Date.now() + STEP_MS_MAX];
         await pause(1_000);
         this.steps.push((await readStep(page))?.text ?? "");
+        await read(this.steps.at(-1) ?? "");
         await this.workbench.screenshot(`${this.name}-step-${/\d+/.exec(title)?.[0] ?? ""}`);
         continue;
       }
@@ -117,10 +123,29 @@ export class Operator {
         return before === undefined || (before.where !== each.where && Date.now() > before.atMs + REPEAT_MS);
       });
       if (commands === undefined) await this.pressButton(page, step);
-      else if (await this.run(page, commands)) ran.set(key(commands), { ...commands, atMs: Date.now() });
+      else if (await this.run(page, commands)) {
+        ran.set(key(commands), { ...commands, atMs: Date.now() });
+        if (step.text.includes(PASTE_HERE)) await this.pasteOutput(page);
+      }
       calmAtMs = Date.now();
       await pause(1_000);
     }
+    await this.finish(page, read);
+  }
+
+  private async pasteOutput(page: Frame): Promise<void> {
+    await page.getByLabel(PASTE_HERE).fill(this.lastOutput);
+    await page.getByRole("button", { name: "Add Output" }).click();
+  }
+
+  /** Reads what is left to do, and runs the commands that list the data to review. */
+  private async finish(page: Frame, read: (step: string) => Promise<void>): Promise<void> {
+    const card = page.locator(".runbook .finished");
+    this.steps.push(await card.innerText());
+    await read(this.steps.at(-1) ?? "");
+    const items = await card.locator(".command-lines .hosts, .command-lines code").allTextContents();
+    const lines = items.flatMap((text, at) => (at % 2 === 0 ? [`# ${text}`] : text.split("\n")));
+    await this.runOnHosts([lines], "", new Map());
   }
 
   /** Gives access where the page asks for it, and confirms a step only after its commands have run. */
@@ -146,26 +171,38 @@ export class Operator {
 
   /** False if the page replaced the commands before they were copied. */
   private async run(page: Frame, { title, where, files, parts }: CommandsOnPage): Promise<boolean> {
-    const section = page.getByRole("region", { name: title, exact: true });
+    const section = page.getByRole("region", { name: title || "Commands", exact: true });
     const saved = files.length === 0 ? new Map<string, string>() : await this.saveFiles(section, files);
     if (saved === undefined) return false;
-    for (const line of parts.flat().filter((each) => !each.startsWith("#"))) {
-      const copy = section.getByRole("button", { name: `Copy ${line}`, exact: true }).first();
+    for (const { lines } of parts.flatMap(commandBlocks)) {
+      const copy = section.getByRole("button", { name: `Copy ${lines.join("; ")}`, exact: true }).first();
       if (!(await succeeds(copy.click({ timeout: 5_000 })))) return false;
-      const hasLine = (text: string): string | undefined => (text.includes(line) ? text : undefined);
-      this.copied.push(await eventually(line, async () => hasLine(await this.workbench.clipboard())));
+      const block = lines.join("\n");
+      const hasBlock = (text: string): string | undefined => (text.includes(block) ? text : undefined);
+      this.copied.push(await eventually(block, async () => hasBlock(await this.workbench.clipboard())));
     }
+    await this.runOnHosts(parts, where, saved);
+    return true;
+  }
+
+  private async runOnHosts(
+    parts: CommandsOnPage["parts"],
+    where: string,
+    files: ReadonlyMap<string, string>,
+  ): Promise<void> {
     const { lab, env } = this.driven;
+    this.lastOutput = "";
     for (const { hosts, lines } of parts.flatMap((part) => blocksOf(part, where, this.driven))) {
       const outcomes = await Promise.all(
         hosts.map((host) => {
-          for (const [name, text] of saved) lab.write(host, name, text);
+          for (const [name, text] of files) lab.write(host, name, text);
           return lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host));
         }),
       );
-      if (complaints(outcomes).length > 0) throw new Error(`${title}: ${complaints(outcomes).join("\n")}`);
+      if (complaints(outcomes).length > 0)
+        throw new Error(`${lines.join("; ")}: ${complaints(outcomes).join("\n")}`);
+      this.lastOutput += outcomes.map(({ stdout }) => stdout).join("");
     }
-    return true;
   }
 
   private async saveFiles(
@@ -195,8 +232,10 @@ function readStep(page: Frame): Promise<StepOnPage | undefined> {
     const all = (within: ParentNode, selector: string) => [...within.querySelectorAll<HTMLElement>(selector)];
     const texts = (within: ParentNode, selector: string) =>
       all(within, selector).map((element) => element.textContent.trim());
-    const lineOf = (item: HTMLElement): string =>
-      item.classList.contains("hosts") ? `# ${item.textContent.trim()}` : texts(item, "code").join("");
+    const linesOf = (item: HTMLElement): string[] =>
+      item.classList.contains("hosts")
+        ? [`# ${item.textContent.trim()}`]
+        : texts(item, "code").join("").split("\n");
     return {
       title: texts(document, ".now h2").join(""),
       text: all(document, ".now")[0]?.innerText ?? "",
@@ -206,7 +245,7 @@ function readStep(page: Frame): Promise<StepOnPage | undefined> {
         title: texts(section, "h3").join(""),
         where: texts(section, ".where").join(""),
         files: texts(section, ".file"),
-        parts: all(section, ".command-lines").map((list) => all(list, "li").map(lineOf)),
+        parts: all(section, ".command-lines").map((list) => all(list, "li").flatMap(linesOf)),
       })),
     };
   });

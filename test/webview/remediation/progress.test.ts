@@ -1,9 +1,8 @@
 /** What the Separate page computes, and the data of a runbook that is sent to it. */
 import { expect, it } from "vitest";
-import { commandsOf } from "../../../engine/remediate/runbook/commands.ts";
 import { NOTHING_SEEN, type IsolationRow } from "../../../engine/remediate/runbook/observation.ts";
-import { runbookStatus, recordVerification } from "../../../engine/remediate/runbook/runbook.ts";
-import { casePlan, runbookView } from "../../../engine/remediate/runbook/runbookView.ts";
+import { recordVerification } from "../../../engine/remediate/runbook/runbook.ts";
+import { casePlan } from "../../../engine/remediate/runbook/verification.ts";
 import type { IsolationView, NowView } from "../../../engine/view/remediation.ts";
 import {
   CELLS_MAX,
@@ -13,14 +12,17 @@ import {
   troubles,
   waitOf,
 } from "../../../webview/remediation/progress.ts";
-import { OPENED_AT_MS, sampleJournal } from "../../extension/unmix/sampleJournal.ts";
+import {
+  OPENED_AT_MS,
+  sampleJournal,
+  shownCommands,
+  viewOfRunbook,
+} from "../../extension/unmix/sampleJournal.ts";
 
 const later = OPENED_AT_MS + 5_000;
 
 function viewOf(journal = sampleJournal(), running?: readonly IsolationRow[]) {
-  const status = runbookStatus(journal, NOTHING_SEEN, later);
-  const facts = { journal, status, seen: NOTHING_SEEN, isAttached: true, through: "", commands: [], running };
-  return runbookView({ ...facts, statements: ["done"], canVerify: false }, later);
+  return viewOfRunbook(journal, later, { running });
 }
 
 function isolationOf(journal = sampleJournal(), running?: readonly IsolationRow[]): IsolationView {
@@ -108,6 +110,8 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     actions: [],
     commands: [],
     statements: [],
+    needsOutput: false,
+    isStopped: false,
     canVerify: false,
     missingAccess: undefined,
   };
@@ -121,9 +125,7 @@ it("says how many lists were read, and how old the oldest is", () => {
   const journal = sampleJournal();
   const list = (agent: number, agoMs: number) => ({ agent, atMs: later - agoMs, stateOf: () => undefined });
   const seen = { ...NOTHING_SEEN, lists: [list(0, 30_000), list(0, 1_000), list(1, 12_000)] };
-  const facts = { journal, seen, status: runbookStatus(journal, seen, later), isAttached: true, through: "" };
-  const idle = { commands: [], statements: [], canVerify: false, running: undefined };
-  const { readings } = runbookView({ ...facts, ...idle }, later);
+  const { readings } = viewOfRunbook(journal, later, { seen });
   expect(readings && readingsSummary(readings, later)).toBe("2 of 12 member lists (oldest 12 s ago)");
 });
 
@@ -132,22 +134,9 @@ it("takes shown commands off the page when an alarm forbids them", () => {
     ...sampleJournal(),
     verified: { freeze: OPENED_AT_MS, evidence: OPENED_AT_MS, lanes: OPENED_AT_MS },
   };
-  const commands = runbookStatus(journal, NOTHING_SEEN, later).actions.flatMap((action) => {
-    const made = commandsOf({ journal, seen: NOTHING_SEEN, nowMs: later }, action);
-    return made.ok ? [made.value] : [];
-  });
-  const shownWith = (alarm: string) => {
-    const now = {
-      journal: { ...journal, alarm },
-      seen: NOTHING_SEEN,
-      isAttached: true,
-      through: "",
-      commands,
-    };
-    const status = runbookStatus(now.journal, NOTHING_SEEN, later);
-    return runbookView({ ...now, status, statements: [], canVerify: false, running: undefined }, later).now
+  const shownWith = (alarm: string) =>
+    viewOfRunbook({ ...journal, alarm }, later, { shown: shownCommands(journal, later, { alarm }) }).now
       ?.commands;
-  };
   expect(shownWith("")).toMatchObject([{ lines: expect.arrayContaining(["sh rules.sh apply"]) as string[] }]);
   expect(shownWith("Stop.")).toEqual([]);
 });

@@ -10,7 +10,7 @@ import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAcc
 import { ownAddresses } from "../../../io/network/addresses.ts";
 import { resolveApiTarget, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { attachRequest, NO_VIA } from "../../../io/network/attachRequest.ts";
-import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
+import { hasAddress, isOnSideB, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
@@ -19,6 +19,7 @@ import { warn } from "../../terminal.ts";
 export interface AccessOptions extends Omit<ApiFlags, "http" | "rpc">, RepeatedApis {
   readonly via?: string;
   readonly keyFile?: string;
+  readonly tokenFileB?: string;
   readonly label?: string;
   readonly cidr?: readonly string[];
 }
@@ -26,6 +27,7 @@ export interface AccessOptions extends Omit<ApiFlags, "http" | "rpc">, RepeatedA
 const FILE_FIELDS = [
   "keyFile",
   "tokenFile",
+  "tokenFileB",
   "authFile",
   "caFile",
   "clientCertFile",
@@ -61,7 +63,7 @@ export async function poolRequests(
   if (options.http !== undefined && options.rpc !== undefined)
     return fail("--http and --rpc are two ways to ask; give one of them");
   const remembered = keptAccess(journal, options.via);
-  const { http, rpc, cidr = [], ...rest } = { ...remembered, ...options };
+  const { http, rpc, cidr = [], tokenFileB, ...rest } = { ...remembered, ...options };
   const { poolType, poolKind, members } = journal.case;
   const shared = {
     ...rest,
@@ -69,9 +71,11 @@ export async function poolRequests(
     poolType,
     ring: poolKind === "ring" && !isAlertmanager(members),
   };
+  const tokenFor = (url: string | true) =>
+    tokenFileB !== undefined && url !== true && isOnSideB(journal, url) ? { tokenFile: tokenFileB } : {};
   const results = await Promise.all([
     ...(gossip.length > 0 ? gossip : (remembered.gossip ?? [])).map((at) => attachRequest(at, shared)),
-    ...listOf(http).map((at) => attachRequest(undefined, { ...shared, http: at })),
+    ...listOf(http).map((at) => attachRequest(undefined, { ...shared, ...tokenFor(at), http: at })),
     ...listOf(rpc).map((at) => attachRequest(undefined, { ...shared, rpc: at })),
   ]);
   const failure = results.find((result) => !result.ok);

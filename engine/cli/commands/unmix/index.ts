@@ -15,7 +15,7 @@ import {
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { Statement } from "../../../remediate/runbook/journal.ts";
+import type { Answer } from "../../../view/remediation.ts";
 import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
@@ -72,11 +72,11 @@ function addRunbook(unmix: Command): void {
     .addArgument(
       new Argument(
         "<what>",
-        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good",
-      ).choices(["done", "kept", "down"]),
+        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good; firewall: separate a shared Raft with a firewall instead",
+      ).choices(["done", "kept", "down", "firewall"]),
     )
     .option("--member <name>", "with down: name of the member")
-    .action(async (folder: string, what: Statement["what"], options: SayOptions) => {
+    .action(async (folder: string, what: Answer | "down", options: SayOptions) => {
       const { unmixSay } = await import("./runbook.ts");
       process.exitCode = await unmixSay(folder, what, options);
     });
@@ -158,6 +158,7 @@ function readOptions(command: Command): Command {
       "what to read: HOST:PORT of a live member or AGENT=HOST:PORT of a tunnel to it (remembered), a folder with one AGENT.txt per agent, AGENT=FILE, or AGENT=- for standard input",
       [],
     )
+    .option("--token-file-b <file>", "file with the ACL token for the agents of side B, if it has its own")
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())

@@ -10,11 +10,13 @@ import {
   hasAddress,
   rememberedAccess,
   suggestAccess,
+  withApiSettings,
   withoutLoopback,
 } from "../../../remediate/runbook/access.ts";
 import { onEach } from "../../../remediate/runbook/agentText.ts";
-import type { RunbookCase } from "../../../remediate/runbook/case.ts";
+import { isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../../remediate/runbook/checks.ts";
+import type { RunbookState } from "../../../remediate/runbook/driver.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
 import { NOTHING_SEEN, type Observation } from "../../../remediate/runbook/observation.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
@@ -25,15 +27,11 @@ import {
   runbookStatus,
   recordStatement,
   stepNumber,
-  usefulStatements,
-  type RunbookStatus,
 } from "../../../remediate/runbook/runbook.ts";
-import type { ActionCommands, Context } from "../../../remediate/runbook/step.ts";
+import type { ActionCommands } from "../../../remediate/runbook/step.ts";
 import { confirmedAccess, confirmedTunnels } from "./access.ts";
-import { replanAdvice } from "./replan.ts";
 
-interface ShownStep extends Context {
-  readonly status: RunbookStatus;
+interface ShownStep extends RunbookState {
   readonly commands: readonly ActionCommands[];
 }
 
@@ -55,9 +53,10 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
   if (shown.status.current === undefined) return "";
   // `unmix next unmix` would read like a slip.
   const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
-  const replan = replanAdvice(folder, shown);
   const lists = quoteIfNeeded(path.join(folder, "lists"));
-  const paragraphs = replan === undefined ? continuation(dir, lists, shown, options.live) : [replan];
+  const paragraphs = isShortCure(shown.journal.case)
+    ? [shortContinuation(folder, dir, shown)]
+    : continuation(dir, lists, shown, options.live);
   const others = alternatives(dir, shown, options);
   return [
     "",
@@ -68,6 +67,15 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
     ...(others.length === 0 ? [] : ["", ...others]),
     "",
   ].join("\n");
+}
+
+function shortContinuation(folder: string, dir: string, { journal, status, commands }: ShownStep): Paragraph {
+  const next = `lanekeeper unmix next ${dir}`;
+  const number = stepNumber(journal);
+  if (commands.length === 0 && status.actions.length > 0) return [t`To continue:`, next];
+  if (status.check.confirm !== undefined) return [status.check.confirm, `${next} --done ${number}`];
+  const file = quoteIfNeeded(path.join(folder, `step-${number}.txt`));
+  return [t`Save all that it prints in ${file}. Then:`, `${next} --from ${file}`];
 }
 
 function continuation(
@@ -101,9 +109,14 @@ function continuation(
         ]),
     ...(added === "" ? [] : [t`The command contacts these addresses, read-only, and remembers them.`]),
     ...(isConfirmed || remembered.via?.startsWith("ssh:") !== true ? [] : [t`It logs in with your ssh.`]),
+    ...(suggested.gossip !== undefined && remembered.gossip === undefined && remembered.keyFile === undefined
+      ? [t`If gossip is encrypted, add --key-file FILE.`]
+      : []),
     ...(suggested.http === undefined
       ? []
-      : [t`Raft is read from the servers' API at its usual port, with your ACL token if you have set one.`]),
+      : [
+          t`Raft is read from the servers' API at its usual port. With ACLs, add --token-file and --token-file-b.`,
+        ]),
   ];
 
   if (hasAddress(remembered) && (added !== "" || live === undefined))
@@ -176,19 +189,23 @@ function outputToCollect(
     const agents = silent[kind].filter((agent) => isOutdated || unread[kind].includes(agent));
     return agents.length === 0 ? [] : [...onEach(agents), command];
   };
-  const lines = [
+  const lines = withApiSettings(journal, [
     ...block("lists", membersCommand(journal.case)),
     ...block("raft", listPeers(journal.case.poolKind)),
-  ];
+  ]);
   return lines.length === 0
     ? undefined
     : [t`Save what this prints in the folder ${lists}, one file for each agent, named AGENT.txt:`, ...lines];
 }
 
 function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandOptions): string[] {
-  const { journal, seen, nowMs, status } = shown;
+  const { journal, seen, nowMs, status, answers } = shown;
   const silent = neededReadings(journal, live ?? seen, nowMs);
-  const mayBeDown = status.alarm !== "" || (seen.lists.length > 0 && silent.lists.length > 0);
+  const isPartlyRead =
+    (seen.lists.length > 0 && silent.lists.length > 0) || (journal.reports ?? []).length > 0;
+  const mayBeDown = status.alarm !== "" || isPartlyRead;
+  // The short cure shows each step's way back, and says once where the reasons are.
+  const isWhyKnown = why || (isShortCure(journal.case) && stepNumber(journal) > 1 && !isPartlyRead);
   const access = confirmedAccess(journal);
   const hasUdp = access.via === undefined && confirmedTunnels(journal).length === 0;
   const mayVerify = isIsolationStep(status) && access.gossip !== undefined && hasUdp;
@@ -198,13 +215,14 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
           t`To test the rules with pings, once they are confirmed: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
         ]
       : []),
-    ...(usefulStatements(journal, seen, nowMs).includes("kept")
-      ? [t`If the rules stay: ${`lanekeeper unmix say ${dir} kept`}`]
+    ...(answers.includes("kept") ? [t`If the rules stay: ${`lanekeeper unmix say ${dir} kept`}`] : []),
+    ...(answers.includes("firewall")
+      ? [t`To separate them with a firewall instead: ${`lanekeeper unmix say ${dir} firewall`}`]
       : []),
     ...(mayBeDown
       ? [t`If an agent stays stopped: ${`lanekeeper unmix say ${dir} down --member AGENT`}`]
       : []),
-    ...(why ? [] : [t`Why, and how to undo it: ${`lanekeeper unmix status ${dir} --why`}`]),
+    ...(isWhyKnown ? [] : [t`Why, and how to undo it: ${`lanekeeper unmix status ${dir} --why`}`]),
   ];
 }
 

@@ -6,22 +6,16 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { Evidence } from "../../../diagnose/evidence/evidence.ts";
-import { readPaste } from "../../../diagnose/input/paste.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { splitMember } from "../../../observe/client/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
-import type { RunbookCase } from "../../../remediate/runbook/case.ts";
-import { isFileTimeReliable } from "../../../remediate/runbook/clockSetback.ts";
-import type { Journal } from "../../../remediate/runbook/journal.ts";
-import { NOTHING_SEEN, observeEvidence, type Observation } from "../../../remediate/runbook/observation.ts";
+import { isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import type { Pasted } from "../../../remediate/runbook/driver.ts";
 import { readWhole } from "../../input/rosterSource.ts";
-import { warn } from "../../terminal.ts";
 
-export interface PastedOutput {
-  readonly seen: Observation;
-  /** Undefined for standard input. */
-  readonly file: { readonly path: string; readonly changedMs: number } | undefined;
+export interface PastedOutput extends Pasted {
+  /** Absent for standard input. */
+  readonly file?: string;
 }
 
 /** `agent` printed the file; "" if the user didn't say which one did. */
@@ -29,15 +23,6 @@ interface AgentFile {
   readonly agent: string;
   readonly file: string;
 }
-
-const WHAT_COUNTS =
-  "a runbook needs the complete output of one agent's members command, pasted only once, and that agent's name: AGENT=FILE";
-
-const WHAT_COUNTS_IN_RINGS =
-  "this runbook needs the whole page /memberlist, or Alertmanager's /api/v2/status";
-
-const UNDATED =
-  "may be older than it looks, because this computer's clock was set back. Save the agent's output again, or give it as AGENT=-";
 
 /** Whether a value of `--from` names pasted output. If not, it is a gossip address. */
 export function isPasted(from: string): boolean {
@@ -49,15 +34,15 @@ export function isPasted(from: string): boolean {
 }
 
 export async function readPastedOutput(
-  journal: Journal,
+  runbookCase: RunbookCase,
   from: readonly string[],
 ): Promise<Result<PastedOutput[], string>> {
   const outputs: PastedOutput[] = [];
   for (const source of from) {
     try {
-      const files = agentFiles(journal.case, source);
+      const files = agentFiles(runbookCase, source);
       if (!files.ok) return files;
-      for (const file of files.value) outputs.push(await readAgentFile(journal, file));
+      for (const file of files.value) outputs.push(await readAgentFile(file));
     } catch (error) {
       return fail(`cannot read ${(error as NodeJS.ErrnoException).path ?? source}: ${reasonOf(error)}`);
     }
@@ -73,8 +58,9 @@ function agentFiles(runbookCase: RunbookCase, source: string): Result<AgentFile[
     .filter((name) => name.endsWith(".txt"))
     .map((name) => ({ agent: path.basename(name, ".txt"), file: path.join(source, name) }));
   if (files.length === 0) return fail(t`${source} has no files named AGENT.txt`);
-  // A ring's members get new names with every restart, and its pages say whose they are.
-  return runbookCase.poolKind === "ring" ? ok(files) : checkAgents(runbookCase, files);
+  // A ring's pages, and the reports of the short cure, say whose they are.
+  const needsNames = runbookCase.poolKind !== "ring" && !isShortCure(runbookCase);
+  return needsNames ? checkAgents(runbookCase, files) : ok(files);
 }
 
 /** An unknown name is an error, because that agent's list would otherwise be ignored silently. */
@@ -94,32 +80,8 @@ function checkAgents({ members }: RunbookCase, files: AgentFile[]): Result<Agent
 }
 
 /** A file is as old as its last change, so reading it twice proves nothing new. */
-async function readAgentFile(journal: Journal, { agent, file: given }: AgentFile): Promise<PastedOutput> {
+async function readAgentFile({ agent, file: given }: AgentFile): Promise<PastedOutput> {
   const text = await readWhole(given);
-  const name = given === "-" ? "standard input" : given;
-  const file =
-    given === "-" ? undefined : { path: path.resolve(given), changedMs: Math.floor(statSync(given).mtimeMs) };
-  if (file !== undefined && !isFileTimeReliable(journal, file.path, file.changedMs, Date.now())) {
-    warn(`note: ${name} ${UNDATED}`);
-    return { seen: NOTHING_SEEN, file };
-  }
-  const { evidence } = readPaste(text, name);
-  for (const line of unreadLines(evidence)) warn(`note: ${line}`);
-  const seen = observeEvidence([{ evidence, reporter: agent }], journal.case, file?.changedMs ?? Date.now());
-  if (seen.lists.length + seen.raft.length + (seen.rings?.length ?? 0) === 0)
-    warn(
-      `note: ${name} was not used: ${journal.case.poolKind === "ring" ? WHAT_COUNTS_IN_RINGS : WHAT_COUNTS}`,
-    );
-  return { seen, file };
-}
-
-/** The first rows that were not understood. Without a warning, their members would seem to be gone. */
-function unreadLines({ lists, raft }: Evidence): string[] {
-  return [...lists, ...raft]
-    .flatMap(({ coverage }) => coverage.unread)
-    .slice(0, 3)
-    .map(
-      ({ from, line, text }) =>
-        `${from}, line ${line}: Lanekeeper can't read this line, so the list doesn't prove that any member is gone: ${text}`,
-    );
+  if (given === "-") return { text, agent, name: "standard input", atMs: Date.now() };
+  return { text, agent, name: given, atMs: Math.floor(statSync(given).mtimeMs), file: path.resolve(given) };
 }

@@ -4,8 +4,9 @@
  */
 import { t } from "../../../base/message.ts";
 import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
+import { hasSharedRaft } from "../../../remediate/runbook/case.ts";
+import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import { addToLog, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
-import { NOTHING_SEEN } from "../../../remediate/runbook/observation.ts";
 import { isOnOneLoopbackAddress } from "../../../remediate/runbook/practiceCommands.ts";
 import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
 import { kindTitle } from "../../../remediate/runbook/runbookText.ts";
@@ -35,14 +36,16 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   const hasRules = runbookOf(runbookCase).steps.some(
     ({ id, actions }) => id === "isolate" && actions !== undefined,
   );
-  const rules =
+  const made =
     hasRules && !isOnOneLoopbackAddress(runbookCase) ? ruleSetOf(runbookCase, "gossip") : undefined;
-  if (rules?.ok === false) return exitWith(1, rules.error);
+  if (made?.ok === false) return exitWith(1, made.error);
+  // Where Raft may be shared, the rules are written by their step, after Raft was read.
+  const rules = hasSharedRaft(runbookCase) ? undefined : made;
 
   const gossip = sourcesOf(options).filter((from) => !isPasted(from));
   let journal = rememberAccess(openJournal(runbookCase, nowMs), await typedAccess(gossip, options));
   if (rules !== undefined) journal = recordRules(journal, rules.value, nowMs);
-  const screen = offerCommands({ journal, seen: NOTHING_SEEN, nowMs });
+  const screen = offerCommands(new RunbookDriver(journal, nowMs));
   const created = createRunbook(output, {
     ...screen,
     files: [...(rules?.value.files ?? []), ...screen.files],

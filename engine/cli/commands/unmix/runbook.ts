@@ -9,18 +9,13 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import type { AgentReadings } from "../../../io/network/readAgents.ts";
 import { hasAddress } from "../../../remediate/runbook/access.ts";
-import { hasStatement, type Journal, type Statement } from "../../../remediate/runbook/journal.ts";
-import { recallReadings } from "../../../remediate/runbook/readings.ts";
-import {
-  currentStep,
-  reconsider,
-  recordStatement,
-  stepNumber,
-  usefulStatements,
-} from "../../../remediate/runbook/runbook.ts";
+import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
+import { hasStatement, type Journal } from "../../../remediate/runbook/journal.ts";
+import { currentStep, stepNumber } from "../../../remediate/runbook/runbook.ts";
+import type { Answer } from "../../../view/remediation.ts";
 import { exitWith, warn } from "../../terminal.ts";
 import { confirmedTunnels, rememberAccess } from "./access.ts";
-import { offerCommands, printScreen, screenOf, type Screen } from "./screen.ts";
+import { exitCodeOf, offerCommands, printScreen, screenOf, type Screen } from "./screen.ts";
 import {
   applyReadings,
   askAgents,
@@ -70,19 +65,23 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
     const live = liveObservation(sources.value, answers);
     const updated = await updateRunbook(folder, (journal) => {
       const remembered = isFirst ? rememberAccess(journal, sources.value.typed) : journal;
-      const context = applyReadings(remembered, sources.value, answers);
-      const outcome = wait.outcome(context, live);
-      return ok({ ...(outcome === "waiting" ? screenOf(context) : offerCommands(context, why)), outcome });
+      const { driver, notes } = applyReadings(remembered, sources.value, answers);
+      const outcome = wait.outcome(driver.state(), live);
+      return ok({
+        ...(outcome === "waiting" ? screenOf(driver) : offerCommands(driver, why)),
+        outcome,
+        notes,
+      });
     });
     if (!updated.ok) return exitWith(2, updated.error);
-    const { outcome, ...screen } = updated.value;
+    const { outcome, notes, ...screen } = updated.value;
     reportDoneSteps(known, screen);
     if (outcome !== "waiting") {
-      warnOfProblems(answers);
+      warnOfProblems(answers, notes);
       // Behind tunnels, an agent that wasn't read is no reason to suggest stopping it.
       const isStuck = outcome === "gaveUp" && confirmedTunnels(screen.journal).length === 0;
       printScreen(folder, screen, { why: why === true || isStuck, live });
-      return screen.status.alarm === "" && outcome === "ready" ? 0 : 1;
+      return outcome === "ready" ? exitCodeOf(screen) : 1;
     }
     wait.report(screen);
     known = screen.journal;
@@ -98,25 +97,27 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
   if (!sources.ok) return exitWith(2, sources.error);
   const answers = await askAgents(stored.value, sources.value);
   if (isWrongAddress(sources.value, answers)) return 2;
-  warnOfProblems(answers);
 
   const { pasted, requests, typed } = sources.value;
-  const read = (journal: Journal): Screen =>
-    screenOf(applyReadings(rememberAccess(journal, typed), sources.value, answers));
+  const read = (journal: Journal) => {
+    const { driver, notes } = applyReadings(rememberAccess(journal, typed), sources.value, answers);
+    return { ...screenOf(driver), notes };
+  };
   const saved =
     pasted.length + requests.length === 0
       ? undefined
       : await updateRunbook(folder, (journal) => ok(read(journal)));
   if (saved?.ok === false) warn(t`note: this reading was not saved: ${saved.error}`);
   const screen = saved?.ok === true ? saved.value : read(stored.value);
+  warnOfProblems(answers, screen.notes);
   printScreen(folder, screen, { why: options.why, live: liveObservation(sources.value, answers) });
-  return screen.status.alarm === "" ? 0 : 1;
+  return exitCodeOf(screen);
 }
 
 /** Records a statement about the open step. Contacts nothing. */
 export async function unmixSay(
   folder: string,
-  what: Statement["what"],
+  what: Answer | "down",
   { member }: SayOptions,
 ): Promise<number> {
   if ((what === "down") !== (member !== undefined))
@@ -131,45 +132,40 @@ export async function unmixSay(
     );
   const step = currentStep(stored.value)?.id;
   if (step === undefined) return exitWith(2, "all steps are done; there is nothing left to confirm");
-  // The statement is about the step that was open when it was made, even if another command closes that step
-  // first.
-  const statement = { step, what, ...(found[0] === undefined ? {} : { member: found[0].id }) };
-  const updated = await updateRunbook(folder, (before) => {
-    const nowMs = Date.now();
-    const journal = recordStatement(before, statement, nowMs);
-    const seen = recallReadings(journal, nowMs);
-    return ok(offerCommands({ journal: reconsider(journal, seen, nowMs), seen, nowMs }));
+  const updated = await updateRunbook(folder, (journal) => {
+    const driver = new RunbookDriver(journal, Date.now());
+    if (what === "down") driver.markStopped(found[0]?.id ?? -1);
+    else if (!driver.answer(step, what)) warn(t`note: the open step doesn't take this answer now`);
+    driver.advance();
+    return ok(offerCommands(driver));
   });
   if (!updated.ok) return exitWith(2, updated.error);
   printScreen(folder, updated.value);
-  return updated.value.status.alarm === "" ? 0 : 1;
+  return exitCodeOf(updated.value);
 }
 
 /** The step is named by its number, so that repeating the command never confirms the step after it. */
-function confirmStep(before: Journal, number: number): Result<Screen, string> {
-  const nowMs = Date.now();
-  const seen = recallReadings(before, nowMs);
-  const [step, open] = [currentStep(before), stepNumber(before)];
+function confirmStep(journal: Journal, number: number): Result<Screen, string> {
+  const driver = new RunbookDriver(journal, Date.now());
+  const step = currentStep(journal);
+  const open = stepNumber(journal);
   if (number < 1 || number > open)
     return fail(t`step ${number} is not open. Nothing was confirmed. The runbook is at step ${open}`);
-  if (step === undefined || number < open || hasStatement(before, step.id))
-    return ok(screenOf({ journal: before, seen, nowMs }));
-  if (!usefulStatements(before, seen, nowMs).includes("done"))
-    return fail(
-      t`step ${number} (${step.title}) can't be confirmed now. Leave out --done to see what it waits for`,
-    );
-  return ok(
-    screenOf({ journal: recordStatement(before, { step: step.id, what: "done" }, nowMs), seen, nowMs }),
-  );
+  const isRepeated = step === undefined || number < open || hasStatement(journal, step.id);
+  return isRepeated || driver.answer(step.id, "done")
+    ? ok(screenOf(driver))
+    : fail(
+        t`step ${number} (${step.title}) can't be confirmed now. Leave out --done to see what it waits for`,
+      );
 }
 
 /**
  * Whether addresses were typed, and nothing at all could be read. If so, this says why; they aren't
  * remembered.
  */
-function isWrongAddress({ typed, pasted }: Sources, answers: AgentReadings): boolean {
-  const isWrong =
-    (hasAddress(typed) || typed.via !== undefined) && pasted.length + answers.readings.length === 0;
+function isWrongAddress({ typed, pasted, requests }: Sources, answers: AgentReadings): boolean {
+  const wereAsked = (hasAddress(typed) || typed.via !== undefined) && requests.length > 0;
+  const isWrong = wereAsked && pasted.length + answers.readings.length === 0;
   if (isWrong) warnOfProblems(answers);
   return isWrong;
 }

@@ -3,48 +3,38 @@ import path from "node:path";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { RunbookContent } from "../../../io/files/runbookFolder.ts";
-import { commandsOf } from "../../../remediate/runbook/commands.ts";
+import type { RunbookDriver, RunbookState } from "../../../remediate/runbook/driver.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
-import { isOptional, offer, runbookStatus, type RunbookStatus } from "../../../remediate/runbook/runbook.ts";
+import { isOptional } from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
-import { actionKey, type ActionCommands, type Context } from "../../../remediate/runbook/step.ts";
+import type { ActionCommands } from "../../../remediate/runbook/step.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { terminalOf, warn } from "../../terminal.ts";
 import { nextCommandText } from "./nextCommand.ts";
 
-export interface Screen extends Context, RunbookContent {
-  readonly status: RunbookStatus;
+export interface Screen extends RunbookState, RunbookContent {
   readonly commands: readonly ActionCommands[];
 }
 
 /** The open step without commands. */
-export function screenOf(context: Context, commands: readonly ActionCommands[] = []): Screen {
-  const { journal, seen, nowMs } = context;
-  const status = runbookStatus(journal, seen, nowMs);
-  const document = runbookMarkdown(journal, status, commands, nowMs);
-  return { journal, seen, nowMs, status, commands, document, files: commands.flatMap(({ files }) => files) };
+export function screenOf(driver: RunbookDriver, commands: readonly ActionCommands[] = []): Screen {
+  const state = driver.state();
+  const document = runbookMarkdown(state.journal, state.status, commands, state.nowMs);
+  return { ...state, commands, document, files: commands.flatMap(({ files }) => files) };
 }
 
-/**
- * The open step with the commands that are allowed now. Its journal records that they may be run from now on.
- */
-export function offerCommands({ journal: before, seen, nowMs }: Context, withOptional = false): Screen {
-  let journal = before;
-  const commands: ActionCommands[] = [];
-  for (const action of runbookStatus(before, seen, nowMs).actions) {
-    if (isOptional(action) && !withOptional) continue;
-    // Each offer may change what else is allowed.
-    const allowed = runbookStatus(journal, seen, nowMs).actions.map(actionKey);
-    if (!allowed.includes(actionKey(action))) continue;
-    const made = commandsOf({ journal, seen, nowMs }, action);
-    if (!made.ok) {
-      warn(`note: ${made.error}`);
-      continue;
-    }
-    journal = offer(journal, seen, action, nowMs);
-    commands.push(made.value);
-  }
-  return screenOf({ journal, seen, nowMs }, commands);
+/** The open step with the commands that are allowed now. */
+export function offerCommands(driver: RunbookDriver, withOptional = false): Screen {
+  const shown = driver.show((action) => withOptional || !isOptional(action));
+  for (const commands of shown) if (!commands.ok) warn(`note: ${commands.error}`);
+  return screenOf(
+    driver,
+    shown.flatMap((commands) => (commands.ok ? [commands.value] : [])),
+  );
+}
+
+export function exitCodeOf({ status }: Screen): number {
+  return status.alarm === "" && status.check.isStopped !== true ? 0 : 1;
 }
 
 export interface PrintOptions {

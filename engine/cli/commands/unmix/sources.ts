@@ -2,12 +2,11 @@
 import { listed, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readAgents, type AgentReadings } from "../../../io/network/readAgents.ts";
-import { recordFileTime } from "../../../remediate/runbook/clockSetback.ts";
-import { hasStatement, type Access, type Journal } from "../../../remediate/runbook/journal.ts";
+import { isShortCure } from "../../../remediate/runbook/case.ts";
+import { isFileTimeReliable, recordFileTime } from "../../../remediate/runbook/clockSetback.ts";
+import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
+import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import { combineObservations, type Observation } from "../../../remediate/runbook/observation.ts";
-import { forgetSources, recallReadings, rememberReadings } from "../../../remediate/runbook/readings.ts";
-import { currentStep, observe, reconsider } from "../../../remediate/runbook/runbook.ts";
-import type { Context } from "../../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { problemText, warn } from "../../terminal.ts";
 import { poolRequests, typedAccess, type AccessOptions } from "./access.ts";
@@ -35,13 +34,14 @@ export async function openSources(
 ): Promise<Result<Sources, string>> {
   if (!/^\d{1,4}$/.test(options.readFor)) return fail("--read-for needs a number of seconds");
   const gossip = options.from.filter((from) => !isPasted(from));
-  const pasted = await readPastedOutput(journal, options.from.filter(isPasted));
+  const pasted = await readPastedOutput(journal.case, options.from.filter(isPasted));
   if (!pasted.ok) return pasted;
   const requests = await poolRequests(journal, gossip, options);
   if (!requests.ok) return requests;
   return ok({
     pasted: pasted.value,
-    requests: requests.value,
+    // The short cure needs no access: its servers report through a script.
+    requests: isShortCure(journal.case) ? [] : requests.value,
     typed: await typedAccess(gossip, options),
     readForMs: Number(options.readFor) * 1_000,
   });
@@ -60,31 +60,38 @@ export function liveObservation({ requests }: Sources, { readings }: AgentReadin
   );
 }
 
-/** Remembers the new readings, and checks the steps against them and the remembered ones. */
-export function applyReadings(stored: Journal, { pasted, requests }: Sources, live: AgentReadings): Context {
+/** Gives the runbook all that was read. `notes` say which files it couldn't use. */
+export function applyReadings(
+  stored: Journal,
+  { pasted, requests }: Sources,
+  live: AgentReadings,
+): { readonly driver: RunbookDriver; readonly notes: readonly string[] } {
   const nowMs = Date.now();
-  let journal = forgetSources(
+  const timed = pasted.reduce(
+    (journal, { file, atMs }) => (file === undefined ? journal : recordFileTime(journal, file, atMs)),
     stored,
+  );
+  const driver = new RunbookDriver(timed, nowMs);
+  const notes = pasted.flatMap((output) => {
+    const { file, name, atMs } = output;
+    if (file !== undefined && !isFileTimeReliable(stored, file, atMs, nowMs)) return [`${name} ${UNDATED}`];
+    const used = driver.paste(output);
+    return used.ok ? used.value : [`${name} was not used: ${used.error}`];
+  });
+  driver.remember(
+    live.readings,
     requests.map(({ poolId }) => poolId),
   );
-  for (const { file } of pasted)
-    if (file !== undefined) journal = recordFileTime(journal, file.path, file.changedMs);
-  const readings = [...pasted.map(({ seen }) => ({ source: "", seen })), ...live.readings];
-  const parts = readings.map(({ seen }) => seen);
-  journal = rememberReadings(journal, readings);
-  const seen = combineObservations([recallReadings(journal, nowMs), ...parts], nowMs);
-  const isAnythingNew = parts.some(
-    ({ lists, raft, rings = [] }) => lists.length + raft.length + rings.length > 0,
-  );
-  if (isAnythingNew) return { journal: observe(journal, seen, nowMs), seen, nowMs };
-  // Time alone closes no step, but a confirmation may.
-  const step = currentStep(journal);
-  const isConfirmed = step !== undefined && hasStatement(journal, step.id);
-  return { journal: isConfirmed ? reconsider(journal, seen, nowMs) : journal, seen, nowMs };
+  driver.advance();
+  return { driver, notes };
 }
 
+const UNDATED =
+  "may be older than it looks, because this computer's clock was set back. Save the agent's output again, or give it as AGENT=-";
+
 /** One note for each kind of problem, since all servers often have the same one. */
-export function warnOfProblems({ problems }: AgentReadings): void {
+export function warnOfProblems({ problems }: AgentReadings, notes: readonly string[] = []): void {
+  for (const note of notes) warn(`note: ${note}`);
   for (const kind of new Set(problems.map(({ problem }) => problem.kind))) {
     const [first, ...others] = problems.filter(({ problem }) => problem.kind === kind);
     if (first === undefined) continue;

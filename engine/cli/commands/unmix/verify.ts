@@ -2,7 +2,7 @@
  * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side.
  * Exit codes: 0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use.
  */
-import { fail, ok, type Result } from "../../../base/result.ts";
+import { ok } from "../../../base/result.ts";
 import { t, type Message } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { formatVia, type Via } from "../../../base/via.ts";
@@ -12,45 +12,28 @@ import { ruleFileName } from "../../../remediate/runbook/ruleSet.ts";
 import { hasRuleScripts } from "../../../remediate/runbook/steps/productText.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
-import { splitMembers, type Split } from "../../../remediate/firewall/sides.ts";
+import { splitMembers } from "../../../remediate/firewall/sides.ts";
 import type { GuestPool } from "../../../io/network/guestPool.ts";
-import { readScale } from "../../../observe/client/budget.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import { observeView, readLists, type SidedList } from "../../../remediate/runbook/observation.ts";
-import type { ListsSay } from "../../../remediate/runbook/isolationFaults.ts";
-import { caseSplit } from "../../../remediate/runbook/case.ts";
-import {
-  planIsolation,
-  runIsolation,
-  type IsolationPlan,
-  type RoundResult,
-} from "../../../remediate/runbook/isolation.ts";
-import {
-  hasRollbackTimer,
-  isolationMarkdown,
-  judgeLists,
-  reportIsolation,
-  rowsOf,
-  conclusiveFromMs,
-} from "../../../remediate/runbook/isolationReport.ts";
+import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
+import type { RoundResult } from "../../../remediate/runbook/isolation.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
+import { currentStep } from "../../../remediate/runbook/runbook.ts";
 import {
-  runbookStatus,
-  currentStep,
-  recordVerification,
-  reconsider,
-} from "../../../remediate/runbook/runbook.ts";
-import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
-import { casePlan } from "../../../remediate/runbook/runbookView.ts";
+  poolVerification,
+  runbookVerification,
+  verify,
+  type Verification,
+} from "../../../remediate/runbook/verification.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { PoolProblem, PoolType } from "../../../view/view.ts";
 import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
-import { readJournal, updateRunbook, type RunbookContent } from "../../../io/files/runbookFolder.ts";
-import { readSides, type SideOptions } from "../../input/rosterSource.ts";
-import { recallReadings } from "../../../remediate/runbook/readings.ts";
+import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
+import { readSides } from "../../input/rosterSource.ts";
 import { confirmedAccess } from "./access.ts";
+import { screenOf } from "./screen.ts";
 
 /**
  * Explains an empty side: half a minute after the rules were applied, a pool has forgotten the other side's
@@ -85,7 +68,7 @@ export interface VerifyOptions {
 }
 
 export async function unmixVerify(options: VerifyOptions): Promise<number> {
-  const { a, b, assign } = options;
+  const { a, b } = options;
   const journal = options.record === undefined ? undefined : readJournal(options.record);
   if (journal?.ok === false) return exitWith(2, journal.error);
   if (journal?.value.case.poolKind === "ring")
@@ -130,13 +113,11 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
         2,
         t`${tunnel.message} Pings need UDP, which a tunnel doesn't carry. ${onEachHost(journal?.value)}`,
       );
-    const question =
-      journal === undefined
-        ? planForPool(first, { a: a ?? "", b: b ?? "", assign })
-        : planForRunbook(journal.value, pools);
-    return question.ok
-      ? await verify(question.value, pools, first, poolType, options)
-      : exitWith(2, question.error);
+    if (journal === undefined) return await verifySides(first, options);
+    const verification = runbookVerification(journal.value, () => pools.map((pool) => pool.snapshot()));
+    return verification.ok
+      ? await askMembers(verification.value, pools, first, options)
+      : exitWith(2, verification.error);
   } finally {
     await Promise.all(pools.map((pool) => pool.detach()));
   }
@@ -163,140 +144,70 @@ function onEachHost(journal: Journal | undefined, via?: Via): Message {
   return t`Check the rules on each host instead: \`${loop}\``;
 }
 
-async function verify(
-  { plan, split, lists: read, undecided }: Verification,
+async function askMembers(
+  verification: Verification,
   pools: readonly PoolSource[],
   asking: GuestPool,
-  poolType: PoolType,
-  options: VerifyOptions,
+  { send, record, confirmed }: VerifyOptions,
 ): Promise<number> {
-  if (undecided !== "") warn(t`not asked, because they have no side: ${undecided}`);
+  const { plan } = verification;
   if (plan.rounds.length === 0) return exitWith(1, `one side has no member that can be asked${FORGOTTEN}`);
   const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
-  if (!options.send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
+  if (!send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
   warn(`asking ${size}`);
-  const startedMs = Date.now();
-  const results = await askAll(asking, plan);
-  const kinds = new Set(results.map(({ verdict }) => verdict.kind));
-  const isSilent = kinds.has("blocked") && !kinds.has("open");
-  const judge = (): ListsSay => judgeLists(read(), split, poolType, startedMs);
-  if (isSilent) await waitForLists(pools, judge, split, poolType, startedMs);
-  const lists = isSilent ? judge() : undefined;
-  process.stdout.write(isolationMarkdown(results, lists));
-  const isRecorded = options.record === undefined || (await record(options.record, results, options));
-  return isRecorded && reportIsolation(results, lists).holds && undecided === "" ? 0 : 1;
-}
-
-function askAll(pool: GuestPool, plan: IsolationPlan): Promise<RoundResult[]> {
-  return runIsolation(plan, {
-    ask: (probe) => pool.probe(probe),
+  let isRecorded = record === undefined;
+  const { markdown, holds } = await verify(verification, {
+    now: Date.now,
+    ask: (probe) => asking.probe(probe),
     isCancelled: () => false,
     onRound: (done, { round, verdict }) =>
       warn(`${done} of ${plan.rounds.length}: ${round.helper.name} to ${round.target.name}: ${verdict.kind}`),
+    onPinged: async (results) => {
+      if (record !== undefined) isRecorded = await recordPings(record, results, confirmed);
+    },
+    waitForLists: (isAnswered, longestMs) => {
+      warn(
+        `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
+      );
+      return waitUntil(pools, isAnswered, longestMs);
+    },
   });
+  process.stdout.write(markdown);
+  return isRecorded && holds ? 0 : 1;
 }
 
-/** When no ping passes, only the member lists show, after a while, whether TCP is blocked too. */
-async function waitForLists(
-  pools: readonly PoolSource[],
-  say: () => ListsSay,
-  split: Split,
-  poolType: PoolType,
-  blockedAtMs: number,
-): Promise<void> {
-  const members = split.a.length + split.b.length;
-  // After that time, each agent must be read once more.
-  const readingMs = 5_000 + 1_000 * members * readScale(members);
-  const conclusiveMs = (["a", "b"] as const).map((side) =>
-    conclusiveFromMs(split, side, poolType, blockedAtMs),
-  );
-  const longestMs = Math.max(...conclusiveMs) + readingMs - Date.now();
-  warn(
-    `no ping passes. Reading the members' lists for up to ${waitText(longestMs)}, because the rules may block only UDP`,
-  );
-  await waitUntil(pools, () => Object.values(say()).every((side) => side !== undefined), longestMs);
-}
-
-async function record(
-  folder: string,
-  results: readonly RoundResult[],
-  { confirmed }: VerifyOptions,
-): Promise<boolean> {
-  const recorded = await recordResults(folder, results, confirmed);
-  if (!recorded.ok) {
-    exitWith(1, `not recorded: ${recorded.error}`);
-    return false;
-  }
-  const isVoid = recorded.value.journal.isolation?.isConfirmed !== true;
-  warn(
-    `recorded in ${folder}${isVoid ? " as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed" : ""}`,
-  );
-  return true;
-}
-
-// The members to ask: those of a runbook, or those that a live pool lists.
-
-export interface Verification {
-  readonly plan: IsolationPlan;
-  readonly split: Split;
-  /** The members' current lists, with the ids of `split`. */
-  readonly lists: () => SidedList[];
-  /** Names the members that aren't asked because their side is unknown; "" if there are none. */
-  readonly undecided: Message;
-}
-
-/**
- * A runbook still knows the addresses that the pools have forgotten. This is allowed only while the open step
- * applies rules: later, a ping between the sides could merge the pools again.
- */
-function planForRunbook(journal: Journal, pools: readonly PoolSource[]): Result<Verification, string> {
-  const step = currentStep(journal);
-  if (step?.id !== "isolate" && step?.id !== "cutRpc")
-    return fail(
-      t`the runbook is at "${step?.title ?? "the end"}". Verify isolation only when it asks for it: pings between the two sides can merge the pools again`,
-    );
-  return ok({
-    plan: casePlan(journal),
-    split: caseSplit(journal.case),
-    undecided: "",
-    lists: () => pools.flatMap((pool) => [...observeView(pool.snapshot(), journal.case).lists]),
-  });
-}
-
-/** For a live pool whose sides the user named. */
-function planForPool(pool: PoolSource, sides: SideOptions): Result<Verification, string> {
-  const roster = rosterOfView(pool.snapshot());
-  const rule = readSides(roster, sides);
-  if (!rule.ok) return fail(rule.error.text);
-  const split = splitMembers(roster.members, rule.value);
-  const undecided = [...split.unassigned, ...split.contested];
-  return ok({
-    plan: planIsolation(split),
-    split,
-    lists: () => readLists(pool.snapshot()),
-    undecided: undecided.length === 0 ? "" : namesText(undecided),
-  });
-}
-
-/** Adds the results to the runbook's journal, if they cover every member. */
-function recordResults(
+async function recordPings(
   folder: string,
   results: readonly RoundResult[],
   isConfirmed: boolean,
-): Promise<Result<RunbookContent, string>> {
-  return updateRunbook(folder, (stored) => {
-    const rows = rowsOf(stored, results);
-    if (!rows.ok) return rows;
-    const nowMs = Date.now();
-    const seen = recallReadings(stored, nowMs);
-    const recorded = recordVerification(
-      stored,
-      rows.value,
-      isConfirmed || !hasRollbackTimer(stored.case),
-      nowMs,
-    );
-    const journal = reconsider(recorded, seen, nowMs);
-    const document = runbookMarkdown(journal, runbookStatus(journal, seen, nowMs), [], nowMs);
-    return ok({ journal, document, files: [] });
+): Promise<boolean> {
+  const recorded = await updateRunbook(folder, (journal) => {
+    const driver = new RunbookDriver(journal, Date.now());
+    const added = driver.recordPings(results, isConfirmed);
+    return added.ok ? ok(screenOf(driver)) : added;
   });
+  if (!recorded.ok) warn(`not recorded: ${recorded.error}`);
+  else if (recorded.value.journal.isolation?.isConfirmed !== false) warn(`recorded in ${folder}`);
+  else
+    warn(
+      `recorded in ${folder} as not valid, because a rollback timer may be running. Confirm the rules on every host, then verify with --confirmed`,
+    );
+  return recorded.ok;
+}
+
+/** Members without a side aren't asked, so the sides aren't shown to be isolated. */
+async function verifySides(pool: GuestPool, options: VerifyOptions): Promise<number> {
+  const roster = rosterOfView(pool.snapshot());
+  const rule = readSides(roster, { a: options.a ?? "", b: options.b ?? "", assign: options.assign });
+  if (!rule.ok) return exitWith(2, rule.error.text);
+  const split = splitMembers(roster.members, rule.value);
+  const undecided = [...split.unassigned, ...split.contested];
+  if (undecided.length > 0) warn(t`not asked, because they have no side: ${namesText(undecided)}`);
+  const code = await askMembers(
+    poolVerification(() => pool.snapshot(), split),
+    [pool],
+    pool,
+    options,
+  );
+  return options.send && undecided.length > 0 ? 1 : code;
 }

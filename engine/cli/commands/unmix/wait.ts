@@ -3,21 +3,14 @@
  * pointless.
  */
 import { t } from "../../../base/message.ts";
+import type { RunbookState } from "../../../remediate/runbook/driver.ts";
 import { offeredAt, type Journal } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
-import {
-  currentStep,
-  isOptional,
-  neededReadings,
-  runbookStatus,
-  stepNumber,
-  usefulStatements,
-} from "../../../remediate/runbook/runbook.ts";
-import { actionKey, type Action, type Context, type Step } from "../../../remediate/runbook/step.ts";
+import { currentStep, isOptional, neededReadings, stepNumber } from "../../../remediate/runbook/runbook.ts";
+import { actionKey, type Action, type Step } from "../../../remediate/runbook/step.ts";
 import { progressText } from "../../../remediate/runbook/runbookText.ts";
 import { freshMs } from "../../../remediate/runbook/windows.ts";
 import { warn } from "../../terminal.ts";
-import { correctedKind } from "./replan.ts";
 import type { Screen } from "./screen.ts";
 
 /** Time for commands that were just run to show their effect, beyond the step's own estimate. */
@@ -37,11 +30,10 @@ export class Wait {
   constructor(private readonly longestMs: number) {}
 
   /** Call this after each reading. `live` is what live agents answered; undefined if none can be asked. */
-  outcome(context: Context, live: Observation | undefined): "ready" | "waiting" | "gaveUp" {
+  outcome(context: RunbookState, live: Observation | undefined): "ready" | "waiting" | "gaveUp" {
     const { journal, nowMs } = context;
     const step = currentStep(journal);
     if (step === undefined || this.longestMs === 0 || this.isUsersTurn(context, step)) return "ready";
-    if (correctedKind(context) !== undefined) return "ready";
     if (live === undefined) return giveUp(t`not waiting, because there is no address to read`);
     if (nowMs - this.startedMs >= this.longestMs) return giveUp(t`the time to wait is over`);
 
@@ -66,9 +58,9 @@ export class Wait {
     warn(t`waiting at step ${stepNumber(journal)} (${title}): ${progressText(status, nowMs)}`);
   }
 
-  private isUsersTurn({ journal, seen, nowMs }: Context, step: Step): boolean {
-    const { alarm, actions } = runbookStatus(journal, seen, nowMs);
-    if (alarm !== "" || usefulStatements(journal, seen, nowMs).includes("done")) return true;
+  private isUsersTurn({ journal, nowMs, status, answers }: RunbookState, step: Step): boolean {
+    const { alarm, actions } = status;
+    if (alarm !== "" || answers.includes("done") || step.report !== undefined) return true;
     const isOverdue = nowMs - this.startedMs >= EFFECT_MS + estimateMs(step, journal);
     const isNew = (action: Action): boolean =>
       (offeredAt(journal, actionKey(action)) ?? 0) <= journal.stepSinceMs;

@@ -2,7 +2,8 @@
 import { memoize } from "../../../base/collections.ts";
 import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
-import type { RunbookCase } from "../case.ts";
+import { isShortCure, type RunbookCase } from "../case.ts";
+import { shortCure } from "../shortCure/steps.ts";
 import type { Runbook } from "../step.ts";
 import { bridgeRunbook } from "./bridge.ts";
 import { federationRunbook } from "./federation.ts";
@@ -32,6 +33,7 @@ export const runbookOf = memoize((runbookCase: RunbookCase): Runbook => {
 function withAllSteps(runbookCase: RunbookCase): Runbook {
   const { kind, poolKind, members } = runbookCase;
   if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
+  if (isShortCure(runbookCase)) return shortCure(runbookCase);
   // Nomad's servers of all regions share one pool, so regions are separated like any two pools.
   if (poolKind === "nomad" && kind === "federation") return poolsRunbook(runbookCase);
   return RUNBOOKS[kind](runbookCase);

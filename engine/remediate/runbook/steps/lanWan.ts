@@ -24,7 +24,7 @@ const freeze: Step = {
   id: "freeze",
   title: msg`Prepare the stop`,
   why: msg`All agents of the datacenter stop for some seconds. An agent that keeps running sends the duplicate names to all others again.`,
-  instruction: msg`Save a snapshot of Raft before the stop.`,
+  instruction: msg`Copy Raft's folder on every server, and then save a snapshot, before the stop.`,
   outage: () =>
     msg`Two steps from now, the whole datacenter stops. Announce that to its users now, and to the people who run federated datacenters whose WAN list shows port 8301.`,
   doneWhen: msg`the stop is agreed on, a snapshot of Raft is on disk, and nothing restarts agents by itself during the stop.`,

@@ -1,19 +1,25 @@
 /** The steps before anything is blocked: remove the joins, read every agent, and give each a side. */
-import { msg, type Message } from "../../../base/message.ts";
-import { listPeers } from "../../../diagnose/verdict/steps.ts";
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { copyFirst, listPeers } from "../../../diagnose/verdict/steps.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { hasStatement } from "../journal.ts";
 import { raftSince, serversOf } from "../raftChecks.ts";
 import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
 import { freshMs } from "../windows.ts";
-import { findJoinsCommand, joinSettingsText, listMembersCommand } from "./productText.ts";
+import { findJoinsCommand, joinSettingsText, listMembersCommand, WHICH_TOKEN } from "./productText.ts";
 
 export function freeze(runbookCase: RunbookCase): Step {
+  // The runbooks for a shared Raft have a step for the copy.
+  const copy =
+    runbookCase.kind !== "raft" && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
   return {
     id: "freeze",
     title: msg`Remove what rejoins the pools`,
-    instruction: msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}. To find them: \`${findJoinsCommand(runbookCase)}\`. If the merge came from a join that was typed by hand, there is nothing to remove.`,
+    instruction: joinMessages([
+      copy,
+      msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}. To find them: \`${findJoinsCommand(runbookCase)}\`. If the merge came from a join that was typed by hand, there is nothing to remove.`,
+    ]),
     why: msg`One leftover entry merges the pools again within a second after the firewall rules are removed. Start scripts, auto-join tags, and DNS names can lead to the other side too.`,
     doneWhen: msg`no config or script of either side names the other, and deployments of agents are paused until the last step.`,
     otherwise: msg`Continue only when the entry is gone everywhere. Restart agents that are still retrying a join: they keep the old addresses.`,
@@ -34,7 +40,7 @@ export function evidence(runbookCase: RunbookCase): Step {
     id: "evidence",
     title: msg`Read every agent`,
     instruction: needsRaft
-      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${listPeers(runbookCase.poolKind)}\` from each server.`
+      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${listPeers(runbookCase.poolKind)}\` from each server. ${WHICH_TOKEN}`
       : msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each.`,
     why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
     doneWhen: needsRaft

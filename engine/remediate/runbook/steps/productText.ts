@@ -29,6 +29,8 @@ export function listMembersCommand({ poolKind, poolType }: RunbookCase): string 
   return poolType === "wan" ? "consul members -wan -detailed" : ASK.consulMembers.command;
 }
 
+export const WHICH_TOKEN = msg`With ACLs, each server needs its own side's token. A side that refuses its own token is already down, and takes the other side's until its data is restored.`;
+
 export function readRaftText({ poolKind }: RunbookCase): Message {
   return msg`Let Lanekeeper read Raft on every server, or give it the output of \`${listPeers(poolKind)}\` from each.`;
 }

@@ -1,5 +1,5 @@
 /**
- * The runbook for two clusters with one datacenter name, or one Nomad region, that share a Raft. It blocks
+ * The runbook for a shared Raft where the short cure isn't safe, and of stored journals. It blocks
  * gossip first, and removes the other side's servers from Raft on the side that has the leader. Only then
  * does it block the RPC port, and recover the other side with a peers.json. Tested in test/netns:
  * consulRaftRunbook, consulRaft and nomadRaft.
@@ -17,10 +17,11 @@ import {
   raftSince,
   serversOf,
 } from "../raftChecks.ts";
-import { undoRestoreCommand } from "../raftCommands.ts";
+import { reviewAfterRestore, undoRestoreCommand } from "../raftCommands.ts";
 import {
   actionKey,
   confirmationCheck,
+  instructionOf,
   manualStep,
   type Action,
   type Context,
@@ -39,10 +40,15 @@ import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leav
 
 const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the merge, and that the data of each side is on disk.`;
 
+const SAVE_DATA = msg`Copy Raft's folder on every server, now: minutes count, because the next snapshot may delete one side's data. Only then save a snapshot on a server of each side.`;
+
 const backup: Step = {
   id: "backup",
   title: msg`Save each side's data`,
-  instruction: msg`Copy Raft's folder on every server, now: minutes count, because the next snapshot may delete one side's data. Only then save a snapshot on a server of each side.`,
+  instruction: ({ case: { firewallReason } }) =>
+    firewallReason === undefined
+      ? SAVE_DATA
+      : msg`${SAVE_DATA} This runbook uses a firewall, because the short one isn't safe here: ${firewallReason}`,
   why: msg`The servers of one side follow the other side's leader, which overwrites their log. Their own data may be only in memory by now. A snapshot saves it, but may also hold writes of the other side. Only a backup from before the merge is sure to hold none.`,
   doneWhen: msg`every server has a copy of Raft's folder, and each side a snapshot of its own data.`,
   otherwise: msg`If a server no longer has its side's data, try the other servers of that side. If none has it, only a backup from before the merge brings it back. Don't restart a server before its data is saved.`,
@@ -71,7 +77,7 @@ function raftEvidence(runbookCase: RunbookCase): Step {
 function withBackup(step: Step): Step {
   return {
     ...step,
-    instruction: joinMessages([backup.instruction, step.instruction]),
+    instruction: (journal) => joinMessages([SAVE_DATA, instructionOf(step, journal)]),
     why: backup.why,
     actions: backup.actions,
     check: (context) => {
@@ -321,5 +327,6 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
       isolationRelapse(context, stoppedSide(context)) ??
       leavingRelapse(context) ??
       stragglerRelapse(context, "leaveOther"),
+    remaining: reviewAfterRestore,
   };
 }

@@ -92,6 +92,7 @@ export class RunbookOperator {
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
+      case "cure":
       case "saveSnapshots":
       case "guardRpc":
       case "resetServer":

@@ -5,7 +5,7 @@
 import { ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
-import { largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import { isShortCure, largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import { otherSideSightings, isActive, sightingText } from "../../../remediate/runbook/checks.ts";
 import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
@@ -66,7 +66,7 @@ export function rehearseUnmix(
   runbookCase: RunbookCase,
   { seed, whatIf }: RehearsalOptions = { seed: 1, whatIf: AS_ASKED },
 ): Result<UnmixRehearsal, string> {
-  const selection = selectMembers(runbookCase, whatIf);
+  const selection = selectMembers(withFirewall(runbookCase), whatIf);
   if (!selection.ok) return selection;
   const performance = new Performance(selection.value, seed);
   const rehearsal = performance.run();
@@ -75,10 +75,15 @@ export function rehearseUnmix(
   );
 }
 
+/** The short cure depends on the servers' data, which isn't simulated. */
+function withFirewall(runbookCase: RunbookCase): RunbookCase {
+  return isShortCure(runbookCase) ? { ...runbookCase, firewallReason: t`This is a rehearsal.` } : runbookCase;
+}
+
 /** Adds the result of following the runbook for merged Raft instead. */
 function withRaftRunbook(rehearsal: UnmixRehearsal, selection: RehearsalCase): UnmixRehearsal {
   const other = new Performance(
-    { ...selection, case: { ...selection.case, kind: "raft" } },
+    { ...selection, case: withFirewall({ ...selection.case, kind: "raft" }) },
     rehearsal.seed,
   ).run();
   const end = other.holds

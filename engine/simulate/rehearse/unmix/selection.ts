@@ -125,7 +125,10 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
     t`Gossip keys and datacenter names don't keep the sides apart, since they didn't before.`,
     t`The network loses no packets and takes 0.2 to 2 ms. Each step is done as soon as the runbook allows it.`,
     ...(poolKind === "nomad" || (poolKind === "consul" && poolType === "lan")
-      ? [t`Raft is simulated without its log. With merged Raft, all servers of both sides vote.`]
+      ? [
+          t`Raft is simulated without its log. With merged Raft, all servers of both sides vote.`,
+          t`This plays the runbook with a firewall. The short one, which is the default, depends on the servers' data and can't be rehearsed.`,
+        ]
       : []),
   ];
 }

@@ -205,7 +205,12 @@ describe("lanekeeper force-leave", () => {
     );
     expect(status).toBe(0);
     expect(stderr).toContain("dc1: 2 to force-leave, 0 left out");
-    expect(readdirSync(output).sort()).toEqual(["force-leave-a.sh", "force-leave-b.sh"]);
+    expect(readdirSync(output).sort()).toEqual([
+      "force-leave-a.sh",
+      "force-leave-a.txt",
+      "force-leave-b.sh",
+      "force-leave-b.txt",
+    ]);
     const script = readFileSync(path.join(output, "force-leave-a.sh"), "utf8");
     expect(script).toContain("consul force-leave");
     expect(script.match(/^leave '.*'$/gm)).toEqual(["leave 'srv-9'", "leave 'odd'"]);

@@ -1,7 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
+import { openJournal, toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
+import { caseOf, NOW } from "../../remediate/runbook/shortCure/outputs.ts";
 
 it("any text is a journal or refused with a reason", () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.json({ maxDepth: 4 }));
@@ -20,6 +22,22 @@ it("any text is a journal or refused with a reason", () => {
     ),
     { numRuns: 1_000, seed: 9 },
   );
+});
+
+it("refuses a short cure whose decision is missing, or would stop a server of the side that stays", () => {
+  const opened = { ...openJournal(caseOf(), NOW), verified: { copy: NOW, survivor: NOW } };
+  const leaving = (name: string) => {
+    const agent = opened.case.members.findIndex((member) => member.name === name);
+    const file = { agent, path: "/data/old.snap", takenAtMs: NOW, isClean: true };
+    const rest = { isOverwritten: true, cleanIndex: { a: 0, b: 0 }, datacenters: [] };
+    return { ...opened, decision: { stays: "a" as const, file, order: [agent], ...rest } };
+  };
+  const read = (journal: Journal) => parseJournal(JSON.stringify(toStoredJournal(journal)));
+  expect(read(leaving("b1")).ok).toBe(true);
+  expect(read(leaving("a1"))).toMatchObject({
+    error: expect.stringContaining("isn't on the side that leaves"),
+  });
+  expect(read(opened)).toMatchObject({ error: expect.stringContaining("decision: it is missing") });
 });
 
 const PLAN = "lanekeeper unmix plan --a dc1 --b dc2 --from members.txt -o rb >/dev/null 2>&1";

@@ -197,15 +197,13 @@ describe("a federation", () => {
 
   it("is forgotten by one server after the other, each only once the one before has a leader", () => {
     const { lines } = made(journalOf("federation"), { kind: "forgetWan" });
-    expect(lines).toEqual(
-      ["srv-1", "srv-9"].flatMap((server) => [
-        `# on ${server}`,
-        "systemctl stop consul",
-        'rm -f "${DATA_DIR:?}/serf/remote.snapshot"',
-        "systemctl start consul",
-        "until consul operator raft list-peers; do sleep 1; done",
-      ]),
-    );
+    expect(lines).toEqual([
+      "# one at a time: on srv-1 and srv-9",
+      "systemctl stop consul",
+      'rm -f "${DATA_DIR:?}/serf/remote.snapshot"',
+      "systemctl start consul",
+      "until consul operator raft list-peers; do sleep 1; done",
+    ]);
   });
 });
 

@@ -12,10 +12,11 @@ import {
   observeEvidence,
   observeView,
 } from "../../../../engine/remediate/runbook/observation.ts";
+import type { MemberState } from "../../../../engine/view/view.ts";
+import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
 import {
   runbookStatus,
   isIsolationStep,
-  needsPerson,
   observe,
   recordStatement,
   usefulStatements,
@@ -75,7 +76,7 @@ describe("a case", () => {
     expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("federation");
     const members = nomad.members.map((each) => ({ ...each, datacenter: "global", isServer: true }));
     const blended = membersAgainstRest("one server", [members[0]?.id ?? -1]);
-    expect(caseOf(openCase({ ...nomad, members }, blended, OPTIONS)).kind).toBe("pools");
+    expect(caseOf(openCase({ ...nomad, members }, blended, OPTIONS)).kind).toBe("raft");
   });
 
   it("is kind M for a mingle whatever was chosen, and never offers a cut", () => {
@@ -258,18 +259,26 @@ describe("the first steps", () => {
 });
 
 describe("an own member that is stuck leaving", () => {
-  it("stops the force-leave, and its join to an own member is what is offered", () => {
+  it("stops the force-leave, and after a second reading, its join to an own member is what is offered", () => {
     const opened = caseOf(
       openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
     );
     const [reader, stuck] = opened.members.filter(({ side }) => side === "a");
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW, waitFailed: NOW };
     const journal = { ...openJournal(opened, NOW), verified };
-    const stateOf = (id: number) =>
+    const stateOf = (id: number): MemberState =>
       opened.members[id]?.side === "b" ? "failed" : id === stuck?.id ? "leaving" : "alive";
-    const list = { agent: reader?.id ?? -1, atMs: NOW + 1, stateOf };
-    const seen = { atMs: NOW + 1, lists: [list], raft: [], unknownMembers: [], returns: [] } as const;
-    const board = runbookStatus(journal, seen, NOW + 2);
+    const read = (before: Journal, atMs: number, states = stateOf) => {
+      const seen = { ...NOTHING_SEEN, atMs, lists: [{ agent: reader?.id ?? -1, atMs, stateOf: states }] };
+      const after = observe(before, seen, atMs);
+      return { journal: after, ...runbookStatus(after, seen, atMs) };
+    };
+    const first = read(journal, NOW + 1);
+    expect(first).toMatchObject({ alarm: "", actions: [] });
+    expect(read(first.journal, NOW + 5_000)).toMatchObject({ alarm: "", actions: [] });
+    const refuted = read(first.journal, NOW + 11_000, (id) => (id === stuck?.id ? "alive" : stateOf(id)));
+    expect(refuted).toMatchObject({ alarm: "", actions: [{ kind: "forceLeave" }] });
+    const board = read(first.journal, NOW + 11_000);
     expect(board.alarm).toContain("not broadcast");
     expect(board.actions).toEqual([{ kind: "rejoin", members: [stuck?.id] }]);
   });
@@ -306,7 +315,7 @@ const later = OPENED_AT_MS + 1_000;
 it("asks for a person's word where nothing can be observed", () => {
   const journal = sampleJournal();
   expect(usefulStatements(journal, NOTHING_SEEN, later)).toEqual(["done"]);
-  expect(needsPerson(journal, runbookStatus(journal, NOTHING_SEEN, later), NOTHING_SEEN, later)).toBe(true);
+  expect(new RunbookDriver(journal, later).state().needsPerson).toBe(true);
 });
 
 it("takes no word for what is observed: evidence waits for the agents' lists", () => {
@@ -318,7 +327,7 @@ it("takes no word for what is observed: evidence waits for the agents' lists", (
   const board = runbookStatus(journal, NOTHING_SEEN, later + 1);
   expect(board.current?.id).toBe("evidence");
   expect(usefulStatements(journal, NOTHING_SEEN, later + 1)).toEqual([]);
-  expect(needsPerson(journal, board, NOTHING_SEEN, later + 1)).toBe(false);
+  expect(new RunbookDriver(journal, later + 1).state().needsPerson).toBe(false);
 });
 
 it("accepts no statement about a cut whose rules were never shown, and offers a verification there", () => {

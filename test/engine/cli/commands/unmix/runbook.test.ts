@@ -242,7 +242,7 @@ describe("unmix next", () => {
     stderr = "";
     expect(await next([`srv-1=${file}`])).toContain("0 of 4 agents were read");
     expect(stderr).toContain(
-      "was not used: a runbook needs the complete output of one agent's members command, pasted only once",
+      "was not used: A runbook needs the complete output of one agent's members or Raft command, pasted only once",
     );
   });
 
@@ -371,6 +371,25 @@ describe("two clusters named dc1", () => {
     }
   }
 
+  /** Like a stored runbook from before the short cure. */
+  function useFirewall(): void {
+    const file = path.join(folder, "journal.json");
+    writeFileSync(file, readFileSync(file, "utf8").replace('"edition": 3', '"edition": 2'));
+  }
+
+  it("get the short cure, and no rules, before Raft was read", async () => {
+    const from = path.join(root, "members.out");
+    save(from, readFileSync(pasted("srv-1", "alive"), "utf8").replaceAll("dc2", "dc1"));
+    const sides = { from, a: "10.1.0.0/24", b: "10.2.0.0/24", assign: [] };
+    expect(await unmixPlan({ ...sides, firewallFormat: "nftables", output: folder }), stderr).toBe(0);
+    expect(stdout).toMatch(/Step 1 of 8[^]*cp -a /);
+    expect(stdout).not.toContain("snapshot save");
+    folder += "-pools";
+    expect(await plan({ ...sides, kind: "pools" }), stderr).toBe(0);
+    expect(stdout).toMatch(/^ +do +Copy Raft's folder/m);
+    expect(readdirSync(folder).sort()).toEqual(["journal.json", "runbook.md"]);
+  });
+
   async function planAndRead(
     kind: "pools" | "raft",
     peersOf: (server: string) => readonly string[],
@@ -378,6 +397,7 @@ describe("two clusters named dc1", () => {
     const from = path.join(root, "members.out");
     save(from, readFileSync(pasted("srv-1", "alive"), "utf8").replaceAll("dc2", "dc1"));
     expect(await plan({ from, a: "10.1.0.0/24", b: "10.2.0.0/24", kind }), stderr).toBe(0);
+    if (kind === "raft") useFirewall();
     saveOutput(peersOf);
     await next([root]);
     while (stdout.includes(" --done ") && !stdout.includes(": Isolate\n")) {
@@ -391,17 +411,13 @@ describe("two clusters named dc1", () => {
     expect(await planAndRead("raft", () => Object.keys(SERVERS))).toContain(": Isolate\n");
   });
 
-  it.each([
-    ["pools", "raft", () => Object.keys(SERVERS)],
-    ["raft", "pools", (server: string) => [server]],
-  ] as const)(
-    "lead from a runbook for %s to one for %s, if Raft shows that",
-    async (kind, other, peersOf) => {
-      expect(await planAndRead(kind, peersOf)).toContain(
-        `--a 10.1.0.10/31 --b 10.2.0.12/31 --firewall nftables --kind ${other} -o ${folder}-${other}\n`,
-      );
-    },
-  );
+  it("change from the runbook for pools to the short cure, if Raft is shared", async () => {
+    expect(await planAndRead("pools", () => Object.keys(SERVERS))).toContain("Step 2 of 8");
+  });
+
+  it("change from the runbook for Raft to that for pools, if each side has its own", async () => {
+    expect(await planAndRead("raft", (server) => [server])).toMatch(/Step 4 of 10: Isolate\n/);
+  });
 });
 
 describe("unmix next --done", () => {

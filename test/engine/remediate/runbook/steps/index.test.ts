@@ -9,7 +9,12 @@ import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts"
 import { openJournal, type Journal, type StepId } from "../../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
 import { agreedLeader } from "../../../../../engine/remediate/runbook/raftChecks.ts";
-import { currentInstruction, type Action, type Step } from "../../../../../engine/remediate/runbook/step.ts";
+import {
+  currentInstruction,
+  instructionOf,
+  type Action,
+  type Step,
+} from "../../../../../engine/remediate/runbook/step.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { mergedRoster } from "../../firewall/rosters.ts";
 
@@ -40,7 +45,7 @@ function stepOf(journal: Journal, id: StepId): Step {
 
 function allText(journal: Journal): string {
   const texts = runbookOf(journal.case).steps.flatMap((step) => [
-    ...[step.title, step.instruction, step.why, step.doneWhen, step.otherwise, step.goBack],
+    ...[step.title, instructionOf(step, journal), step.why, step.doneWhen, step.otherwise, step.goBack],
     ...[step.meanwhile ?? "", step.outage?.(journal) ?? ""],
   ]);
   return textOf(joinMessages(texts));
@@ -68,14 +73,16 @@ describe("a runbook", () => {
   });
 
   it("demands no new key and no new name", () => {
-    const { instruction, doneWhen } = stepOf(journalOf("raft"), "cause");
-    expect(textOf(joinMessages([instruction, doneWhen]))).not.toMatch(/key|datacenter/);
+    const journal = journalOf("raft");
+    const step = stepOf(journal, "cause");
+    expect(textOf(joinMessages([instructionOf(step, journal), step.doneWhen]))).not.toMatch(/key|datacenter/);
   });
 
   it("gives no order while its commands are held back", () => {
-    const step = stepOf(journalOf("raft"), "recover");
-    expect(textOf(currentInstruction(step, []))).toMatch(/^Don't run anything yet/);
-    expect(currentInstruction(step, [{ kind: "recoverPeers", on: "b" }])).toBe(step.instruction);
+    const journal = journalOf("raft");
+    const step = stepOf(journal, "recover");
+    expect(textOf(currentInstruction(step, journal, []))).toMatch(/^Don't run anything yet/);
+    expect(currentInstruction(step, journal, [{ kind: "recoverPeers", on: "b" }])).toBe(step.instruction);
   });
 });
 
@@ -105,10 +112,12 @@ describe("a stored runbook of the first edition", () => {
 describe("a runbook for merged Raft", () => {
   const journal: Journal = { ...journalOf("raft"), survivor: "a" };
 
-  it("asks for a backup from before the merge first", () => {
-    const [first] = runbookOf(journal.case).steps;
-    expect(textOf(first?.instruction ?? "")).toMatch(
-      /^First keep a backup of each side from before the merge/,
+  it("copies Raft on every server before it saves a snapshot", () => {
+    expect(textOf(instructionOf(stepOf(journal, "backup"), journal))).toMatch(
+      /^Copy Raft's folder on every server, now/,
+    );
+    expect(commandsText(journal, { kind: "saveSnapshots" })).toMatch(
+      /^# first all of them: [^$]*cp -a .*snapshot save/,
     );
   });
 

@@ -1,0 +1,239 @@
+/**
+ * Runs a runbook for the command line and for the editor. They bring readings and the user's answers, and
+ * store the journal afterwards. What is accepted, and in which order, is decided here.
+ */
+import { t, textOf } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { readPaste } from "../../diagnose/input/paste.ts";
+import type { Answer } from "../../view/remediation.ts";
+import { isShortCure, withKind, type RunbookCase } from "./case.ts";
+import { correctClockSetback } from "./clockSetback.ts";
+import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
+import type { RoundResult } from "./isolation.ts";
+import { hasRollbackTimer, rowsOf } from "./isolationReport.ts";
+import { addToLog, hasStatement, type Journal, type StepId } from "./journal.ts";
+import { combineObservations, NOTHING_SEEN, observeEvidence, type Observation } from "./observation.ts";
+import { isMerged, ownPeersOnly } from "./raftChecks.ts";
+import { forgetSources, recallReadings, rememberReadings, type SourceReading } from "./readings.ts";
+import {
+  currentStep,
+  observe,
+  offer,
+  reconsider,
+  recordStatement,
+  recordVerification,
+  runbookStatus,
+  usefulStatements,
+  type RunbookStatus,
+} from "./runbook.ts";
+import { kindTitle } from "./runbookText.ts";
+import { areRaftsApart } from "./shortCure/decision.ts";
+import { readReports } from "./shortCure/report.ts";
+import { savedReports, withReports } from "./shortCure/steps.ts";
+import { actionKey, type Action, type Context } from "./step.ts";
+
+/** A runbook at one moment, with all that a screen shows of it. */
+export interface RunbookState extends Context {
+  readonly status: RunbookStatus;
+  /** What the user can answer about the open step now. */
+  readonly answers: readonly Answer[];
+  /** Whether it waits for the user, not for the pool. */
+  readonly needsPerson: boolean;
+}
+
+/** What an agent printed. `agent` is its name, or "" if the user didn't say. */
+export interface Pasted {
+  readonly text: string;
+  /** What to call it in messages. */
+  readonly name: string;
+  readonly agent: string;
+  readonly atMs: number;
+}
+
+export interface AllowedCommands {
+  readonly action: Action;
+  readonly commands: ShownCommands;
+}
+
+export class RunbookDriver implements Context {
+  private current: Journal;
+  private readonly fresh: Observation[];
+  private isAnswered = false;
+
+  /** `live` is what is being observed right now. It isn't stored. */
+  constructor(
+    journal: Journal,
+    readonly nowMs: number,
+    live = NOTHING_SEEN,
+  ) {
+    this.current = correctClockSetback(journal, nowMs);
+    this.fresh = [live];
+  }
+
+  get journal(): Journal {
+    return this.current;
+  }
+
+  get seen(): Observation {
+    return this.seenWith(this.current);
+  }
+
+  state(): RunbookState {
+    const { journal, seen, nowMs } = this;
+    const status = runbookStatus(journal, seen, nowMs);
+    const answers: Answer[] = usefulStatements(journal, seen, nowMs);
+    if (status.current?.report === "save" && status.check.isStopped === true) answers.push("firewall");
+    const needsPerson = status.alarm !== "" || status.actions.length + answers.length > 0;
+    return { journal, seen, nowMs, status, answers, needsPerson };
+  }
+
+  /** Stores what agents answered. What the `asked` addresses gave earlier is dropped, even if they are silent. */
+  remember(readings: readonly SourceReading[], asked: readonly string[] = []): void {
+    this.current = rememberReadings(forgetSources(this.current, asked), readings);
+    this.fresh.push(...readings.map(({ seen }) => seen));
+  }
+
+  /** Returns warnings about lines that weren't understood. The error says why the text is of no use. */
+  paste({ text, name, agent, atMs }: Pasted): Result<string[], string> {
+    const runbookCase = this.current.case;
+    if (isShortCure(runbookCase)) {
+      const reports = readReports(text, runbookCase);
+      const added = reports.ok
+        ? withReports(this.current, currentStep(this.current), reports.value, atMs)
+        : reports;
+      if (added.ok) this.current = added.value;
+      return added.ok ? ok([]) : added;
+    }
+    const { evidence } = readPaste(text, name);
+    const seen = observeEvidence([{ evidence, reporter: agent }], runbookCase, atMs);
+    this.remember([{ source: "", seen }]);
+    const warnings = [...evidence.lists, ...evidence.raft]
+      .flatMap(({ coverage }) => coverage.unread)
+      .slice(0, 3)
+      .map(
+        ({ from, line, text: row }) =>
+          t`${from}, line ${line}: Lanekeeper can't read this line, so the list doesn't prove that any member is gone: ${row}`,
+      );
+    return hasReadings(seen) ? ok(warnings) : fail([...warnings, whatCounts(runbookCase)].join(" "));
+  }
+
+  /** Closes the steps that are done, goes back where a reading disproves one, and corrects the kind of merge. */
+  advance(): void {
+    const kind = correctedKind(this);
+    if (kind !== undefined) this.continueAs(withKind(this.current.case, kind));
+    const step = currentStep(this.current);
+    // Time alone closes no step, but a confirmation or a report may.
+    if (this.fresh.some(hasReadings)) this.current = observe(this.current, this.seen, this.nowMs);
+    else if (
+      step !== undefined &&
+      (this.isAnswered || step.report !== undefined || hasStatement(this.current, step.id))
+    )
+      this.current = reconsider(this.current, this.seen, this.nowMs);
+  }
+
+  /**
+   * `step` is the one that the user saw. False if it is no longer open, or doesn't take this answer now. Call
+   * `advance` after the next reading, so that no older one closes the steps after it.
+   */
+  answer(step: string, answer: Answer): boolean {
+    const { status, answers } = this.state();
+    if (status.current?.id !== step || !answers.includes(answer)) return false;
+    if (answer === "firewall") {
+      const [reason = t`The side that would leave is federated.`] =
+        status.check.confirm === undefined ? status.check.missing : [];
+      this.continueAs({ ...this.current.case, firewallReason: textOf(reason) });
+    } else this.record({ step: status.current.id, what: answer });
+    return true;
+  }
+
+  /** Records that an agent is stopped, and stays so. */
+  markStopped(member: number): void {
+    const step = currentStep(this.current);
+    if (step !== undefined) this.record({ step: step.id, what: "down", member });
+  }
+
+  /** The commands of the allowed actions that `isWanted`. The journal records that they may be run from now on. */
+  show(isWanted: (action: Action) => boolean): Result<ShownCommands, string>[] {
+    const { seen, nowMs } = this;
+    const allowed = (): readonly Action[] => runbookStatus(this.current, seen, nowMs).actions;
+    return allowed()
+      .filter(isWanted)
+      .flatMap((action) => {
+        // Each offer may change what else is allowed.
+        if (!allowed().some((each) => actionKey(each) === actionKey(action))) return [];
+        const commands = commandsOf({ journal: this.current, seen, nowMs }, action);
+        if (commands.ok) this.current = offer(this.current, seen, action, nowMs);
+        return [commands];
+      });
+  }
+
+  /**
+   * Those of the commands that were shown which the latest readings still allow. Showing commands holds them
+   * back until the next reading, so they are judged as if this step had shown none.
+   */
+  stillAllowed(shown: readonly ShownCommands[]): AllowedCommands[] {
+    if (shown.length === 0) return [];
+    const { current, nowMs } = this;
+    const journal = { ...current, offered: current.offered.filter(({ atMs }) => atMs < current.stepSinceMs) };
+    const seen = this.seenWith(journal);
+    return runbookStatus(journal, seen, nowMs).actions.flatMap((action) => {
+      const commands = shown.find(({ id }) => id === commandsId(action));
+      if (commands === undefined) return [];
+      // Which agent still needs the commands, and which agents are stopped, may have changed.
+      const latest = commandsOf({ journal: current, seen, nowMs }, action);
+      const { where, lines } = latest.ok ? latest.value : commands;
+      return [{ action, commands: { ...commands, where, ...(action.kind === "cure" && { lines }) } }];
+    });
+  }
+
+  /** Records pings between the sides, if they cover every member. `isConfirmed`: no rollback timer runs. */
+  recordPings(results: readonly RoundResult[], isConfirmed: boolean): Result<undefined, string> {
+    const rows = rowsOf(this.current, results);
+    if (!rows.ok) return rows;
+    const counts = isConfirmed || !hasRollbackTimer(this.current.case);
+    const recorded = recordVerification(this.current, rows.value, counts, this.nowMs);
+    this.current = reconsider(recorded, this.seen, this.nowMs);
+    return ok(undefined);
+  }
+
+  private seenWith(journal: Journal): Observation {
+    return combineObservations([recallReadings(journal, this.nowMs), ...this.fresh], this.nowMs);
+  }
+
+  private record(statement: { step: StepId; what: "done" | "kept" | "down"; member?: number }): void {
+    this.current = recordStatement(this.current, statement, this.nowMs);
+    this.isAnswered = true;
+  }
+
+  /** Nothing is blocked or stopped yet, so another runbook can take over. Only the removed joins carry over. */
+  private continueAs(runbookCase: RunbookCase): void {
+    const { freeze } = this.current.verified;
+    const verified = freeze === undefined ? {} : { freeze };
+    const journal = { ...this.current, case: runbookCase, verified, reports: [], stepSinceMs: this.nowMs };
+    const text = t`This is now the runbook for ${kindTitle(runbookCase)}.`;
+    this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text });
+  }
+}
+
+function hasReadings({ lists, raft, rings = [] }: Observation): boolean {
+  return lists.length + raft.length + rings.length > 0;
+}
+
+function whatCounts({ poolKind }: RunbookCase): string {
+  return poolKind === "ring"
+    ? t`This runbook needs the whole page /memberlist, or Alertmanager's /api/v2/status.`
+    : t`A runbook needs the complete output of one agent's members or Raft command, pasted only once, and that agent's name.`;
+}
+
+/** Gossip doesn't show Raft, so a runbook may start as the wrong kind. Undefined if it is right, or too late. */
+function correctedKind(context: Context): "raft" | "pools" | undefined {
+  const { journal } = context;
+  const { case: runbookCase, verified, stepSinceMs } = journal;
+  if (verified.isolate !== undefined) return undefined;
+  if (runbookCase.kind === "pools") return isMerged(context, 0) ? "raft" : undefined;
+  if (runbookCase.kind !== "raft" || verified.survivor !== undefined) return undefined;
+  const isApart = isShortCure(runbookCase)
+    ? areRaftsApart(journal, savedReports(journal) ?? [])
+    : (["a", "b"] as const).every((side) => ownPeersOnly(context, side, stepSinceMs).isDone);
+  return isApart ? "pools" : undefined;
+}

@@ -1,0 +1,61 @@
+/** Force-leave commands outside a runbook, for the command line and for the editor: whom they name, or why not. */
+import { forceLeaveObstacle } from "../../view/remediation.ts";
+import type { PoolView } from "../../view/view.ts";
+import type { ReportedList, Roster } from "../firewall/roster.ts";
+import { splitMembers, type SidesRule } from "../firewall/sides.ts";
+import {
+  LEAVE_DEFAULTS,
+  planForceLeave,
+  type LeaveOptions,
+  type LeavePlan,
+  type LeaveSet,
+} from "./forceLeave.ts";
+import { agentLists, reportedLists } from "./observation.ts";
+
+export interface LeaveSource {
+  readonly roster: Roster;
+  /** The live pool, or else the lists that were pasted. */
+  readonly view: PoolView | undefined;
+  readonly lists?: readonly ReportedList[];
+}
+
+export interface LeaveAnswer {
+  readonly plan: LeavePlan;
+  /** The sides on which commands run. Against "the rest", only the chosen members leave. */
+  readonly sets: readonly LeaveSet[];
+  /** The name of the chosen member, if it is the only one. */
+  readonly onlyName: string | undefined;
+  /** What must happen before any commands are given; "" if nothing. */
+  readonly obstacle: string;
+}
+
+/** Every member must have a side. */
+export function requestForceLeave(
+  { roster, view, lists = [] }: LeaveSource,
+  sides: SidesRule,
+  pace: Pick<LeaveOptions, "batchSize" | "pauseSeconds">,
+): LeaveAnswer {
+  const split = splitMembers(roster.members, sides);
+  const plan = planForceLeave(
+    roster,
+    split,
+    { a: sides.a.name, b: sides.b.name },
+    {
+      ...LEAVE_DEFAULTS,
+      ...pace,
+      lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
+    },
+  );
+  const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
+  const leaving = sides.rest === "b" ? split.a : split.b;
+  const onlyName = sides.rest !== undefined && leaving.length === 1 ? leaving[0]?.name : undefined;
+  // A script for several names checks each one again where it runs, and leaves out those that still answer.
+  const isScript = onlyName === undefined && sets.some(({ targets }) => targets.length > 0);
+  const ids = leaving.map(({ id }) => id);
+  return {
+    plan,
+    sets,
+    onlyName,
+    obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
+  };
+}

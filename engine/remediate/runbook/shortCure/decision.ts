@@ -1,0 +1,177 @@
+/**
+ * Decides from the servers' reports which side stays, and from which file the other side is restored. A side
+ * stays if all its servers are voters and hold its own data; if both do, the leader's.
+ */
+import { listed, msg, type Message } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import { otherSide, sharedDatacenter, type CaseMember } from "../case.ts";
+import { memberNames } from "../checks.ts";
+import type { Decision, Journal } from "../journal.ts";
+import { runningServers } from "./members.ts";
+import type { Report, SavedFile } from "./report.ts";
+
+const SIDES = ["a", "b"] as const;
+
+/** The error says why no agent may be stopped. Every running server must have reported. */
+export function decide(journal: Journal, reports: readonly Report[]): Result<Decision, Message> {
+  const sides = new Sides(journal, reports);
+  const doubt = sides.doubt();
+  if (doubt !== undefined) return fail(doubt);
+  const able = SIDES.filter((side) => sides.whyNotStay(side) === undefined);
+  const stays = able.find((side) => side === sides.leader?.side) ?? able[0];
+  if (stays === undefined)
+    return fail(msg`Neither side can stay. ${sides.whyNotStay("a") ?? ""} ${sides.whyNotStay("b") ?? ""}`);
+  const leaves = otherSide(stays);
+  const obstacle = sides.whyNotLeave(leaves);
+  if (obstacle !== undefined) return fail(obstacle);
+  const [file] = sides.ownFiles(leaves);
+  if (file === undefined) return fail(sides.withoutFileText(leaves));
+  const cleanIndex = (side: SideKey): number =>
+    sides.ownFiles(side).find(({ isClean }) => isClean)?.index ?? 0;
+  return ok({
+    stays,
+    file: { agent: file.agent, path: file.path, takenAtMs: file.takenAtMs, isClean: file.isClean },
+    isOverwritten: sides.of(leaves).every((report) => isOverwritten(report, leaves)),
+    order: sides.leavingOrder(leaves),
+    cleanIndex: { a: cleanIndex("a"), b: cleanIndex("b") },
+    datacenters: [...new Set(reports.flatMap(({ datacenters }) => datacenters))],
+  });
+}
+
+/** Whether each side has a leader and no peer of the other side: then only the pools have merged. */
+export function areRaftsApart({ case: { members } }: Journal, reports: readonly Report[]): boolean {
+  return (
+    reports.length > 0 &&
+    reports.every(
+      ({ agent, peers }) =>
+        peers.some(({ leader }) => leader) &&
+        peers.every(({ id = -1 }) => members[id]?.side === members[agent]?.side),
+    )
+  );
+}
+
+function currentFile({ files }: Report): SavedFile | undefined {
+  return files.find(({ isCurrent }) => isCurrent);
+}
+
+/** A refused token may be a typo, so it counts only beside a snapshot of the other side's data. */
+function isOverwritten(report: Report, side: SideKey): boolean {
+  const isForeign = ({ marks }: SavedFile): boolean =>
+    marks.includes(otherSide(side)) && !marks.includes(side);
+  return report.files.some((file) => (report.isRefused || file.isCurrent) && isForeign(file));
+}
+
+/** The reports, by side. */
+class Sides {
+  /** The leader, if all servers that name one agree. */
+  readonly leader: CaseMember | undefined;
+  private readonly members: readonly CaseMember[];
+  private readonly names: Readonly<Record<SideKey, string>>;
+
+  constructor(
+    private readonly journal: Journal,
+    private readonly reports: readonly Report[],
+  ) {
+    this.members = journal.case.members;
+    this.names = journal.case.names;
+    const named = reports.flatMap(({ peers }) => peers.filter(({ leader }) => leader));
+    const [id = -1, ...others] = new Set(named.map((peer) => peer.id));
+    this.leader = others.length === 0 ? this.members[id] : undefined;
+  }
+
+  of(side: SideKey): Report[] {
+    return this.reports.filter(({ agent }) => this.members[agent]?.side === side);
+  }
+
+  /** Why the reports prove nothing. */
+  doubt(): Message | undefined {
+    const refused = SIDES.flatMap((side) =>
+      this.of(side).filter((report) => report.isRefused && !isOverwritten(report, side)),
+    );
+    if (refused.length > 0)
+      return msg`The token was refused on ${this.namesOf(refused)}, but nothing there shows the other side's data. Check the token and the marks. If they are right, give cure.sh the other side's token there.`;
+    const current = this.reports.flatMap((report) => currentFile(report) ?? []);
+    if (current.length > 0 && current.every(({ marks }) => marks.length === 2))
+      return msg`Both marks are in the data of every server, so they show nothing. Choose longer ones, which only one side had and nothing has written since the merge.`;
+    if (this.reports.some(({ peers }) => peers.some(({ id }) => id === undefined)))
+      return msg`Raft has a server that isn't in this runbook. If it runs, start a new runbook that gives it a side. If it is gone, remove it from Raft.`;
+    return this.leader === undefined
+      ? msg`The servers don't agree on one leader. Run cure.sh again in a minute.`
+      : undefined;
+  }
+
+  whyNotStay(side: SideKey): Message | undefined {
+    const reports = this.of(side);
+    if (reports.length === 0) return msg`No server of ${this.names[side]} runs.`;
+    const without = reports.filter((report) => currentFile(report)?.marks.includes(side) !== true);
+    if (without.length > 0)
+      return msg`The data of ${this.names[side]} wasn't found in a new snapshot of ${this.namesOf(without)}.`;
+    // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
+    const following = reports.filter(({ peers }) => peers.some(({ leader, voter }) => leader && voter));
+    const isVoter = ({ agent }: Report): boolean =>
+      following.every(({ peers }) => peers.some(({ id, voter }) => id === agent && voter));
+    const behind = reports.filter((report) => !following.includes(report) || !isVoter(report));
+    if (behind.length > 0) return msg`Not yet voters under the leader: ${this.namesOf(behind)}.`;
+    const silent = this.peersOn(side).filter(({ id }) => !reports.some(({ agent }) => agent === id));
+    return silent.length === 0
+      ? undefined
+      : msg`The quorum of ${this.names[side]} may need ${memberNames(silent)}: start it, or remove it from Raft.`;
+  }
+
+  whyNotLeave(side: SideKey): Message | undefined {
+    const shared = sharedDatacenter(this.journal.case);
+    const regions = this.members.filter(
+      (member) => member.side === side && member.isServer && member.datacenter !== shared,
+    );
+    if (regions.length > 0)
+      return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(({ datacenter }) => datacenter))])}.`;
+    // It must run until Raft has removed it, and could elect itself meanwhile.
+    const isOneOnOne = SIDES.every((each) => runningServers(this.journal, each).length === 1);
+    const hasOwnRaft = this.of(side).some(
+      ({ isRefused, peers }) => !isRefused && !peers.some(({ leader, voter }) => leader && voter),
+    );
+    return isOneOnOne && hasOwnRaft
+      ? msg`The server of ${this.names[side]} kept a Raft of its own, and could overwrite the other side while it leaves.`
+      : undefined;
+  }
+
+  /** The snapshots with the side's own data, newest first. */
+  ownFiles(side: SideKey): (SavedFile & Decision["file"])[] {
+    const other = otherSide(side);
+    return this.of(side)
+      .flatMap(({ agent, files }) => files.map((file) => ({ ...file, agent })))
+      .filter(({ marks, servers }) => marks.includes(side) && servers.join() !== other)
+      .map((file) => ({
+        ...file,
+        isClean: !file.isCurrent && ![...file.marks, ...file.servers].includes(other),
+      }))
+      .sort((one, another) => another.takenAtMs - one.takenAtMs);
+  }
+
+  withoutFileText(side: SideKey): Message {
+    const name = this.names[side];
+    const stalled = this.of(side).filter((report) => !report.isRefused && currentFile(report) === undefined);
+    return stalled.length > 0
+      ? msg`${this.namesOf(stalled)} can't take a snapshot, and no file holds the data of ${name}. It may be only in memory and in Raft's log, so don't stop those servers. The firewall runbook keeps them running until it is saved.`
+      : msg`No snapshot holds the data of ${name}, so all of it may be lost: keys, tokens, jobs. Check its mark. If you have a backup, put it on one of its servers, and add its path to the command there. Keep the copies of Raft: single values may still be in their log. Without a file, ${name} can only get the other side's data.`;
+  }
+
+  leavingOrder(side: SideKey): number[] {
+    const running = runningServers(this.journal, side).map(({ id }) => id);
+    const inRaft = this.peersOn(side).flatMap(({ id }) => (running.includes(id) ? [id] : []));
+    const isLast = (id: number): number => Number(id === this.leader?.id);
+    return [...new Set([...inRaft, ...running])].sort((one, other) => isLast(one) - isLast(other));
+  }
+
+  /** The side's servers in the leader's Raft, in the order of `list-peers`. */
+  private peersOn(side: SideKey): CaseMember[] {
+    const { peers = [] } =
+      this.reports.find((report) => report.peers.some(({ leader, voter }) => leader && voter)) ?? {};
+    return peers.flatMap(({ id = -1 }) => this.members[id] ?? []).filter((member) => member.side === side);
+  }
+
+  private namesOf(reports: readonly Report[]): Message {
+    return memberNames(reports.flatMap(({ agent }) => this.members[agent] ?? []));
+  }
+}

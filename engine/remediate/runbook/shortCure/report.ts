@@ -1,0 +1,148 @@
+/**
+ * Reads what `cure.sh` prints on a server. A report names its server, so several can be pasted at once. It stays
+ * English, like the script.
+ */
+import { t } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { isPresent, type MemberList } from "../../../diagnose/evidence/evidence.ts";
+import { readPaste } from "../../../diagnose/input/paste.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import { sharedDatacenter, type RunbookCase } from "../case.ts";
+import { memberIdLookup, raftMembers, type RaftMember } from "../observation.ts";
+
+/** A snapshot on a server, which the product's `snapshot inspect` has accepted. */
+export interface SavedFile {
+  readonly path: string;
+  /** When Raft took it, by the server's clock; ms since 1970. */
+  readonly takenAtMs: number;
+  /** The index of the last log entry in it. */
+  readonly index: number;
+  /** Whether it was taken for this report, and so shows what the server holds. */
+  readonly isCurrent: boolean;
+  /** The sides whose mark is in its data. */
+  readonly marks: readonly SideKey[];
+  /** The sides that have a server in its Raft configuration. */
+  readonly servers: readonly SideKey[];
+}
+
+export interface Report {
+  /** Id of the server. */
+  readonly agent: number;
+  readonly task: "save" | "check";
+  /** Whether the server refused its own side's token. It then shows its files, and nothing else. */
+  readonly isRefused: boolean;
+  readonly files: readonly SavedFile[];
+  readonly peers: readonly RaftMember[];
+  /** Members that it lists as running in its own pool. */
+  readonly alive: readonly number[];
+  /** Members that it hasn't given up on, in any pool: all but those that have left. */
+  readonly listed: readonly number[];
+  /** Running members that aren't in the runbook. Untrusted text, like `datacenters`. */
+  readonly unknownMembers: readonly string[];
+  /** Other datacenters or regions that it is federated with. */
+  readonly datacenters: readonly string[];
+  readonly hasNewKey: boolean;
+  readonly isRestored: boolean;
+}
+
+const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
+const END = /^== end$/m;
+const FILE = /^(now|file) \d+-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
+const NAMES_MAX = 20;
+
+/** No reports if the text has none. A report that is cut short or damaged is an error. */
+export function readReports(text: string, runbookCase: RunbookCase): Result<Report[], string> {
+  const [, ...parts] = text
+    .split("\n")
+    .map((line) => line.trim())
+    .join("\n")
+    .split(BEGIN);
+  const reports: Report[] = [];
+  for (let at = 0; at < parts.length; at += 4) {
+    const [task, runbook, agent, rest = ""] = parts.slice(at, at + 4);
+    const server = runbookCase.members[Number(agent)];
+    if (runbook !== runbookCase.id || server?.isServer !== true)
+      return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
+    const [body = "", after] = rest.split(END);
+    const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
+    if (after === undefined || report === undefined)
+      return fail(
+        t`The output of ${lineText(server.name, 40)} is incomplete. Run cure.sh there again, and take all of it, up to \`== end\`.`,
+      );
+    reports.push(report);
+  }
+  return ok(reports);
+}
+
+function readBody(
+  body: string,
+  agent: number,
+  task: Report["task"],
+  runbookCase: RunbookCase,
+): Report | undefined {
+  const [facts = "", tables = ""] = body.split(/^== lists$/m);
+  const lines = facts.split("\n");
+  const isRefused = lines.includes("token refused");
+  const { lists, raft } = readPaste(tables, "cure.sh").evidence;
+  const members = readMembers(lists, runbookCase);
+  // Every server lists itself. An empty answer must not pass for one without the other side.
+  const isWhole =
+    (raft.length === 1 || (task === "save" && lines.includes("no peers"))) &&
+    lists.length === (task === "check" && runbookCase.poolKind === "consul" ? 2 : 1) &&
+    (task === "save" ? members.listed : members.alive).includes(agent) &&
+    [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
+  if (!isWhole && !(isRefused && task === "save")) return undefined;
+  return {
+    agent,
+    task,
+    isRefused,
+    files: [...facts.matchAll(FILE)].map(([, kind, index, takenAt, marks = "", servers = "", path = ""]) => ({
+      path,
+      takenAtMs: Number(takenAt),
+      index: Number(index),
+      isCurrent: kind === "now",
+      marks: sidesIn(marks),
+      servers: sidesIn(servers),
+    })),
+    peers: raftMembers(runbookCase, raft[0]?.peers ?? []),
+    ...members,
+    hasNewKey: lines.includes("new gossip key"),
+    isRestored: lines.includes("restored"),
+  };
+}
+
+function sidesIn(letters: string): SideKey[] {
+  return (["a", "b"] as const).filter((side) => letters.includes(side));
+}
+
+function readMembers(
+  lists: readonly MemberList[],
+  runbookCase: RunbookCase,
+): Pick<Report, "alive" | "listed" | "unknownMembers" | "datacenters"> {
+  const shared = sharedDatacenter(runbookCase) ?? "";
+  const idOf = memberIdLookup(runbookCase);
+  const rows = lists.flatMap(({ members, poolType }) =>
+    members
+      .filter(({ state }) => state !== "left")
+      .map(({ name, ip, state, agent }) => {
+        const isSecondPool = poolType === "wan" && agent.product !== "nomad";
+        return {
+          name,
+          id: idOf(isSecondPool ? name.slice(0, -`.${shared}`.length) : name, ip),
+          datacenter: agent.product === "nomad" ? agent.region : agent.datacenter,
+          isAlive: !isSecondPool && isPresent({ state }),
+        };
+      }),
+  );
+  const own = rows.filter(({ datacenter }) => datacenter === shared);
+  const others = rows.filter(({ datacenter }) => datacenter !== shared);
+  return {
+    alive: own.flatMap(({ id, isAlive }) => (isAlive ? (id ?? []) : [])),
+    listed: [...new Set(own.flatMap(({ id }) => id ?? []))],
+    unknownMembers: own
+      .flatMap(({ id, name, isAlive }) => (id === undefined && isAlive ? [lineText(name, 40)] : []))
+      .slice(0, NAMES_MAX),
+    datacenters: [...new Set(others.map(({ datacenter }) => lineText(datacenter, 40)))].slice(0, NAMES_MAX),
+  };
+}

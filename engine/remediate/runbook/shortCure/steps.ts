@@ -1,0 +1,329 @@
+/**
+ * The default runbook for two clusters that share a Raft. One side leaves, starts empty with a new gossip key,
+ * and is restored from a snapshot of its own data. It needs no firewall, and no access for Lanekeeper: the
+ * servers report through `cure.sh`.
+ *
+ * Invariant: no agent is stopped before a file is shown to hold the leaving side's own data.
+ * Invariant: no server is reset while the Raft of the staying side lists it.
+ */
+import { assert } from "../../../base/assert.ts";
+import { joinMessages, listed, msg, t, textOf, type Message } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { utcText } from "../../../base/time.ts";
+import { namesText } from "../../firewall/refusal.ts";
+import type { SideKey } from "../../firewall/sides.ts";
+import { serverTools } from "../agentText.ts";
+import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
+import { memberNames } from "../checks.ts";
+import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
+import { confirmationCheck, type Check, type CureTask, type Runbook, type Step } from "../step.ts";
+import { freeze } from "../steps/prepare.ts";
+import { findJoinsCommand } from "../steps/productText.ts";
+import { cureCommands } from "./commands.ts";
+import { decide } from "./decision.ts";
+import { runningMembers, runningServers, stoppedMembers } from "./members.ts";
+import type { Report } from "./report.ts";
+
+export function shortCure(runbookCase: RunbookCase): Runbook {
+  return {
+    steps: [
+      copy,
+      save(runbookCase),
+      removeJoins(runbookCase),
+      stop,
+      remove,
+      reset(runbookCase),
+      restore,
+      check,
+    ],
+    relapse: () => undefined,
+    remaining: (journal) => ({ notes: remainingNotes(journal), commands: cureCommands(journal, "review") }),
+  };
+}
+
+function running(task: CureTask): Pick<Step, "actions"> {
+  return { actions: () => [{ kind: "cure", task }] };
+}
+
+function confirmed(id: StepId, question: Message): Pick<Step, "id" | "check"> {
+  return { id, check: ({ journal }) => confirmationCheck(hasStatement(journal, id), question) };
+}
+
+/** The decision, with the names of its sides. Only steps after the one that makes it may ask. */
+function decided({ decision, case: { names } }: Journal) {
+  assert(decision !== undefined, "the decision comes first");
+  const leaves = otherSide(decision.stays);
+  return { ...decision, leaves, staying: names[decision.stays], leaving: names[leaves] };
+}
+
+/** An instruction that names what was decided, and is `general` until then. */
+function onceDecided(general: Message, text: (journal: Journal) => Message): Step["instruction"] {
+  return (journal) => (journal.decision === undefined ? general : text(journal));
+}
+
+function reportsOf({ reports = [] }: Journal, task: Report["task"]): Report[] {
+  return reports.filter((report) => report.task === task);
+}
+
+function awaiting(servers: readonly CaseMember[]): Check {
+  return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };
+}
+
+function failing(missing: readonly Message[]): Check {
+  return {
+    isDone: false,
+    progress: msg`stopped, because the output shows a problem`,
+    missing,
+    isStopped: true,
+  };
+}
+
+const copy: Step = {
+  ...confirmed("copy", msg`Confirm that every server has its copy.`),
+  ...running("copy"),
+  title: msg`Copy Raft, now`,
+  instruction: msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir.`,
+  why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
+  doneWhen: msg`every server has a folder raft.copy-TIME, also those that are down.`,
+  otherwise: msg`The copy takes as much space as \`raft\`. If the disk is too full for that, copy it to another disk, and link it there under that name.`,
+  goBack: msg`Delete the copies.`,
+};
+
+/** Adds reports for the open step. Until the leaving side is stopped, a new round of `save` may give it a newer file. */
+export function withReports(
+  journal: Journal,
+  step: Step | undefined,
+  added: readonly Report[],
+  savedAtMs: number,
+): Result<Journal, string> {
+  const maySaveAgain = journal.decision !== undefined && journal.verified.stopAll === undefined;
+  const task = step?.report ?? (maySaveAgain ? "save" : undefined);
+  const fitting = added.filter((report) => report.task === task);
+  if (task === undefined) return fail(t`This step needs no output.`);
+  if (fitting.length === 0) return fail(t`This step needs what its own cure.sh command prints.`);
+  if (savedAtMs < journal.stepSinceMs) return fail(t`It was saved before this step began.`);
+  const newest = new Map([...reportsOf(journal, task), ...fitting].map((report) => [report.agent, report]));
+  const next = { ...journal, reports: [...newest.values()] };
+  const reports = maySaveAgain ? savedReports(next) : undefined;
+  if (reports === undefined) return ok(next);
+  const decision = decide(next, reports);
+  if (!decision.ok) return fail(textOf(decision.error));
+  return decision.value.stays === journal.decision?.stays
+    ? ok({ ...next, decision: decision.value, reports: [] })
+    : fail(
+        t`By this output, the other side would stay now. If no agent is stopped yet, start a new runbook.`,
+      );
+}
+
+/** Undefined until every running server has reported. */
+export function savedReports(journal: Journal): Report[] | undefined {
+  return unsavedServers(journal).length === 0 ? reportsOf(journal, "save") : undefined;
+}
+
+function unsavedServers(journal: Journal): CaseMember[] {
+  const reported = new Set(reportsOf(journal, "save").map(({ agent }) => agent));
+  return runningServers(journal).filter(({ id }) => !reported.has(id));
+}
+
+const save = ({ names, poolKind }: RunbookCase): Step => ({
+  id: "survivor",
+  ...running("save"),
+  report: "save",
+  title: msg`Find out whose data each server holds`,
+  instruction: joinMessages([
+    poolKind === "nomad"
+      ? msg`Set MARK_A to a job or namespace that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones that haven't changed since the merge.`
+      : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones that nothing has written since the merge.`,
+    msg`With ACLs, export each side's management token on its own servers, as TOKEN_A and TOKEN_B. A side whose token is refused is already down.`,
+  ]),
+  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and gets back its newest snapshot.`,
+  doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
+  otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${serverTools(poolKind).addressVariable} and the certificates, as for any command on that host.`,
+  goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
+  check: ({ journal }) => {
+    const reports = savedReports(journal);
+    if (reports === undefined) return awaiting(unsavedServers(journal));
+    const decision = decide(journal, reports);
+    if (!decision.ok) return failing([decision.error]);
+    const { stays, datacenters } = decision.value;
+    if (datacenters.length === 0 || hasStatement(journal, "survivor"))
+      return { isDone: true, progress: msg`${names[stays]} stays`, missing: [] };
+    const question = msg`${names[otherSide(stays)]} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`;
+    return { ...confirmationCheck(false, question), isStopped: true };
+  },
+  record: ({ journal }) => {
+    const decision = decide(journal, reportsOf(journal, "save"));
+    if (!decision.ok) return {};
+    return { decision: decision.value, reports: [], case: { ...journal.case, certainty: "certain" } };
+  },
+});
+
+const removeJoins = (runbookCase: RunbookCase): Step => ({
+  ...freeze(runbookCase),
+  ...confirmed("freeze", msg`Confirm that no config names the other side.`),
+  instruction: msg`Remove the other side's addresses from the configs of both sides, and pause deployments of agents. Restart nothing. To find the joins: \`${findJoinsCommand(runbookCase)}\``,
+  why: msg`An agent that starts with such an entry tries to join the other side. Start scripts, auto-join tags, and DNS names can lead there too.`,
+  otherwise: msg`If the join was typed by hand, there is nothing to remove.`,
+});
+
+function lossText(decision: Decision, { case: { names } }: Journal): Message {
+  const leaving = names[otherSide(decision.stays)];
+  const loss = msg`Its newest snapshot is from ${utcText(decision.file.takenAtMs)}: it loses everything that it wrote after that, and its sessions.`;
+  return joinMessages([
+    decision.isOverwritten
+      ? msg`${leaving} is already down: its servers hold the other side's data. It returns in step 7.`
+      : msg`${leaving} is down from now until step 7.`,
+    loss,
+    msg`${names[decision.stays]} stays up, except for one election at most.`,
+  ]);
+}
+
+const stop: Step = {
+  ...confirmed("stopAll", msg`Confirm that all of them are stopped.`),
+  ...running("stop"),
+  title: msg`Stop the side that leaves`,
+  instruction: onceDecided(msg`Stop all its agents, the servers one at a time.`, (journal) => {
+    const { stays, staying, leaving } = decided(journal);
+    return joinMessages([
+      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too.`,
+      journal.case.poolKind === "nomad"
+        ? msg`First stop Nomad on its clients, which gossip doesn't list. Their tasks keep running.`
+        : "",
+    ]);
+  }),
+  outage: (journal) => journal.decision && lossText(journal.decision, journal),
+  why: msg`Each server leaves Raft before it stops, so the quorum holds however many servers each side has.`,
+  doneWhen: msg`no agent of that side runs.`,
+  otherwise: msg`If it still has its data, you can lose less of it: pause its writers, repeat step 2 on all servers, and add that output. If the agents don't run under systemd, use your own commands to stop and start them.`,
+  goBack: msg`Start the agents, and join them to the other side.`,
+};
+
+/** What a server shows of the other side. */
+function traces({ case: { members } }: Journal, { agent, peers, listed: ids }: Report): Message[] {
+  const side = members[agent]?.side;
+  const name = memberNames(members.filter(({ id }) => id === agent));
+  const foreign = members.filter((member) => member.side !== side && member.side !== "apart");
+  const inRaft = foreign.filter((member) => peers.some(({ id }) => id === member.id));
+  const inGossip = foreign.filter(({ id }) => ids.includes(id));
+  return [
+    ...(peers.some(({ leader }) => leader) ? [] : [msg`${name} has no leader.`]),
+    ...(inRaft.length === 0 ? [] : [msg`The Raft of ${name} still has ${memberNames(inRaft)}.`]),
+    ...(peers.some(({ id }) => id === undefined) ? [msg`The Raft of ${name} has an unknown server.`] : []),
+    ...(inGossip.length === 0 ? [] : [msg`${name} still lists ${memberNames(inGossip)}.`]),
+  ];
+}
+
+function checkReportsOn(journal: Journal, side: SideKey): Report[] {
+  return reportsOf(journal, "check").filter(({ agent }) => journal.case.members[agent]?.side === side);
+}
+
+const remove: Step = {
+  id: "forceLeave",
+  ...running("remove"),
+  report: "check",
+  title: msg`Force-leave what is left of it`,
+  instruction: msg`This waits until the side that stays has forgotten the other.`,
+  why: msg`A new gossip key doesn't stop Raft: the leader overwrites an empty server that it still lists. Agents also keep trying to reach failed members.`,
+  doneWhen: msg`Raft has no server of the side that left, and every member list shows its agents as left, or not at all.`,
+  otherwise: msg`An agent that stays alive was started again: stop it, and its supervisor. Force-leave a failed one by hand. Remove a stopped server that stays in Raft with \`operator raft remove-peer\`.`,
+  goBack: msg`As in step 4.`,
+  check: ({ journal }) => {
+    const { stays } = decided(journal);
+    const reports = checkReportsOn(journal, stays);
+    if (reports.length === 0) return awaiting(runningServers(journal, stays).slice(0, 1));
+    const missing = reports.flatMap((report) => traces(journal, report));
+    return missing.length > 0 ? failing(missing) : { isDone: true, progress: msg`it is gone`, missing };
+  },
+  record: () => ({ reports: [] }),
+};
+
+const reset = ({ poolKind }: RunbookCase): Step => ({
+  ...confirmed("clean", msg`Confirm that it passed on every host.`),
+  ...running("reset"),
+  title: msg`Reset it, with a new gossip key`,
+  instruction: onceDecided(
+    msg`Set its old state aside, and give it a key that you make.`,
+    (journal) =>
+      msg`Make one key with \`${serverTools(poolKind).keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningServers(journal, decided(journal).leaves).length}\`.`,
+  ),
+  why: msg`With the old key, one agent that was down merges the pools again when it starts. An agent ignores a new key until its old keyring is gone.`,
+  doneWhen: msg`the old state of every agent is set aside, and its config folder has zz-gossip-key.hcl.`,
+  otherwise: msg`Export CONFIG_DIR if the config folder isn't the usual one. An \`-encrypt\` flag overrides the file, and \`encrypt_verify_incoming = false\` defeats the key: remove both.`,
+  goBack: msg`Move the files back from lanekeeper-*/old-*, and delete zz-gossip-key.hcl.`,
+});
+
+const restore: Step = {
+  ...confirmed("restore", msg`Confirm that the restore passed.`),
+  ...running("restore"),
+  title: msg`Start it, and restore its data`,
+  instruction: (journal) =>
+    journal.case.poolKind === "nomad" && journal.decision?.file.isClean === false
+      ? msg`Its old tokens work again after the restore. Stop the other side's jobs in it, and only then start its clients.`
+      : msg`Its old tokens work again after the restore. Start its clients last.`,
+  why: msg`The servers elect a leader with an empty Raft. The restore replaces all its data with that of the file.`,
+  doneWhen: msg`the script says that the snapshot was restored.`,
+  otherwise: msg`Without a leader, check bootstrap_expect. If the token is refused and the config has an initial management token, give the script that one. A backup can take the file's place.`,
+  goBack: msg`Stop its agents, and repeat step 6.`,
+};
+
+const check: Step = {
+  id: "watch",
+  ...running("check"),
+  report: "check",
+  title: msg`Check both sides`,
+  instruction: msg`Wait until the clients have joined.`,
+  why: msg`An agent that kept the old key can't join its own side, and may join the other one.`,
+  doneWhen: msg`each side has a leader and only its own members, and the side that left has its data and a new key.`,
+  otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore.`,
+  goBack: msg`Nothing was changed.`,
+  check: ({ journal }) => {
+    const { stays, leaves, leaving, file } = decided(journal);
+    const [ofStaying] = checkReportsOn(journal, stays);
+    const ofFile = checkReportsOn(journal, leaves).find(({ agent }) => agent === file.agent);
+    if (ofStaying === undefined || ofFile === undefined)
+      return awaiting([
+        ...(ofStaying === undefined ? runningServers(journal, stays).slice(0, 1) : []),
+        ...journal.case.members.filter(({ id }) => ofFile === undefined && id === file.agent),
+      ]);
+    const absent = runningMembers(journal, leaves).filter(({ id }) => !ofFile.alive.includes(id));
+    const missing = [
+      ...reportsOf(journal, "check").flatMap((report) => traces(journal, report)),
+      ...(absent.length === 0 ? [] : [msg`Not back in ${leaving}: ${memberNames(absent)}.`]),
+      ...(ofFile.isRestored ? [] : [msg`The restore of step 7 hasn't passed.`]),
+    ];
+    if (missing.length > 0) return failing(missing);
+    return ofFile.hasNewKey
+      ? { isDone: true, progress: msg`the sides are separate`, missing }
+      : confirmationCheck(
+          hasStatement(journal, "watch"),
+          msg`The keyring of ${leaving} shows no new key. Confirm that it has one: with the old key, the sides merge again.`,
+        );
+  },
+};
+
+const NAMED_MAX = 20;
+
+function remainingNotes(journal: Journal): Message[] {
+  const { stays, leaves, staying, leaving, file, isOverwritten } = decided(journal);
+  const down = stoppedMembers(journal, leaves);
+  const downServers = stoppedMembers(journal, stays).filter(({ isServer }) => isServer);
+  const unknown = checkReportsOn(journal, stays).flatMap(({ unknownMembers }) => unknownMembers);
+  return [
+    isOverwritten
+      ? msg`${staying} keeps what ${leaving} wrote while they were merged. Values may have been overwritten or deleted.`
+      : msg`${staying} keeps what ${leaving} wrote while they were merged, and maybe older data. Values may have been overwritten or deleted.`,
+    file.isClean
+      ? msg`${leaving} has its own data of ${utcText(file.takenAtMs)}, and nothing of ${staying}.`
+      : msg`${leaving} was restored from a snapshot taken after the merge. It may hold data of ${staying}, also older data, and overwritten values.`,
+    down.length === 0
+      ? ""
+      : msg`Before an agent that was down starts again, run step 6 there: ${namesText(down, NAMED_MAX)}.`,
+    downServers.length === 0
+      ? ""
+      : msg`Before a server that was down starts again, move its folder \`raft\` away: ${namesText(downServers, NAMED_MAX)}.`,
+    unknown.length === 0
+      ? ""
+      : msg`Not in this runbook, and now in ${staying}: ${listed(unknown, Infinity)}. If one belongs to ${leaving}, give it the new key and delete its folder \`serf\`.`,
+    msg`Each side may have seen the other's secrets. Keep raft.copy-* and lanekeeper-* until you have reviewed the data; then delete them.`,
+  ].filter((note) => note !== "");
+}

@@ -1,0 +1,119 @@
+/** The guards of `cure.sh`, against a `consul` that only records what it is asked. test/netns runs it on real agents. */
+import { spawnSync } from "node:child_process";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
+import { B, caseOf, peersTable, SERVERS, type Raft } from "./outputs.ts";
+
+const OLD_KEY = Buffer.alloc(32, 1).toString("base64");
+const NEW_KEY = Buffer.alloc(32, 2).toString("base64");
+let folder = "";
+const at = (name: string): string => path.join(folder, name);
+
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-cure-"));
+  for (const name of ["data/raft", "data/serf", "config"]) mkdirSync(at(name), { recursive: true });
+  writeFileSync(at("data/serf/local.keyring"), JSON.stringify([OLD_KEY]));
+  const consul = `#!/bin/sh\necho "$*" >>asked\ncase $* in *list-peers*) tail -n +2 peers ;; esac\n`;
+  writeFileSync(at("consul"), consul, { mode: 0o755 });
+  writeFileSync(at("asked"), "");
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** No agent listens on port 9. */
+function onPort(port: number): RunbookCase {
+  const runbookCase = caseOf();
+  return { ...runbookCase, members: runbookCase.members.map((member) => ({ ...member, port })) };
+}
+
+function run(host: string, words: string, variables = {}, runbookCase = onPort(9)) {
+  writeFileSync(at("cure.sh"), cureFiles(runbookCase)[0]?.text ?? "");
+  const env = {
+    PATH: `${folder}:${process.env["PATH"] ?? ""}`,
+    DATA_DIR: "data",
+    CONFIG_DIR: "config",
+    AGENT_NAME: host,
+  };
+  const options = { cwd: folder, env: { ...env, ...variables }, encoding: "utf8" } as const;
+  const { status, stdout, stderr } = spawnSync("sh", ["cure.sh", ...words.split(" ")], options);
+  return { status, said: stdout + stderr, asked: readFileSync(at("asked"), "utf8") };
+}
+
+function withRaft(raft: Raft): void {
+  writeFileSync(at("peers"), peersTable(raft));
+}
+
+describe.skipIf(process.platform !== "linux")("cure.sh", () => {
+  it.each(["leave b", "reset b", "restore b file.snap"])("refuses `%s` on the side that stays", (words) => {
+    expect(run("a1", words, { NEW_KEY })).toEqual({
+      status: 1,
+      said: expect.stringContaining("a1 is on side a") as string,
+      asked: "",
+    });
+    expect(existsSync(at("data/raft"))).toBe(true);
+  });
+
+  it("lets the servers leave in turn, the leader last", () => {
+    withRaft({ peers: SERVERS, leader: "b1" });
+    for (const host of ["b1", "b3"]) expect(run(host, "leave b").asked).not.toContain("leave");
+    expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
+  });
+
+  it("asks no agent of another host", () => {
+    const { status, asked } = run("b1", "leave b", { CONSUL_HTTP_ADDR: "https://consul.example:8501" });
+    expect([status, asked]).toEqual([1, ""]);
+  });
+
+  it("resets no agent that still runs", async () => {
+    const socket = createSocket("udp4").bind(0, "127.0.0.1");
+    await once(socket, "listening");
+    const { said } = run("b1", "reset b", { NEW_KEY }, onPort(socket.address().port));
+    socket.close();
+    expect(said).toContain("the agent still runs");
+    expect(existsSync(at("data/raft"))).toBe(true);
+  });
+
+  it.each(["", "not a key", OLD_KEY])("resets nothing with the key %j, and doesn't print it", (key) => {
+    const { status, said } = run("b1", "reset b", { NEW_KEY: key });
+    expect([status, said.includes(OLD_KEY), existsSync(at("data/raft"))]).toEqual([1, false, true]);
+  });
+
+  it("keeps the old state, and writes the key where only the agent reads it", () => {
+    expect(run("b1", "reset b", { NEW_KEY })).toMatchObject({ status: 0, said: "" });
+    expect(spawnSync("sh", ["-c", "ls -d data/lanekeeper-*/old-*/raft"], { cwd: folder }).status).toBe(0);
+    expect(statSync(at("config/zz-gossip-key.hcl")).mode & 0o777).toBe(0o600);
+    expect(readFileSync(at("data/serf/local.snapshot"), "utf8").match(/(?<=alive: )\w+/g)).toEqual(B);
+  });
+
+  it("restores nothing into a Raft that has a server of the other side", () => {
+    run("b1", "reset b", { NEW_KEY });
+    withRaft({ peers: SERVERS, leader: "a1" });
+    expect(run("b1", "restore b file.snap").asked).not.toContain("restore");
+    withRaft({ peers: B, leader: "b1" });
+    expect(run("b1", "restore b file.snap").asked).toContain("snapshot restore file.snap");
+  });
+
+  it("runs nothing that a member's name says", () => {
+    const { members, ...rest } = onPort(9);
+    const named = members.map((each) =>
+      each.name === "b9" ? { ...each, name: "x\nEND\n}\ntouch hit $(touch hit)" } : each,
+    );
+    expect(run("b1", "reset b", { NEW_KEY }, { ...rest, members: named }).status).toBe(0);
+    expect(existsSync(at("hit"))).toBe(false);
+  });
+});
+
+it.skipIf(spawnSync("shellcheck", ["--version"]).status !== 0).each(["consul", "nomad"] as const)(
+  "the script for %s passes ShellCheck, and its bare commands fit on one screen",
+  (poolKind) => {
+    const [script, bare] = cureFiles({ ...caseOf(), poolKind });
+    const checked = spawnSync("shellcheck", ["-"], { input: script?.text, encoding: "utf8" });
+    expect([checked.status, checked.stdout]).toEqual([0, ""]);
+    expect(bare?.text.split("\n").length).toBeLessThan(24);
+  },
+);
