@@ -1,11 +1,12 @@
 /** In a VS Code with another language, our views and the dashboard show the translated texts. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
+import { allPatterns } from "../wording/words.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-translated-"));
@@ -19,11 +20,7 @@ function translate(): void {
   for (const name of ["package.json", "package.nls.json", "dist", "extension/media", "syntaxes"])
     cpSync(name, path.join(extension, name), { recursive: true });
   mkdirSync(path.join(extension, "extension/l10n"));
-  const english = JSON.parse(readFileSync("extension/l10n/bundle.l10n.json", "utf8")) as Record<
-    string,
-    string
-  >;
-  const bracketed = Object.entries(english).map(([key, text]) => [key, `[${text}]`]);
+  const bracketed = allPatterns().map((pattern) => [pattern, `[${pattern}]`]);
   writeFileSync(
     path.join(extension, "extension/l10n/bundle.l10n.de.json"),
     JSON.stringify(Object.fromEntries(bracketed)),

@@ -16,11 +16,11 @@ import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
 import type { Action } from "../../engine/remediate/runbook/step.ts";
+import { allPatterns } from "../wording/words.ts";
 import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
 
-const patterns = Object.keys(JSON.parse(readFileSync("extension/l10n/bundle.l10n.json", "utf8")) as object);
-const FOREIGN = Object.fromEntries(patterns.map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
+const FOREIGN = Object.fromEntries(allPatterns().map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
 
 function inForeign<Answer>(ask: () => Answer): Answer {
   setBundle(FOREIGN);

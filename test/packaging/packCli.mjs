@@ -14,6 +14,7 @@ import picomatch from "picomatch";
 const EDITOR_ONLY = [
   "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
   "extension/{types.d.ts,media/icon.png,media/*.svg}",
+  "extension/l10n/*",
   "syntaxes/*",
   "package.nls*.json",
 ];
@@ -48,6 +49,7 @@ export function packCli(folder) {
 }
 
 function copyMatches(pattern, stage) {
+  if (EDITOR_ONLY.includes(pattern)) return;
   const { base } = picomatch.scan(pattern);
   const isWanted = picomatch(pattern, { ignore: EDITOR_ONLY, windows: process.platform === "win32" });
   const filter = (file) => statSync(file).isDirectory() || isWanted(file);

@@ -18,6 +18,7 @@ it.skipIf(process.env["LK_FULL"] !== "1")(
       "extension/dist/poolWorker.mjs",
       "extension/dist/lintWorker.mjs",
       "extension/dist/recordingWorker.mjs",
+      "extension/extension/l10n/bundle.l10n.json",
     ])
       expect(listed).toContain(file);
     expect(listed).not.toMatch(/node_modules/);

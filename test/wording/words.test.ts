@@ -1,7 +1,6 @@
-/** All texts that users read in VS Code or the dashboard can be translated, and are in one list for translators. */
-import { readFileSync, writeFileSync } from "node:fs";
+/** All texts that users read in VS Code or the dashboard can be translated. */
 import { expect, it } from "vitest";
-import { allPatterns, BUNDLE, shownSources } from "./words.ts";
+import { shownSources } from "./words.ts";
 
 const sources = shownSources();
 
@@ -26,10 +25,4 @@ it("makes no text of the engine before the reader's language is known", () => {
     file.startsWith("engine/") ? early.map(({ line, text }) => `${file}:${line}  ${text}`) : [],
   );
   expect(early, "outside of a function, write msg`…`").toEqual([]);
-});
-
-it("lists every word for translators: `npm run l10n` renews the list", () => {
-  const text = `${JSON.stringify(Object.fromEntries(allPatterns(sources).map((key) => [key, key])), undefined, 2)}\n`;
-  if (process.env["UPDATE"] === "1") writeFileSync(BUNDLE, text);
-  expect(readFileSync(BUNDLE, "utf8"), "run `npm run l10n`").toBe(text);
 });

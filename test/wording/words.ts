@@ -6,8 +6,6 @@ import { sentenceOf } from "../../engine/diagnose/verdict/fillIn.ts";
 import { CATALOG } from "../../engine/diagnose/catalog/catalog.ts";
 import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";
 
-export const BUNDLE = "extension/l10n/bundle.l10n.json";
-
 /** What only the command line prints, which is English. */
 const COMMAND_LINE =
   /^engine\/(cli|observe\/metrics|lint\/report)\/|\/(dataFolder|nextStart|assertion|webhook|metricsServer)\.ts$/;
@@ -38,12 +36,12 @@ export function shownSources(): ReturnType<typeof wordsIn> {
 }
 
 /** The keys of a translation. */
-export function allPatterns(sources: readonly FileWords[]): string[] {
+export function allPatterns(): string[] {
   const explained = [...CATALOG, ...CAUSES]
     .flatMap(({ means, todo, todoInRing = "" }) => [means, todo, todoInRing])
     .map((text) => sentenceOf(text))
     .flatMap((sentence) => [sentence, ...sentence.args.filter(isSentence)]);
-  const written = sources.flatMap(({ keys }) => keys.map(({ text }) => text));
+  const written = shownSources().flatMap(({ keys }) => keys.map(({ text }) => text));
   const all = new Set([...written, ...explained.map(({ pattern }) => pattern)]);
   return [...all].filter((pattern) => /\p{L}/u.test(pattern)).sort();
 }
@@ -62,7 +60,7 @@ export interface FileWords {
 }
 
 /** The texts of all source files in some folders. */
-export function wordsIn(folders: readonly string[]): readonly (FileWords & { readonly file: string })[] {
+function wordsIn(folders: readonly string[]): readonly (FileWords & { readonly file: string })[] {
   return folders
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
@@ -94,7 +92,7 @@ const READ_FIELDS =
   /^(title|label|caption|corner|placeholder|alt|unit|words?|detail|tooltip|aria-(label|description|valuetext))$/;
 
 /** Reads TypeScript or a component. A comment that says "stays English", above a text or at the file's head, exempts it. */
-export function wordsOf(file: string, text: string): FileWords {
+function wordsOf(file: string, text: string): FileWords {
   const source = file.endsWith(".svelte")
     ? text
     : `<script lang="ts">${text.replace(/^#!.*/, "").replaceAll("</script", "<_script")}</script>`;
