@@ -41,6 +41,9 @@ const CONTRACT = "^webview/(protocol|channel)\\.ts$";
 /** Texts that the dashboard shares with VS Code's own views. */
 const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
 
+/** The table of products is plain data, which every part may read. */
+const PRODUCTS = "^engine/base/products\\.ts$";
+
 const forbid = (name, from, to) => ({ name, severity: "error", from, to });
 
 function layerRules(folder, layers) {
@@ -91,7 +94,7 @@ export default {
     forbid(
       "extension-uses-the-entry-points",
       { path: "^extension/" },
-      { path: "^engine/", pathNot: "^engine/((index|tools)\\.ts$|view/)" },
+      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", PRODUCTS] },
     ),
     forbid(
       "tools-are-loaded-late",
@@ -106,7 +109,7 @@ export default {
     forbid(
       "webview-sees-the-view-only",
       { path: "^webview/" },
-      { path: "^(extension|engine)/", pathNot: "^engine/view/" },
+      { path: "^(extension|engine)/", pathNot: ["^engine/view/", PRODUCTS] },
     ),
     forbid("no-cycles", {}, { circular: true }),
   ],

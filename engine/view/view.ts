@@ -4,6 +4,7 @@
  * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
  */
 import type { Message } from "../base/message.ts";
+import { POOL_KINDS, type PoolKind } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Vitals } from "./vitals.ts";
@@ -27,9 +28,7 @@ export type MemberId = number;
 /** Index into `PoolView.strings`. */
 export type StringId = number;
 
-/** `ring` is the memberlist of Loki, Tempo and Mimir, which uses only TCP. */
-export const POOL_KINDS = ["consul", "nomad", "serf", "memberlist", "ring"] as const;
-export type PoolKind = (typeof POOL_KINDS)[number];
+export { POOL_KINDS, type PoolKind };
 export type PoolType = "lan" | "wan";
 export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
