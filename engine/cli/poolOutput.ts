@@ -7,7 +7,7 @@ import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { sidesByOrigin } from "../diagnose/evidence/evidence.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { censusLines, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
-import { capital } from "../diagnose/verdict/words.ts";
+import { capital } from "../view/formatting.ts";
 import { isPartialView } from "../view/remediation.ts";
 import type { CensusView } from "../view/census.ts";
 import type { PoolEvent } from "../view/event.ts";

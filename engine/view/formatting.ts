@@ -51,3 +51,7 @@ export function momentText(ms: number, nowMs: number): string {
 export function sizeText(length: number): string {
   return length < 1_000_000 ? `${Math.ceil(length / 1_000)} kB` : `${(length / 1_000_000).toFixed(1)} MB`;
 }
+
+export function capital(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -3,7 +3,7 @@
  * they can't contradict each other.
  */
 import { series, t, textOf } from "../base/message.ts";
-import { HEALTH_TITLES, isAboutHealth } from "./health.ts";
+import { isAboutHealth, titleOf } from "./findingKinds.ts";
 import { edgeOfFinding, isPartialView } from "./remediation.ts";
 import { compareNames } from "./nameOrder.ts";
 import {
@@ -169,7 +169,7 @@ function healthOf(view: PoolView): string | undefined {
   const finding = view.findings.filter(isAboutHealth).find(({ certainty }) => certainty !== "possible");
   if (finding === undefined) return undefined;
   const names = finding.members.map((id) => memberName(view, id));
-  const title = HEALTH_TITLES[finding.kind];
+  const title = titleOf(finding.kind);
   return names.length === 0 ? textOf(title) : t`${title}: ${series(names, 2)}`;
 }
 

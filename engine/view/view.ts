@@ -183,19 +183,7 @@ export interface PoolProblem {
   readonly advice: Message;
 }
 
-/**
- * The kinds of merge, each with its own runbook: two pools whose Rafts are separate, two with one Raft, an
- * unwanted federation, the LAN and WAN pool of one datacenter, a merge that only one side sees, and an agent
- * that bridges two pools.
- */
-export const MERGE_KINDS = ["pools", "raft", "federation", "lan-wan", "one-sided", "bridge"] as const;
-export type MergeKind = (typeof MERGE_KINDS)[number];
-
-export function isMerge<Found extends { readonly kind: string }>(
-  finding: Found,
-): finding is Found & { readonly kind: MergeKind } {
-  return MERGE_KINDS.some((kind) => kind === finding.kind);
-}
+export { isMerge, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 
 /** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */
 export interface FindingRow {

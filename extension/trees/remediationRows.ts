@@ -4,7 +4,7 @@ import { t } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS } from "../../webview/words.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import type { RuleSetRecord } from "../unmix/ruleSets.ts";
-import { KIND_LABELS } from "../unmix/runbookTexts.ts";
+import { kindLabel } from "../unmix/runbookTexts.ts";
 import type { TreeRow } from "./treeRow.ts";
 
 /** What the row of a runbook is made from. */
@@ -36,7 +36,7 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
     contextValue: current === undefined ? "runbook.finished" : "runbook.open",
     click: [UNMIX_COMMANDS.openRunbook, { runbookId: id }],
     tooltip: [
-      t`Runbook ${id} of ${pool}: ${KIND_LABELS[kind]} (${CERTAINTY_LABELS[certainty]})`,
+      t`Runbook ${id} of ${pool}: ${kindLabel(kind)} (${CERTAINTY_LABELS[certainty]})`,
       ...(alarm === "" ? [] : [alarm]),
     ].join("\n"),
   };

@@ -1,6 +1,8 @@
 /** The texts of runbooks in the status bar, in notifications, and in the question for the kind of merge. */
 import type * as vscode from "vscode";
-import type { RunbookStatus, Journal, MergeKind } from "../../engine/index.ts";
+import type { RunbookStatus, Journal } from "../../engine/index.ts";
+import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/findingKinds.ts";
+import { capital } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
 export interface RunbookFacts {
@@ -83,36 +85,20 @@ export interface KindChoice extends vscode.QuickPickItem {
   readonly mergeKind: MergeKind;
 }
 
-export const KIND_LABELS: Readonly<Record<MergeKind, string>> = {
-  pools: t`Merged pools, Raft separate`,
-  raft: t`Merged pools and Raft`,
-  federation: t`Unwanted federation`,
-  "lan-wan": t`LAN and WAN pools merged`,
-  "one-sided": t`One-sided merge`,
-  bridge: t`Bridging agent`,
-};
-
-const DETAILS: Readonly<Record<MergeKind, string>> = {
-  pools: t`Two pools have become one. Each side still has its own Raft cluster.`,
-  raft: t`Servers of both sides use one datacenter name and share one Raft cluster.`,
-  federation: t`Datacenters that should be separate have joined over the WAN pool.`,
-  "lan-wan": t`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
-  "one-sided": t`Some members list the other side, but most don't.`,
-  bridge: t`One agent is in both pools.`,
-};
-
-const KINDS: readonly MergeKind[] = ["pools", "raft", "federation", "lan-wan", "one-sided", "bridge"];
+export function kindLabel(kind: MergeKind): string {
+  return capital(t`${KINDS[kind].runbook.title}`);
+}
 
 /** The kinds that are possible in pools without Raft, which have no WAN pool either. */
 const WITHOUT_RAFT: ReadonlySet<MergeKind> = new Set(["pools", "one-sided", "bridge"]);
 
 /** The possible kinds, the likeliest first. */
 export function kindChoices(likeliest: MergeKind, hasRaft: boolean): readonly KindChoice[] {
-  return KINDS.filter((mergeKind) => hasRaft || WITHOUT_RAFT.has(mergeKind))
-    .sort((x, y) => Number(y === likeliest) - Number(x === likeliest))
+  return MERGE_KINDS.filter((mergeKind) => hasRaft || WITHOUT_RAFT.has(mergeKind))
+    .sort((a, b) => Number(b === likeliest) - Number(a === likeliest))
     .map((mergeKind) =>
       mergeKind === "pools" && !hasRaft
         ? { mergeKind, label: t`Merged pools`, detail: t`Two pools have become one.` }
-        : { mergeKind, label: KIND_LABELS[mergeKind], detail: DETAILS[mergeKind] },
+        : { mergeKind, label: kindLabel(mergeKind), detail: t`${KINDS[mergeKind].runbook.detail}` },
     );
 }

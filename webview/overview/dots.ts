@@ -1,7 +1,7 @@
 /** The members of a group that the picture draws with their names, and what it says about each. */
 import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
-import { HEALTH_TITLES, isAboutHealth } from "../../engine/view/health.ts";
+import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { raftRoleOf, roleOf } from "../../engine/view/role.ts";
 import { timingsOf } from "../../engine/view/timings.ts";
@@ -56,7 +56,7 @@ export function shortName(view: PoolView, id: MemberId): string {
 export function warningsOf(findings: readonly FindingRow[]): Map<MemberId, string> {
   return new Map(
     [...findings].reverse().flatMap((finding) => {
-      const title = isAboutHealth(finding) ? textOf(HEALTH_TITLES[finding.kind]) : t`See the finding`;
+      const title = isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
       return finding.members.map((id) => [id, title] as const);
     }),
   );

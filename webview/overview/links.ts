@@ -1,6 +1,6 @@
 /** The links between the groups of one pool, and how each is doing. */
 import { clockText } from "../../engine/view/formatting.ts";
-import { HEALTH_TITLES, isAboutHealth } from "../../engine/view/health.ts";
+import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isAlarm, isOver } from "../../engine/view/poolStatus.ts";
 import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
@@ -155,5 +155,5 @@ function troubleOf(group: Group): Omit<Described, "from" | "to"> | undefined {
     return { kind: "broken", label: t`unreachable`, detail: count, sentence, finding };
   }
   if (failed + suspect > 0) return { kind: "degraded", label: t`degraded`, detail: `${title}: ${count}` };
-  return finding && { kind: "degraded", label: t`degraded`, detail: textOf(HEALTH_TITLES[finding.kind]) };
+  return finding && { kind: "degraded", label: t`degraded`, detail: textOf(titleOf(finding.kind)) };
 }

@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import { FIRST } from "../../diagnose/verdict/steps.ts";
-import { HEALTH_KINDS } from "../../view/health.ts";
+import { HEALTH_KINDS } from "../../view/findingKinds.ts";
 
 export interface Schema {
   readonly description?: string;

@@ -28,7 +28,7 @@ import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { parseLane } from "../../diagnose/verdict/lane.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
-import { capital } from "../../diagnose/verdict/words.ts";
+import { capital } from "../../view/formatting.ts";
 import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
 import { openCase, kindRefusal, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
 import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";

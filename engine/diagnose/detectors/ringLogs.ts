@@ -1,6 +1,7 @@
 /** Merged pools of Loki, Tempo, Mimir and Alertmanager, by their logs. */
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
+import { capital } from "../../view/formatting.ts";
 import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
@@ -8,7 +9,7 @@ import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane } from "../verdict/lane.ts";
 import { grouped, RING_PORT, type Pools } from "../verdict/pools.ts";
 import { ASK, inWords } from "../verdict/steps.ts";
-import { capital, namesOf } from "../verdict/words.ts";
+import { namesOf } from "../verdict/words.ts";
 
 export const ringLogs: Detector = {
   *inLog(log) {

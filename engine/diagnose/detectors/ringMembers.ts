@@ -3,6 +3,7 @@
  * the keys of two products are proof. Names or keys alone are only signs.
  */
 import { listed, msg } from "../../base/message.ts";
+import { capital } from "../../view/formatting.ts";
 import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { censusMember } from "../census/member.ts";
@@ -11,7 +12,7 @@ import { sidesByOrigin, type SeenMember, type SeenStore } from "../evidence/evid
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../verdict/lane.ts";
 import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
-import { capital, namedAll } from "../verdict/words.ts";
+import { namedAll } from "../verdict/words.ts";
 
 export const ringMembers: Detector = {
   *inPool(pool, all) {

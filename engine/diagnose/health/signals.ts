@@ -3,7 +3,7 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
-import type { HealthKind } from "../../view/health.ts";
+import type { HealthKind } from "../../view/findingKinds.ts";
 import type { FindingRow, MemberState, PoolKind, PoolType } from "../../view/view.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */

@@ -1,27 +1,17 @@
 /** Writes a diagnosis as text for a terminal or as Markdown for an editor. Only the markup differs. */
 import { markdownSentence } from "../../base/markdown.ts";
-import {
-  joinMessages,
-  listed,
-  msg,
-  series,
-  t,
-  textOf,
-  type Sentence,
-  type Message,
-} from "../../base/message.ts";
+import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import type { CensusView } from "../../view/census.ts";
-import { HEALTH_TITLES } from "../../view/health.ts";
+import { titleOf } from "../../view/findingKinds.ts";
 import type { FindingRow } from "../../view/view.ts";
-import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
+import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { firstStepText, isMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./steps.ts";
-import { capital } from "./words.ts";
 
 /** The markup of each kind of line. */
 interface Marks {
@@ -58,34 +48,12 @@ const MARKDOWN: Marks = {
   foreign: markdownSentence,
 };
 
-/** Headline of each kind. */
-const KIND_WORDS: Readonly<Record<Finding["kind"], Sentence>> = {
-  pools: msg`Merged pools`,
-  raft: msg`Merged pools, with Raft merged or at risk`,
-  federation: msg`Federation`,
-  "lan-wan": msg`LAN and WAN pools merged`,
-  "one-sided": msg`One-sided merge`,
-  bridge: msg`A member that doesn't belong here`,
-  nameConflict: msg`One name, two agents`,
-  deadNameReturns: msg`A removed name comes back`,
-  splitRaft: msg`One cluster, several Raft clusters`,
-  foreignJoin: msg`A refused join or connection`,
-  sharedAddress: msg`An address that can't be right`,
-  reusedAddress: msg`A pod address was reused`,
-  raftStranger: msg`A Raft peer that isn't a member`,
-  strayInstance: msg`Unhealthy instances in a ring`,
-  ...HEALTH_TITLES,
-  quorumLost: msg`Raft lost its quorum`,
-  loggedError: msg`An error in the log`,
-};
-
 export function findingTitle({
   kind,
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  const words: Readonly<Partial<Record<string, Message>>> = { ...KIND_WORDS, onePool: KIND_WORDS.pools };
-  return msg`${words[kind] ?? kind} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
+  return msg`${titleOf(kind === "onePool" ? "pools" : kind)} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */

@@ -1,45 +1,18 @@
 /** What detectors report: a sentence, how certain it is and why, and the first safe step. */
 import type { Message } from "../../base/message.ts";
-import { HEALTH_KINDS } from "../../view/health.ts";
+import { CERTAINTIES, type Certainty, type FindingKind, type MergeKind } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
-import { MERGE_KINDS, type MergeKind } from "../../view/view.ts";
 import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Pool, Pools } from "./pools.ts";
 import { FIRST, type Confirmation, type FirstStep } from "./steps.ts";
 
-export { isMerge, type MergeKind } from "../../view/view.ts";
-
-/** The kinds of merge, then the kinds of problem. */
-export const FINDING_KINDS = [
-  ...MERGE_KINDS,
-  "nameConflict",
-  "deadNameReturns",
-  /** Servers of one cluster that each elected themselves. */
-  "splitRaft",
-  /** A refused join between two pools, which stays in a join list. */
-  "foreignJoin",
-  "sharedAddress",
-  /** A member's address now belongs to a pod of another release. */
-  "reusedAddress",
-  /** A voter of Raft that is no member. */
-  "raftStranger",
-  /** An unhealthy instance that a ring still sends requests to. */
-  "strayInstance",
-  "quorumLost",
-  ...HEALTH_KINDS,
-  /** An error in a log that no other finding accounts for. */
-  "loggedError",
-] as const;
-
-/** The most certain first. */
-export const CERTAINTIES = ["certain", "likely", "possible"] as const;
-export type Certainty = (typeof CERTAINTIES)[number];
+export { isMerge, type Certainty, type MergeKind } from "../../view/findingKinds.ts";
 
 export interface Finding {
   /** The same finding always gets the same id, even from other evidence. */
   readonly id: string;
-  readonly kind: (typeof FINDING_KINDS)[number];
+  readonly kind: FindingKind;
   readonly certainty: Certainty;
   readonly sentence: Message;
   readonly evidence: readonly Message[];

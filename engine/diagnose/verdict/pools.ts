@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import type { Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
@@ -10,8 +11,7 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { withOthers, type Lane } from "./lane.ts";
 
-/** What runs on the members, which decides the commands that advice names. */
-export type Program = Product | "ring" | "serfOrRing" | NonNullable<AgentLog["program"]>;
+export type { Program };
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may mislead. */
 export interface Pool extends Omit<MemberList, "poolType"> {

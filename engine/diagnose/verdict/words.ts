@@ -20,7 +20,3 @@ function named({ name, ip, port }: SeenMember): string {
 export function namedAll(members: readonly SeenMember[]): Message {
   return listed(members.map(named));
 }
-
-export function capital(sentence: string): string {
-  return sentence.charAt(0).toUpperCase() + sentence.slice(1);
-}

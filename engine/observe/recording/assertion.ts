@@ -5,7 +5,7 @@
  *     finally state:failed dc:dc1 = 0      ever state:suspect >= 3      events memberRefuted > 0
  */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { CERTAINTIES, FINDING_KINDS } from "../../diagnose/verdict/finding.ts";
+import { CERTAINTIES, FINDING_KINDS } from "../../view/findingKinds.ts";
 import { parseFilter } from "../../view/filter.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
 import type { PoolView } from "../../view/view.ts";

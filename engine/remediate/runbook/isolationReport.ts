@@ -8,7 +8,7 @@ import { lineText } from "../firewall/plainText.ts";
 import { namesText } from "../firewall/refusal.ts";
 import type { RosterMember } from "../firewall/roster.ts";
 import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
-import { capital } from "../../diagnose/verdict/words.ts";
+import { capital } from "../../view/formatting.ts";
 import type { PoolType } from "../../view/view.ts";
 import type { IsolationRow, SidedList } from "./observation.ts";
 import {

@@ -6,8 +6,8 @@ import { utcText } from "../../base/time.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { joinMessages, msg, t, textOf, type Sentence } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
-import type { Certainty, MergeKind } from "../../diagnose/verdict/finding.ts";
-import { capital } from "../../diagnose/verdict/words.ts";
+import { KINDS, type Certainty } from "../../view/findingKinds.ts";
+import { capital } from "../../view/formatting.ts";
 import type { RunbookCase } from "./case.ts";
 import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
@@ -15,20 +15,10 @@ import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import { instructionOf, type ActionCommands, type Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
-/** The title of each kind of merge. */
-const KIND_TITLES: Readonly<Record<MergeKind, Sentence>> = {
-  pools: msg`merged pools, Raft separate`,
-  raft: msg`merged pools and Raft`,
-  federation: msg`unwanted federation`,
-  "lan-wan": msg`LAN and WAN pools of one datacenter merged`,
-  "one-sided": msg`one-sided merge`,
-  bridge: msg`bridging agent`,
-};
-
 /** Only Consul and Nomad have Raft. */
 export function kindTitle({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Sentence {
   const hasRaft = poolKind === "consul" || poolKind === "nomad";
-  return kind === "pools" && !hasRaft ? msg`merged pools` : KIND_TITLES[kind];
+  return kind === "pools" && !hasRaft ? msg`merged pools` : KINDS[kind].runbook.title;
 }
 
 const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {

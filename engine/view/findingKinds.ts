@@ -1,0 +1,278 @@
+/**
+ * The kinds of finding, one row each: title, severity, what it supersedes, and what to do first. A detector
+ * reports a kind and its `Facts`. The words of each step are in `diagnose/verdict/firstStep.ts`.
+ */
+import { msg, type Message, type Sentence } from "../base/message.ts";
+
+/** The most certain first. */
+export const CERTAINTIES = ["certain", "likely", "possible"] as const;
+export type Certainty = (typeof CERTAINTIES)[number];
+
+export type Severity = "merge" | "trouble" | "information";
+
+/** What runs on the members. `serfOrRing`: they have no tags, and names like those of a ring. */
+export type Program =
+  | "consul"
+  | "nomad"
+  | "serf"
+  | "ring"
+  | "serfOrRing"
+  | "alertmanager"
+  | "swarm"
+  | "metallb";
+
+/** All that a first step may depend on. */
+export interface Facts {
+  readonly certainty: Certainty;
+  readonly program: Program;
+  readonly platform: "kubernetes" | "unknown";
+  /** What is known of Raft between the two sides. */
+  readonly raft?:
+    | "apart" //      each side has its own, or one has none
+    | "otherNames" // not read, but no datacenter name has servers on both sides
+    | "unread" //     not read on each side
+    | "split" //      several, whose servers may be of one cluster
+    | "merged"
+    | undefined;
+  /** Another explanation that the evidence leaves open. */
+  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
+}
+
+export interface KindRow<Kind extends string = string, Step extends string = string> {
+  readonly title: Sentence;
+  readonly severity: Severity;
+  /** The severity while it is only possible, if that differs. */
+  readonly severityIfPossible?: Severity;
+  /** Only for merges: the title of the runbook, and what helps a user to choose it. */
+  readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
+  /** `diagnose/health` finds it, and its advice names the members and ports of the case. */
+  readonly isAboutHealth?: true;
+  /** If it is `atLeast` that certain, it hides findings of these kinds that are `atMost` that certain. */
+  readonly supersedes?: readonly {
+    readonly kinds: readonly Kind[];
+    readonly atLeast?: Certainty;
+    readonly atMost?: Certainty;
+  }[];
+  /** Every other kind supersedes it. */
+  readonly isLastResort?: true;
+  /** The first of these whose facts all hold gives the step. */
+  readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
+  /** The step otherwise. */
+  readonly step: Step;
+}
+
+/** The symptoms of a merge. */
+const SYMPTOMS = { kinds: ["foreignJoin", "raftStranger", "quorumLost"] } as const;
+/** A runbook splits merged pools on purpose, and gives them different keys. */
+const SEPARATION = { kinds: ["split", "notJoined", "missingKey", "wanUnreachable"] } as const;
+/** What the pool makes of a wrong name or address. */
+const UNREACHABLE = {
+  kinds: ["unreachableAddress", "flapping"],
+  atLeast: "likely",
+  atMost: "likely",
+} as const;
+
+/** Firewall rules through a shared Raft would cost both sides their quorum. */
+const RAFT_AT_RISK = [
+  { program: "nomad", step: "saveNomadRaft" },
+  { raft: "merged", step: "saveRaft" },
+  { raft: "split", step: "saveRaft" },
+] as const;
+
+const HEALTH = { severity: "trouble", isAboutHealth: true, step: "checkHealth" } as const;
+
+export const KINDS = {
+  pools: {
+    title: msg`Merged pools`,
+    severity: "merge",
+    runbook: {
+      title: msg`merged pools, Raft separate`,
+      detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
+    },
+    // It never hides a merged Raft, whose first step is more careful.
+    supersedes: [SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
+    when: [
+      { mayBe: "intended", step: "askOwners" },
+      { mayBe: "misnamed", step: "readRings" },
+      { program: "ring", certainty: "possible", step: "readRings" },
+      { program: "ring", step: "labelRings" },
+      { program: "alertmanager", certainty: "possible", step: "readRings" },
+      { program: "alertmanager", step: "labelAlertmanagers" },
+      { program: "serfOrRing", step: "labelOrCut" },
+      { raft: "apart", certainty: "possible", step: "confirm" },
+      { raft: "apart", step: "cut" },
+      ...RAFT_AT_RISK,
+    ],
+    step: "readRaft",
+  },
+  raft: {
+    title: msg`Merged pools, with Raft merged or at risk`,
+    severity: "merge",
+    runbook: {
+      title: msg`merged pools and Raft`,
+      detail: msg`Servers of both sides use one datacenter name and share one Raft cluster.`,
+    },
+    supersedes: [
+      SYMPTOMS,
+      SEPARATION,
+      { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
+      { kinds: ["raft", "one-sided"], atLeast: "likely", atMost: "possible" },
+    ],
+    when: RAFT_AT_RISK,
+    step: "readRaft",
+  },
+  federation: {
+    title: msg`Federation`,
+    severity: "merge",
+    severityIfPossible: "information",
+    runbook: {
+      title: msg`unwanted federation`,
+      detail: msg`Datacenters that should be separate have joined over the WAN pool.`,
+    },
+    supersedes: [SYMPTOMS, SEPARATION],
+    when: [{ program: "nomad", step: "removeNomadJoins" }],
+    step: "removeWanJoins",
+  },
+  "lan-wan": {
+    title: msg`LAN and WAN pools merged`,
+    severity: "merge",
+    runbook: {
+      title: msg`LAN and WAN pools of one datacenter merged`,
+      detail: msg`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
+    },
+    supersedes: [
+      SYMPTOMS,
+      SEPARATION,
+      { kinds: ["lan-wan"], atLeast: "certain", atMost: "likely" },
+      { kinds: ["lan-wan", "one-sided"], atLeast: "likely", atMost: "possible" },
+    ],
+    when: [
+      { mayBe: "oneAgent", step: "readWan" },
+      { certainty: "possible", step: "confirm" },
+    ],
+    step: "stopTogether",
+  },
+  "one-sided": {
+    title: msg`One-sided merge`,
+    severity: "merge",
+    runbook: { title: msg`one-sided merge`, detail: msg`Some members list the other side, but most don't.` },
+    supersedes: [SYMPTOMS],
+    when: [
+      { program: "ring", step: "readRings" },
+      { program: "alertmanager", step: "readRings" },
+    ],
+    step: "correctSetting",
+  },
+  bridge: {
+    title: msg`A member that doesn't belong here`,
+    severity: "merge",
+    runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
+    supersedes: [SYMPTOMS, SEPARATION],
+    step: "stopBridge",
+  },
+
+  nameConflict: {
+    title: msg`One name, two agents`,
+    severity: "trouble",
+    supersedes: [UNREACHABLE],
+    when: [
+      { program: "ring", step: "renameInRing" },
+      { program: "alertmanager", step: "renameInRing" },
+    ],
+    step: "renameOne",
+  },
+  deadNameReturns: { title: msg`A removed name comes back`, severity: "trouble", step: "askKeepers" },
+  splitRaft: {
+    title: msg`One cluster, several Raft clusters`,
+    severity: "trouble",
+    supersedes: [{ kinds: ["notJoined"] }],
+    when: [{ program: "nomad", step: "keepOneNomadRaft" }],
+    step: "keepOneRaft",
+  },
+  foreignJoin: {
+    title: msg`A refused join or connection`,
+    severity: "trouble",
+    when: [
+      { mayBe: "scraper", step: "findSender" },
+      { program: "ring", step: "removeRingJoin" },
+      { mayBe: "otherKey", step: "compareKeys" },
+    ],
+    step: "removeJoin",
+  },
+  sharedAddress: {
+    title: msg`An address that can't be right`,
+    severity: "trouble",
+    supersedes: [UNREACHABLE],
+    step: "ownAddress",
+  },
+  reusedAddress: {
+    title: msg`A pod address was reused`,
+    severity: "trouble",
+    when: [{ program: "consul", step: "forgetAddress" }],
+    step: "compareLabels",
+  },
+  raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
+  strayInstance: { title: msg`Unhealthy instances in a ring`, severity: "trouble", step: "forgetInstances" },
+  quorumLost: { title: msg`Raft lost its quorum`, severity: "trouble", step: "reopenRpc" },
+
+  missingKey: {
+    ...HEALTH,
+    title: msg`Gossip key missing`,
+    // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
+    supersedes: [{ kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" }],
+  },
+  unreachableAddress: { ...HEALTH, title: msg`Unreachable address` },
+  wanUnreachable: { ...HEALTH, title: msg`Unreachable over the WAN` },
+  split: { ...HEALTH, title: msg`Split pool` },
+  notJoined: { ...HEALTH, title: msg`Pools not joined` },
+  slowMember: { ...HEALTH, title: msg`Slow member` },
+  packetLoss: { ...HEALTH, title: msg`Packet loss` },
+  udpBlocked: { ...HEALTH, title: msg`UDP blocked` },
+  tcpBlocked: { ...HEALTH, title: msg`TCP blocked` },
+  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped` },
+  linkCut: { ...HEALTH, title: msg`Broken link` },
+  flapping: { ...HEALTH, title: msg`Flapping` },
+  thisMachine: { ...HEALTH, title: msg`Unreachable from this machine` },
+
+  loggedError: {
+    title: msg`An error in the log`,
+    severity: "trouble",
+    isLastResort: true,
+    step: "readLogLine",
+  },
+} as const satisfies Readonly<Record<string, KindRow>>;
+
+export type FindingKind = keyof typeof KINDS;
+type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
+export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
+export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
+
+/** A recording of a later release may have kinds without a row. */
+const ROWS: ReadonlyMap<string, KindRow<FindingKind>> = new Map(Object.entries(KINDS));
+
+export const FINDING_KINDS = [...ROWS.keys()];
+const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));
+export const MERGE_KINDS = EACH_KIND.filter(isMerge).map(({ kind }) => kind);
+export const HEALTH_KINDS = EACH_KIND.filter(isAboutHealth).map(({ kind }) => kind);
+
+export function isMerge<Found extends { readonly kind: string }>(
+  finding: Found,
+): finding is Found & { readonly kind: MergeKind } {
+  return ROWS.get(finding.kind)?.severity === "merge";
+}
+
+export function isAboutHealth<Found extends { readonly kind: string }>(
+  finding: Found,
+): finding is Found & { readonly kind: HealthKind } {
+  return ROWS.get(finding.kind)?.isAboutHealth === true;
+}
+
+export function titleOf(kind: string): Message {
+  return ROWS.get(kind)?.title ?? kind;
+}
+
+export function severityOf(finding: { readonly kind: string; readonly certainty: Certainty }): Severity {
+  const row = ROWS.get(finding.kind);
+  const milder = finding.certainty === "possible" ? row?.severityIfPossible : undefined;
+  return milder ?? row?.severity ?? "trouble";
+}
