@@ -4,7 +4,7 @@ import { listed, t, textOf, type Message } from "../base/message.ts";
 import { headline, PIPE, wrapped } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
-import { sidesByOrigin } from "../diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { censusLines, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../view/formatting.ts";

@@ -1,7 +1,7 @@
 /** A pool in virtual time and somebody who watches it: machines of one subnet, without tags, so only the clock can tell. */
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { sidesByOrigin } from "../../engine/diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../../engine/diagnose/evidence/member.ts";
 import { ownTable } from "../../engine/io/network/poolFeed.ts";
 import { isMerge } from "../../engine/diagnose/verdict/finding.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";

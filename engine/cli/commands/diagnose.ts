@@ -7,7 +7,7 @@ import type { Readable, Writable } from "node:stream";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
-import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import {
   diagnoseRead,
   type Diagnosis,
@@ -16,7 +16,7 @@ import {
 } from "../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
 import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
-import { parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
 import { firstStepText } from "../../diagnose/verdict/finding.ts";
 import { checksText, checkText, inWords } from "../../diagnose/verdict/steps.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";

@@ -3,7 +3,7 @@
  * user gave, never the files' content.
  */
 import { splitLogin } from "../../protocol/products/apiUrl.ts";
-import { sideArguments } from "../../diagnose/census/sides.ts";
+import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ApiFlags } from "../../io/network/apiAccess.ts";

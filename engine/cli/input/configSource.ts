@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from "../../base/result.ts";
 import { listed, t } from "../../base/message.ts";
 import { rosterOfLanes } from "../../lint/laneIsolation.ts";
-import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/verdict/lane.ts";
+import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/census/sides.ts";
 import { agentName, type GossipProduct } from "../../lint/model/agent.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import type { ConfigLane } from "../../lint/model/lane.ts";

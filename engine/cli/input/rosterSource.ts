@@ -22,10 +22,10 @@ import {
   type ReportedList,
 } from "../../remediate/firewall/roster.ts";
 import { parseSides, sideChoices } from "../../remediate/firewall/sideChoices.ts";
-import { sideArguments } from "../../diagnose/census/sides.ts";
+import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { assign, splitMembers, type SidesRule } from "../../remediate/firewall/sides.ts";
 import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
-import { parseLane } from "../../diagnose/verdict/lane.ts";
+import { parseLane } from "../../diagnose/census/sides.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital } from "../../view/formatting.ts";

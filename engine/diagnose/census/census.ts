@@ -7,7 +7,7 @@ import { groupBy } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { CensusMember } from "./member.ts";
 import { isIngester } from "./names.ts";
-import { selectorFor } from "./selector.ts";
+import { selectorFor } from "./selectorFor.ts";
 import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
 
 export interface Group<Member> {

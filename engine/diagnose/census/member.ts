@@ -1,5 +1,5 @@
 /** What the census needs to know of a member, whether it comes from a live pool or from pasted text. */
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { environmentOf } from "./names.ts";
 
 /** Strings are "" where they are not known. */
@@ -11,7 +11,7 @@ export interface CensusMember {
   /** For Nomad, its datacenter. For plain Serf, its tags `env` and `cluster`. */
   readonly tags?: readonly string[];
   readonly isServer: boolean;
-  readonly state?: SeenMember["state"];
+  readonly state?: Member["state"];
   /** The agent's version. */
   readonly build: string;
   /** How many servers a server waits for (`bootstrap_expect`). */
@@ -19,13 +19,13 @@ export interface CensusMember {
   readonly nodeId?: string;
   /** Its ring roles, such as `ingester,distributor`. */
   readonly roles?: string;
-  /** Its installation in Kubernetes, as in `SeenMember`. */
+  /** Its installation in Kubernetes, as in `Member`. */
   readonly release?: string;
-  readonly origin?: NonNullable<SeenMember["origin"]>;
+  readonly origin?: NonNullable<Member["origin"]>;
 }
 
 /** The member with the census's fields added. */
-export function censusMember(member: SeenMember): SeenMember & CensusMember {
+export function censusMember(member: Member): Member & CensusMember {
   const { product, role, region, datacenter, build, nodeId, environment = "", cluster = "" } = member.agent;
   return {
     ...member,

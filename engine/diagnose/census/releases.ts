@@ -4,17 +4,17 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
-import { isPresent, type SeenMember } from "../evidence/evidence.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
 import { installationOf, NO_POD, type Pod, type PodList } from "../evidence/pods.ts";
 
 export interface Placement {
   /** The installation of each member, or `NO_POD`. Members that the pods say nothing about are absent. */
-  readonly releases: ReadonlyMap<SeenMember, string>;
+  readonly releases: ReadonlyMap<Member, string>;
   readonly reused: readonly ReusedAddress[];
 }
 
 export interface ReusedAddress {
-  readonly member: SeenMember;
+  readonly member: Member;
   /** The pod of another release that has the member's address now. */
   readonly pod: Pod;
   /** The pod runs an agent that speaks this pool's protocol. */
@@ -26,7 +26,7 @@ const CLOCK_SKEW_MS = 10_000;
 
 /** `program` is what runs on the members, as in `Pool`. */
 export function placeMembers(
-  members: readonly SeenMember[],
+  members: readonly Member[],
   program: string,
   lists: readonly PodList[],
 ): Placement {
@@ -53,7 +53,7 @@ export function placeMembers(
 
   const isOfPool = inReleasesOf(ownPods);
   const releaseOf = releaseNamer(ownPods, pods);
-  const releases = new Map<SeenMember, string>();
+  const releases = new Map<Member, string>();
   const reused: ReusedAddress[] = [];
   for (const pair of held) {
     if (!isOfPool(pair.pod)) reused.push(pair);

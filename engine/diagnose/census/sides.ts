@@ -1,73 +1,110 @@
-/** The pairs of sides that a pool's census suggests. */
-import { quoteIfNeeded } from "../../base/shell.ts";
-import { takeCensus, type Group, type Grouping } from "./census.ts";
-import { findClusters } from "./clusters.ts";
-import type { CensusMember } from "./member.ts";
-import { tornBy } from "./oneCluster.ts";
-import { selectorFor } from "./selector.ts";
-import type { Trait } from "./traits.ts";
+/** A lane: the members that the user declares to be one pool, by range, datacenter or name. */
+import { cidrContains, parseCidr, parseIp, type Cidr } from "../../base/address.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { t } from "../../base/message.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import { ipOf } from "../evidence/raft.ts";
 
-export interface SidePair<Member> extends Pick<Grouping<Member>, "by" | "unplaced"> {
-  readonly a: Group<Member>;
-  readonly b: Group<Member>;
+export interface Lane {
+  readonly name: string;
+  readonly ranges: readonly Cidr[];
+  /** Datacenters of Consul and Nomad, regions of Nomad, or exact names of members. */
+  readonly datacenters: readonly string[];
+  /** Patterns of members' names, such as `dev-*`. */
+  readonly names: readonly RegExp[];
+  /** This lane has every member that isn't in that one. */
+  readonly allBut?: Lane;
 }
 
-/** Traits that divide one cluster too: by role, by zone, or during an upgrade. */
-const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
+/** A member, a Raft peer, or an agent that a log names. What isn't known is "" or absent. */
+export interface Placed {
+  readonly name?: string;
+  readonly ip: string;
+  readonly datacenter?: string;
+  /** Product of a member of a ring. */
+  readonly system?: string;
+  readonly agent?: { readonly datacenter: string; readonly region: string };
+}
 
-/**
- * The most telling first. Of more than two groups, each is paired with all the others together. No pair tears a
- * cluster apart.
- */
-export function sidePairs<Member extends CensusMember>(
-  members: readonly Member[],
-  raft?: Parameters<typeof takeCensus>[1],
-): SidePair<Member>[] {
-  const census = takeCensus(members, raft);
-  const clusters = findClusters(members, census)?.clusters ?? [];
-  const leavesClients = (side: readonly Member[]): boolean =>
-    side.every(({ isServer }) => isServer) &&
-    clusters.some(
-      (one) =>
-        one.members.some(({ isServer }) => !isServer) && side.some((server) => one.members.includes(server)),
+export function peerPlace({ node, address }: RaftPeer): Placed & { readonly name: string } {
+  const ip = parseIp(ipOf(address));
+  return { name: node, ip: ip.ok ? ip.value : "" };
+}
+
+/** A single lane implies a second one: all other members. */
+export function withOthers(lanes: readonly Lane[]): readonly Lane[] {
+  const [only] = lanes;
+  if (only === undefined || lanes.length > 1) return lanes;
+  return [only, { name: t`outside ${only.name}`, ranges: [], datacenters: [], names: [], allBut: only }];
+}
+
+/** A datacenter may be called `eu/west`, but hardly like an address. */
+const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
+
+/** Reads `10.1.0.0/16,10.2.0.0/16`, `dc1,dc2` or `dev-*`; the whole text is the lane's name. */
+export function parseLane(text: string): Result<Lane, string> {
+  const ranges: Cidr[] = [];
+  const datacenters: string[] = [];
+  const names: RegExp[] = [];
+  for (const word of text.split(",").map((part) => part.trim())) {
+    if (word === "") continue;
+    if (LIKE_RANGE.test(word)) {
+      const range = parseCidr(word);
+      if (!range.ok) return range;
+      ranges.push(range.value);
+    } else if (/[*?]/.test(word)) names.push(patternOf(word));
+    else datacenters.push(word);
+  }
+  if (ranges.length + datacenters.length + names.length === 0) {
+    return fail(
+      t`"${text}" names no lane; write ranges such as 10.1.0.0/16, datacenters such as dc1, or names such as 'dev-*'`,
     );
-  const pairs = census.flatMap(({ by, groups, unplaced }) =>
-    groups.slice(groups.length === 2 ? 1 : 0).flatMap((b) => {
-      const others = groups.filter((group) => group !== b);
-      const rest = others.flatMap((group) => group.members);
-      const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
-      if (tornBy([rest, b.members], isGuess) !== undefined) return [];
-      if (isGuess && [rest, b.members].some(leavesClients)) return [];
-      const isWhole = others.some((group) => group.isWhole);
-      return { by, unplaced, a: { selector: selectorFor(rest, members, by), members: rest, isWhole }, b };
-    }),
+  }
+  return ok({ name: text.trim(), ranges, datacenters, names });
+}
+
+export function isInLane(
+  lane: Lane,
+  { name = "", ip, datacenter = "", system = "", agent }: Placed,
+): boolean {
+  const { allBut, ranges, datacenters, names } = lane;
+  const places = [datacenter, system, agent?.datacenter ?? "", agent?.region ?? ""].filter(
+    (place) => place !== "",
   );
-  const key = ({ a, b }: SidePair<Member>): string => [a.selector, b.selector].sort().join("\n");
-  return pairs.filter((pair, index) => pairs.findIndex((other) => key(other) === key(pair)) === index);
-}
-
-/** `--a dc1 --b 'qa-*'`, ready for a shell. */
-export function sideArguments({ a, b }: SidePair<unknown>): string {
-  return `--a ${quoteIfNeeded(a.selector)} --b ${quoteIfNeeded(b.selector)}`;
-}
-
-/**
- * The pair that fits a merge: the members that its finding names are all on one side, which becomes side B.
- * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
- * fit.
- */
-export function sidesOfMerge<Member>(
-  pairs: readonly SidePair<Member>[],
-  isNamed: (member: Member) => boolean,
-): SidePair<Member> | undefined {
+  if (allBut !== undefined) {
+    const isKnown =
+      (allBut.ranges.length === 0 || ip !== "") &&
+      (allBut.datacenters.length === 0 || places.length > 0) &&
+      (allBut.names.length === 0 || name !== "");
+    return (
+      isKnown &&
+      !isInLane(allBut, { name, ip, datacenter, system, ...(agent === undefined ? {} : { agent }) })
+    );
+  }
   return (
-    pairs
-      .flatMap((pair) => [pair, { ...pair, a: pair.b, b: pair.a }])
-      .find(
-        ({ a, b }) =>
-          !a.members.some(isNamed) &&
-          b.members.some(isNamed) &&
-          (b.members.every(isNamed) || (a.isWhole && b.isWhole)),
-      ) ?? pairs.find(({ a, b }) => a.isWhole && b.isWhole)
+    [...places, name].some((place) => datacenters.includes(place)) ||
+    isAddressInLane(ranges, ip) ||
+    isNamed(names, name)
   );
+}
+
+/** Whether the user has declared that all these members belong to one pool. */
+export function areInOneLane(lanes: readonly Lane[], members: readonly Placed[]): boolean {
+  return lanes.some((lane) => lane.allBut === undefined && members.every((member) => isInLane(lane, member)));
+}
+
+export function isAddressInLane(ranges: readonly Cidr[], ip: string): boolean {
+  return ip !== "" && ranges.some((range) => cidrContains(range, ip));
+}
+
+/** Whether one of the patterns fits a member's name, or the part of it before the first dot. */
+export function isNamed(patterns: readonly RegExp[], name: string): boolean {
+  const host = name.split(".", 1)[0] ?? "";
+  return name !== "" && patterns.some((pattern) => pattern.test(name) || pattern.test(host));
+}
+
+/** `*` stands for any text and `?` for one character. */
+function patternOf(word: string): RegExp {
+  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
+  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
 }

@@ -3,10 +3,11 @@ import { addTo } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
-import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { stateBetween } from "../evidence/raft.ts";
-import { areInOneLane, type Lane } from "../verdict/lane.ts";
+import { areInOneLane, type Lane } from "./sides.ts";
 import { isRing, type Pool } from "../verdict/pools.ts";
 import { copyAdvice } from "../verdict/raftGroups.ts";
 import { FIRST } from "../verdict/steps.ts";
@@ -15,7 +16,7 @@ import { findClusters, type Clusters } from "./clusters.ts";
 import { censusMember, type CensusMember } from "./member.ts";
 import { networkOf, PREFIXES } from "./traits.ts";
 
-type Member = SeenMember & CensusMember;
+type Counted = Member & CensusMember;
 
 const SHOWN_MAX = 5;
 
@@ -54,17 +55,17 @@ export function summarizeCensus(
 
 /** Datacenters and regions are meant to share a WAN pool, but each is one cluster. */
 function findInOneDatacenter(
-  members: readonly Member[],
+  members: readonly Counted[],
   raft: readonly RaftConfiguration[],
-): Clusters<Member> | undefined {
-  const datacenters = new Map<string, Member[]>();
+): Clusters<Counted> | undefined {
+  const datacenters = new Map<string, Counted[]>();
   for (const member of members) addTo(datacenters, member.datacenter, member);
   return [...datacenters.values()].flatMap((own) => findClusters(own, takeCensus(own, raft)) ?? [])[0];
 }
 
 function ask(
-  clusters: readonly Group<Member>[],
-  labelOf: (group: Group<Member>) => Message,
+  clusters: readonly Group<Counted>[],
+  labelOf: (group: Group<Counted>) => Message,
 ): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
   return {
@@ -76,7 +77,7 @@ function ask(
 
 function cautionFor(
   pool: Pool,
-  clusters: readonly Group<Member>[],
+  clusters: readonly Group<Counted>[],
   raft: readonly RaftConfiguration[],
 ): Message {
   if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
@@ -88,24 +89,24 @@ function cautionFor(
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }
 
-function releaseLabel(group: Group<Member>): Message {
+function releaseLabel(group: Group<Counted>): Message {
   const release = group.members.find((member) => (member.release ?? "") !== "")?.release ?? "";
   return release === NO_POD ? msg`${selectorLabel(group)} (no pod seen)` : escapeControlChars(release);
 }
 
-function selectorLabel({ selector }: Group<Member>): Message {
+function selectorLabel({ selector }: Group<Counted>): Message {
   const terms = escapeControlChars(selector).split(",");
   return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
 }
 
-function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {
-  const count = (isCounted: (member: Member) => boolean): number => members.filter(isCounted).length;
+function describe(selector: string, label: Message, members: readonly Counted[]): CensusGroup {
+  const count = (isCounted: (member: Counted) => boolean): number => members.filter(isCounted).length;
   const [servers, clients] = [
     count(({ isServer }) => isServer),
     count(({ agent }) => agent.role === "client"),
   ];
   const [peers, failed] = [members.length - servers - clients, count(({ state }) => state === "failed")];
-  const distinct = (valueOf: (member: Member) => string): string[] =>
+  const distinct = (valueOf: (member: Counted) => string): string[] =>
     [...new Set(members.map(valueOf))].filter((value) => value !== "").sort();
   const networks = PREFIXES.map((bits) => distinct(({ ip }) => networkOf(ip, bits)));
   const counts = [

@@ -2,7 +2,7 @@
 import { networkBase } from "../../base/address.ts";
 import { UnionFind } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
-import { sidesByOrigin } from "../evidence/evidence.ts";
+import { sidesByOrigin } from "../evidence/member.ts";
 import type { CensusMember } from "./member.ts";
 import { environmentOf, stemWords } from "./names.ts";
 

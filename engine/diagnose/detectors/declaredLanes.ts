@@ -1,21 +1,21 @@
 /** Members of two declared lanes in one pool are a merge, whatever else is known. */
 import { msg } from "../../base/message.ts";
 import type { PoolType } from "../../view/view.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
 import { ipOf, isSafeToIsolate, type RaftState } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
-import { isInLane, peerPlace, type Lane, type Placed } from "../verdict/lane.ts";
+import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { haveOneRaftName } from "../verdict/raftGroups.ts";
 import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
-interface Side<Member> {
+interface Side<Item> {
   readonly lane: Lane;
-  readonly members: readonly Member[];
+  readonly members: readonly Item[];
 }
 
 export const declaredLanes: Detector = {
@@ -34,13 +34,13 @@ export const declaredLanes: Detector = {
   },
 };
 
-function sidesOf<Member extends Placed>(lanes: readonly Lane[], all: readonly Member[]): Side<Member>[] {
+function sidesOf<Item extends Placed>(lanes: readonly Lane[], all: readonly Item[]): Side<Item>[] {
   return lanes
     .map((lane) => ({ lane, members: all.filter((member) => isInLane(lane, member)) }))
     .filter(({ members }) => members.length > 0);
 }
 
-function inList(pool: Pool, own: Side<SeenMember>, other: Side<SeenMember>, all: Pools): Detection {
+function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools): Detection {
   const raft = raftBetween(own, other, all);
   const mayShareRaft = haveOneRaftName(pool, own.members, other.members);
   const isFederation = pool.poolType === "wan" && !mayShareRaft;
@@ -76,7 +76,7 @@ function inList(pool: Pool, own: Side<SeenMember>, other: Side<SeenMember>, all:
 }
 
 /** By the peers' addresses, so that peers count too that no list names. */
-function raftBetween(own: Side<SeenMember>, other: Side<SeenMember>, { evidence }: Pools): RaftState {
+function raftBetween(own: Side<Member>, other: Side<Member>, { evidence }: Pools): RaftState {
   const [ofOwn = [], ofOther = []] = [own, other].map(({ lane, members }) =>
     evidence.raft.filter(({ peers }) =>
       peers
@@ -91,12 +91,12 @@ function raftBetween(own: Side<SeenMember>, other: Side<SeenMember>, { evidence 
 }
 
 /** The side of the agent that wrote the log comes first, else the side that the log names first. */
-function sidesInLog<Member extends Placed & { readonly line: number }>(
+function sidesInLog<Item extends Placed & { readonly line: number }>(
   { reporter, ip }: AgentLog,
   lanes: readonly Lane[],
-  named: readonly Member[],
-): Side<Member>[] {
-  const rank = ({ lane, members }: Side<Member>): number =>
+  named: readonly Item[],
+): Side<Item>[] {
+  const rank = ({ lane, members }: Side<Item>): number =>
     isInLane(lane, { name: reporter, ip }) ? 0 : (members[0]?.line ?? 0);
   return sidesOf(lanes, named).sort((a, b) => rank(a) - rank(b));
 }

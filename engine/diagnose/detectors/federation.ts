@@ -1,7 +1,7 @@
 /** Datacenters or regions that were federated while the pool was watched. That may be intended. */
 import { msg } from "../../base/message.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { byDatacenter, byRegion, isWanSelf, ownDatacenter } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
@@ -13,7 +13,7 @@ export const federation: Detector = {
       pool.product === "nomad" ? byRegion(pool.present) : byDatacenter(pool.present.filter(isWanSelf));
     const beginningMs = (firstSeen(pool.members) ?? 0) + BEGINNING_MS;
     // In the first seconds, only the pool's clock shows who was there before.
-    const wasThere = (members: readonly SeenMember[]): boolean =>
+    const wasThere = (members: readonly Member[]): boolean =>
       (firstSeen(members) ?? 0) < beginningMs &&
       members.some(({ origin }) => origin === undefined || origin === "inviter");
     const first = new Map([...groups].filter(([, members]) => wasThere(members)));

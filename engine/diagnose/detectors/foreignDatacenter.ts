@@ -1,10 +1,10 @@
 /** Members of two datacenters in one LAN pool, by their tags or by a log. */
 import { listed, msg } from "../../base/message.ts";
-import { isPresent, type SeenMember } from "../evidence/evidence.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../verdict/lane.ts";
+import { areInOneLane } from "../census/sides.ts";
 import { byDatacenter, isWanSelf, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
@@ -60,13 +60,13 @@ export const foreignDatacenter: Detector = {
 };
 
 /** Failed members count: once the sides are isolated, they are what remains of the merge. */
-function isOfLanPool(member: SeenMember, { product }: Pool): boolean {
+function isOfLanPool(member: Member, { product }: Pool): boolean {
   const isThere = (isPresent(member) || member.state === "failed") && member.known !== "nothing";
   return isThere && member.agent.product === product && !isWanSelf(member);
 }
 
 /** All had one datacenter when they were first seen, so the tag is being changed, member by member. */
-function isBeingRenamed(members: readonly SeenMember[]): boolean {
+function isBeingRenamed(members: readonly Member[]): boolean {
   return new Set(members.map(({ agent, beganIn = agent.datacenter }) => beganIn)).size === 1;
 }
 
@@ -74,7 +74,7 @@ function inList(
   { from, product, beganAs }: Pool,
   own: string,
   datacenter: string,
-  members: readonly SeenMember[],
+  members: readonly Member[],
   isRaftSafe: boolean,
 ): Detection {
   const [isConsul, isThere, count] = [product === "consul", members.some(isPresent), members.length];

@@ -1,20 +1,11 @@
 /** A LAN and a WAN pool merged: one pool has a server as `node` and `node.dc`, or a WAN pool has clients. */
 import { msg } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import { isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import {
-  byDatacenter,
-  grouped,
-  isClient,
-  isLanSelf,
-  isServer,
-  isWanSelf,
-  ownDatacenter,
-  type Pool,
-} from "../verdict/pools.ts";
+import { byDatacenter, grouped, isLanSelf, isWanSelf, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES } from "../verdict/words.ts";
 
 export const lanWanMerge: Detector = {
@@ -51,8 +42,8 @@ function likelyMerge(datacenter: string): Omit<Detection, "sentence" | "evidence
 
 /** One server under both its names. */
 interface Pair {
-  readonly lan: SeenMember;
-  readonly wan: SeenMember;
+  readonly lan: Member;
+  readonly wan: Member;
   readonly isSameId: boolean;
 }
 

@@ -15,7 +15,7 @@ import {
 } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../verdict/lane.ts";
+import { areInOneLane } from "../census/sides.ts";
 import type { Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/steps.ts";
 import { namesOf, RAFT_UNREAD } from "../verdict/words.ts";

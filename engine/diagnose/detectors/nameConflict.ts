@@ -1,7 +1,7 @@
 /** Trouble with names: two living agents claim one, or the name of a removed member comes back. */
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
-import { isPresent } from "../evidence/evidence.ts";
+import { isPresent } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";

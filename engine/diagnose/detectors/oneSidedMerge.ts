@@ -1,6 +1,6 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
 import { ENGLISH, joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { stateBetween } from "../evidence/raft.ts";
@@ -28,7 +28,7 @@ export const oneSidedMerge: Detector = {
   },
 };
 
-function oneSided(listers: readonly SeenMember[], members: readonly SeenMember[], copy: Message) {
+function oneSided(listers: readonly Member[], members: readonly Member[], copy: Message) {
   const [from, to] = [namesOf(listers), namesOf(members)];
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),

@@ -1,6 +1,6 @@
 /** A Consul or Nomad pool has members that are agents of another product. One in two pools is a bridge. */
 import { listed, msg, term, type Message } from "../../base/message.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { byDatacenter, otherProducts, type Pool } from "../verdict/pools.ts";
@@ -65,14 +65,14 @@ export const otherProduct: Detector = {
   },
 };
 
-function bridgeSentence(bridges: readonly SeenMember[], datacenters: readonly string[]): Message {
+function bridgeSentence(bridges: readonly Member[], datacenters: readonly string[]): Message {
   const [count, names, pools] = [bridges.length, namedAll(bridges), listed(datacenters)];
   return bridges.every(({ agent }) => agent.isObserver)
     ? msg`${count}{One member|# members} (${names}) ${count}{is|are} Lanekeeper itself, joined as a member, and ${count}{is|are} in the LAN pools of ${pools}, which connects them.`
     : msg`${count}{One member|# members} (${names}) ${count}{is not a Consul agent and is|are not Consul agents and are} in the LAN pools of ${pools}, which connects them.`;
 }
 
-function productSentence({ product, present }: Pool, others: readonly SeenMember[]): Message {
+function productSentence({ product, present }: Pool, others: readonly Member[]): Message {
   const owner = term(product === "consul" ? "Consul" : "Nomad");
   const [count, own] = [others.length, present.length - others.length];
   if (count < own)

@@ -1,11 +1,11 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
 import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
-import { sidesByOrigin, type SeenMember, type SidesByOrigin } from "../evidence/evidence.ts";
+import { isServer, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
-import { byDatacenter, byRegion, isServer, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
+import { byDatacenter, byRegion, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/steps.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
@@ -22,7 +22,7 @@ export const poolClock: Detector = {
   },
 };
 
-function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<SeenMember>, all: Pools): Generator<Detection> {
+function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<Member>, all: Pools): Generator<Detection> {
   const { own, came, either } = sides;
   const found = classify(pool, sides, all);
   if (found === undefined) return;
@@ -54,7 +54,7 @@ function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<SeenMember>, all: Poo
 }
 
 /** Members that never joined this pool arrived with one that did, so it was probably in a pool with them. */
-function* broughtAlong(pool: Pool, present: readonly SeenMember[], all: Pools): Generator<Detection> {
+function* broughtAlong(pool: Pool, present: readonly Member[], all: Pools): Generator<Detection> {
   const brought = present.filter(({ origin }) => origin === "brought");
   const sinceMs = firstSeen(brought);
   if (sinceMs === undefined) return;
@@ -85,7 +85,7 @@ function* broughtAlong(pool: Pool, present: readonly SeenMember[], all: Pools): 
  * The kind of merge, and the datacenter or region that has members on both sides. Undefined if none has: that
  * is a federation or a foreign datacenter, which the tags show.
  */
-function classify({ product }: Pool, { own, came, either }: SidesByOrigin<SeenMember>, { evidence }: Pools) {
+function classify({ product }: Pool, { own, came, either }: SidesByOrigin<Member>, { evidence }: Pools) {
   const group = product === "nomad" ? byRegion : byDatacenter;
   const [here, there] = [group(own), group(came)];
   const name = here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));

@@ -1,16 +1,17 @@
 /** What Raft's peers show: servers of two pools in one configuration, or peers that aren't members. */
 import { listed, msg } from "../../base/message.ts";
-import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import { isServer, type Member } from "../evidence/member.ts";
 import { ipOf, isPeer, isSameServer } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { isInLane, peerPlace } from "../verdict/lane.ts";
-import { byDatacenter, byRegion, isComplete, isServer, type Pools } from "../verdict/pools.ts";
+import { isInLane, peerPlace } from "../census/sides.ts";
+import { byDatacenter, byRegion, isComplete, type Pools } from "../verdict/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
 interface Side {
   readonly name: string;
   readonly servers: readonly string[];
-  readonly members: readonly SeenMember[];
+  readonly members: readonly Member[];
 }
 
 export const sharedRaft: Detector = {
@@ -59,7 +60,7 @@ export const strayRaftPeer: Detector = {
   *inRaft({ from, peers }, { pools }) {
     if (!pools.every(isComplete)) return;
     const unlisted = peers.filter((peer) => {
-      const isIt = (member: SeenMember): boolean =>
+      const isIt = (member: Member): boolean =>
         isSameServer(peer, member) || (member.name === peer.node && member.ip === ipOf(peer.address));
       return !pools.some(({ members }) => members.some(isIt));
     });

@@ -4,10 +4,10 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { systemOfName } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { censusMember } from "../census/member.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../verdict/lane.ts";
+import { areInOneLane } from "../census/sides.ts";
 import { forgetAddress } from "../verdict/steps.ts";
 import { namedAll } from "../verdict/words.ts";
 
@@ -38,7 +38,7 @@ export const twoReleases: Detector = {
   },
 };
 
-function productOf([member]: readonly SeenMember[]): string {
+function productOf([member]: readonly Member[]): string {
   return member?.system ?? systemOfName(member?.name ?? "");
 }
 

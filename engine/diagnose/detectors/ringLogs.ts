@@ -6,7 +6,7 @@ import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { isInLane } from "../verdict/lane.ts";
+import { isInLane } from "../census/sides.ts";
 import { grouped, RING_PORT, type Pools } from "../verdict/pools.ts";
 import { ASK, inWords } from "../verdict/steps.ts";
 import { namesOf } from "../verdict/words.ts";

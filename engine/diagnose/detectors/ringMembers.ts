@@ -8,9 +8,10 @@ import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "..
 import { wholeInstallations } from "../census/clusters.ts";
 import { censusMember } from "../census/member.ts";
 import { environmentOf } from "../census/names.ts";
-import { sidesByOrigin, type SeenMember, type SeenStore } from "../evidence/evidence.ts";
+import type { SeenStore } from "../evidence/evidence.ts";
+import { sidesByOrigin, type Member } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../verdict/lane.ts";
+import { areInOneLane } from "../census/sides.ts";
 import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
@@ -29,7 +30,7 @@ export const ringMembers: Detector = {
   inAll: ({ evidence, pools }) => evidence.stores.flatMap((store) => [...keysOfTwoProducts(store, pools)]),
 };
 
-function productOf({ system, name }: SeenMember): string {
+function productOf({ system, name }: Member): string {
   return system ?? systemOfName(name);
 }
 

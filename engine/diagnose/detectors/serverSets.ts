@@ -8,7 +8,8 @@ import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { censusMember } from "../census/member.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { firstSeen, joinedHere, largestWave } from "../evidence/arrivals.ts";
-import { isPresent, type RaftConfiguration, type SeenMember } from "../evidence/evidence.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isPeer, isSameServer, stateBetween, type RaftState } from "../evidence/raft.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
 import {
@@ -19,8 +20,8 @@ import {
   type Detector,
 } from "../verdict/finding.ts";
 import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
-import { areInOneLane } from "../verdict/lane.ts";
-import { grouped, isClient, isServer, type Pool, type Pools } from "../verdict/pools.ts";
+import { areInOneLane } from "../census/sides.ts";
+import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
 import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";
 import { askStartTime } from "../verdict/steps.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
@@ -29,7 +30,7 @@ import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 interface Sign {
   readonly certainty: Certainty;
   readonly evidence: Message;
-  readonly foreign: readonly SeenMember[];
+  readonly foreign: readonly Member[];
 }
 
 type SignFinder = (group: RaftGroup, pool: Pool, all: Pools) => Sign | undefined;
@@ -195,7 +196,7 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
       (server) => environmentOf(`${server.name} ${String(censusMember(server).tags)}`) || "?",
     ),
   ].sort(([, one], [, other]) => other.length - one.length);
-  const isSet = ([word, set]: [string, SeenMember[]]): boolean =>
+  const isSet = ([word, set]: [string, Member[]]): boolean =>
     word !== "?" && set.length % 2 === 1 && set.some(isPresent);
   if (sets.length < 2 || !sets.every(isSet)) return undefined;
   const [own = [], ...others] = sets.map(([, set]) => set.filter(isPresent));

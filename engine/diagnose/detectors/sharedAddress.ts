@@ -1,7 +1,7 @@
 /** Members that advertise one address, or one that others can't reach. */
 import { msg } from "../../base/message.ts";
 import { hostOf } from "../../view/ring.ts";
-import { isPresent, type SeenMember } from "../evidence/evidence.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool } from "../verdict/pools.ts";
@@ -54,7 +54,7 @@ export const sharedAddress: Detector = {
   },
 };
 
-function* atOneAddress(pool: Pool, members: readonly SeenMember[]): Generator<Detection> {
+function* atOneAddress(pool: Pool, members: readonly Member[]): Generator<Detection> {
   const ip = members[0]?.ip ?? "";
   if (UNSPECIFIED.includes(ip)) yield { ...unspecified(ip, pool.from, members), members };
   else if (countNames(members) > 1 && members.some(isPresent) && !isRingRestart(pool, members, ip))
@@ -68,7 +68,7 @@ function* atOneAddress(pool: Pool, members: readonly SeenMember[]): Generator<De
 }
 
 /** A ring's member gets a new name at each start, and is listed under both for a while. */
-function isRingRestart(pool: Pool, members: readonly SeenMember[], ip: string): boolean {
+function isRingRestart(pool: Pool, members: readonly Member[], ip: string): boolean {
   if (!isRing(pool)) return false;
   const hosts = new Set(members.map(({ name }) => hostOf(name))).size;
   const isAlertmanager = pool.program === "alertmanager";

@@ -8,7 +8,7 @@ import { findCauses } from "../health/findCauses.ts";
 import { listingInLog, listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
 import type { HealthFinding, Signal } from "../health/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
-import { isInLane } from "../verdict/lane.ts";
+import { isInLane } from "../census/sides.ts";
 import { grouped, isComplete, mainProgram, type Pool, type Pools } from "../verdict/pools.ts";
 
 export const sickMembers: Detector = {

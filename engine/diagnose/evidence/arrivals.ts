@@ -1,6 +1,7 @@
 /** When the members of a watched pool arrived. Another pool arrives all at once, a new machine alone. */
 import { subnetOf } from "../../base/address.ts";
-import type { MemberList, SeenMember } from "./evidence.ts";
+import type { MemberList } from "./evidence.ts";
+import type { Member } from "./member.ts";
 
 /** Members that are first seen within this time after the first answer were in the pool before, ms. */
 export const BEGINNING_MS = 20_000;
@@ -8,21 +9,21 @@ export const BEGINNING_MS = 20_000;
 export const WAVE_MS = 10_000;
 
 export interface Wave {
-  readonly newcomers: readonly SeenMember[];
+  readonly newcomers: readonly Member[];
   /** Present members that were there before. */
-  readonly earlier: readonly SeenMember[];
+  readonly earlier: readonly Member[];
   /** No newcomer is in a /24 or /64 of an earlier member. */
   readonly isFromOtherNetworks: boolean;
 }
 
 /** When the first of these members was seen, ms since 1970; undefined if the evidence has no times. */
-export function firstSeen(members: readonly SeenMember[]): number | undefined {
+export function firstSeen(members: readonly Member[]): number | undefined {
   const first = members.reduce((min, { firstSeenMs = Infinity }) => Math.min(min, firstSeenMs), Infinity);
   return first === Infinity ? undefined : first;
 }
 
 /** Whether the pool's clock shows that the member joined this pool by itself, or may show it in seconds. */
-export function joinedHere({ origin }: SeenMember): boolean {
+export function joinedHere({ origin }: Member): boolean {
   return origin === "here" || origin === "either" || origin === "unheard";
 }
 
@@ -32,22 +33,22 @@ export function joinedHere({ origin }: SeenMember): boolean {
  */
 export function largestWave(
   { members, resumedAtMs = [] }: Pick<MemberList, "members" | "resumedAtMs">,
-  present: readonly SeenMember[],
+  present: readonly Member[],
 ): Wave | undefined {
   const beginnings = [firstSeen(members) ?? 0, ...resumedAtMs];
-  const isLate = ({ firstSeenMs: seen }: SeenMember): boolean =>
+  const isLate = ({ firstSeenMs: seen }: Member): boolean =>
     seen !== undefined && !beginnings.some((began) => seen >= began && seen < began + BEGINNING_MS);
   const late = present
     .filter((member) => isLate(member) && !joinedHere(member))
     .sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
-  let newcomers: readonly SeenMember[] = [];
+  let newcomers: readonly Member[] = [];
   for (let from = 0, to = 0; to < late.length; to += 1) {
     while ((late[to]?.firstSeenMs ?? 0) - (late[from]?.firstSeenMs ?? 0) > WAVE_MS) from += 1;
     if (to - from + 1 > newcomers.length) newcomers = late.slice(from, to + 1);
   }
   const startMs = firstSeen(newcomers);
   if (startMs === undefined) return undefined;
-  const isEarlier = ({ firstSeenMs = Infinity }: SeenMember): boolean => firstSeenMs < startMs;
+  const isEarlier = ({ firstSeenMs = Infinity }: Member): boolean => firstSeenMs < startMs;
   // Members that have left since count too: their subnet isn't new.
   const subnets = new Set(members.filter(isEarlier).map(({ ip }) => subnetOf(ip)));
   return {

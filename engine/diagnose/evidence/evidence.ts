@@ -3,41 +3,12 @@
  * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
-import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
-import type { Origin } from "../../view/columns.ts";
-import type { MemberId, MemberState, PoolType, RaftPeer, StrayInstance } from "../../view/view.ts";
+import type { MemberId, PoolType, RaftPeer, StrayInstance } from "../../view/view.ts";
 import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
 import type { PodList } from "./pods.ts";
+import type { Member } from "./member.ts";
 
 export { ALL_READ, type Coverage, type TextLine };
-
-/** One member in an agent's list. */
-export interface SeenMember {
-  readonly name: string;
-  /** Canonical IP literal, "" when the list does not say. */
-  readonly ip: string;
-  /** Its row in pasted text, if that shows no address. */
-  readonly row?: TextLine;
-  readonly port: number;
-  readonly state: MemberState;
-  readonly agent: AgentFacts;
-  /** What is known of `agent`: all its `tags`, only a table's `type`, datacenter and build, or `nothing`. */
-  readonly known: "tags" | "type" | "nothing";
-  /** ms since 1970 when the observer first saw it; undefined in pasted text. */
-  readonly firstSeenMs: number | undefined;
-  /** Which pool it joined first, as the pool's clock shows; absent where that is unknown. */
-  readonly origin?: Exclude<Origin, "unknown">;
-  /** The datacenter that it had when it was first seen, where its tags have changed since. */
-  readonly beganIn?: string;
-  /** Its product, such as `loki` or `alertmanager`, where more than a host's name shows it. */
-  readonly system?: string;
-  /** Its rings, such as `ingester,distributor`. */
-  readonly roles?: string;
-  /** Its installation in Kubernetes, such as `prod/loki`, or `NO_POD`; "" or absent if no pods show it. */
-  readonly release?: string;
-  /** Its row in the view; undefined in pasted text. */
-  readonly id: MemberId | undefined;
-}
 
 /** One agent's list of one pool. */
 export interface MemberList {
@@ -61,9 +32,9 @@ export interface MemberList {
   readonly beganAs: string;
   /** When each pause in watching ended, ms since 1970. Members may have joined one by one during it. */
   readonly resumedAtMs?: readonly number[];
-  readonly members: readonly SeenMember[];
+  readonly members: readonly Member[];
   /** Members that a watched ring no longer lists, but may still try to reach. */
-  readonly dropped?: readonly SeenMember[];
+  readonly dropped?: readonly Member[];
   readonly coverage: Coverage;
 }
 
@@ -76,8 +47,8 @@ export interface RaftConfiguration {
 
 /** A member lists another one as alive, but that one, asked later, does not list the first one at all. */
 export interface OneSided {
-  readonly lister: SeenMember;
-  readonly unlisting: SeenMember;
+  readonly lister: Member;
+  readonly unlisting: Member;
   /** Time between the first and the last answer of the unlisting member that lacked the lister, ms. */
   readonly forMs: number;
 }
@@ -168,33 +139,4 @@ export function joinEvidence(parts: readonly Evidence[]): Evidence {
   const kinds = Object.keys(NO_EVIDENCE) as (keyof Evidence)[];
   const joined = kinds.map((kind) => [kind, parts.flatMap<unknown>((part) => part[kind])]);
   return Object.fromEntries(joined) as Evidence;
-}
-
-/** Whether the member takes part in the pool, according to the list. */
-export function isPresent({ state }: Pick<SeenMember, "state">): boolean {
-  return state === "alive" || state === "suspect" || state === "leaving";
-}
-
-/** The members of two pools that merged while one was watched, as the pool's clock shows. */
-export interface SidesByOrigin<Member> {
-  readonly own: readonly Member[];
-  readonly came: readonly Member[];
-  /** They joined after the merge, so only the user knows their side. */
-  readonly either: readonly Member[];
-}
-
-const CAME: readonly SeenMember["origin"][] = ["elsewhere", "bridge", "ahead"];
-const EITHER: readonly SeenMember["origin"][] = ["either", "unheard"];
-
-/** Undefined if no member came from another pool. */
-export function sidesByOrigin<Member extends { readonly origin?: SeenMember["origin"] }>(
-  members: readonly Member[],
-): SidesByOrigin<Member> | undefined {
-  const came = members.filter(({ origin }) => CAME.includes(origin));
-  if (came.length === 0) return undefined;
-  return {
-    own: members.filter(({ origin }) => !CAME.includes(origin) && !EITHER.includes(origin)),
-    came,
-    either: members.filter(({ origin }) => EITHER.includes(origin)),
-  };
 }

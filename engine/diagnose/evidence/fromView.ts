@@ -10,7 +10,8 @@ import {
   type PoolView,
   type Reporter,
 } from "../../view/view.ts";
-import { ALL_READ, isPresent, type SeenMember, type MemberList, type OneSided } from "./evidence.ts";
+import { ALL_READ, type MemberList, type OneSided } from "./evidence.ts";
+import { isPresent, type Member } from "./member.ts";
 
 /** The part of a view that is read here. The observer passes its own table without copying it. */
 export type ViewRows = Pick<PoolView, "info" | "count" | "strings" | "tagSets" | "columns">;
@@ -28,13 +29,13 @@ export class ViewReader {
   /** By number of the tag set. */
   private readonly facts: AgentFacts[] = [];
   /** Members as last read: in a large pool most have not changed since. */
-  private readonly last: SeenMember[] = [];
+  private readonly last: Member[] = [];
   /** The datacenter of each member as first read. */
   private readonly beganIn: string[] = [];
 
   /** All members except the reaped ones, as one list. */
   list(view: ViewRows): MemberList {
-    const members: SeenMember[] = [];
+    const members: Member[] = [];
     for (let id = 0; id < view.count; id += 1) {
       if (stateOf(view.columns.state[id]) !== "reaped") members.push(this.member(view, id));
     }
@@ -52,7 +53,7 @@ export class ViewReader {
   }
 
   /** The members of a ring that were reaped so lately that the others still send to their addresses. */
-  dropped(view: ViewRows, nowMs: number): SeenMember[] {
+  dropped(view: ViewRows, nowMs: number): Member[] {
     const { state, stateSinceMs } = view.columns;
     const ids = Array.from({ length: isRingView(view) ? view.count : 0 }, (_, id) => id);
     return ids
@@ -61,7 +62,7 @@ export class ViewReader {
       .map((id) => this.member(view, id));
   }
 
-  member(view: ViewRows, id: MemberId): SeenMember {
+  member(view: ViewRows, id: MemberId): Member {
     const { columns, strings } = view;
     const ip = strings[columns.ip[id] ?? 0] ?? "";
     const port = columns.port[id] ?? 0;
@@ -105,7 +106,7 @@ export class ViewReader {
 }
 
 /** The datacenter of the first answer, if that named several members, all in the same one. */
-function beganAs(members: readonly SeenMember[]): string {
+function beganAs(members: readonly Member[]): string {
   let began = Infinity;
   for (const { firstSeenMs } of members) began = Math.min(began, firstSeenMs ?? Infinity);
   const first = members.filter(({ firstSeenMs, known }) => firstSeenMs === began && known !== "nothing");

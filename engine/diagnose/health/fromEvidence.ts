@@ -2,7 +2,8 @@
 import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { isPresent, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import type { MemberList } from "../evidence/evidence.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "./signals.ts";
 
@@ -61,7 +62,7 @@ export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
 }
 
 /** A hint that these lists are of one pool, if all their members look alike. */
-export function onePoolHint(members: readonly SeenMember[]): Message | undefined {
+export function onePoolHint(members: readonly Member[]): Message | undefined {
   const traits = members.map(({ name, ip, port, agent }) =>
     [name.replace(/\d+/g, "#"), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
   );

@@ -2,7 +2,8 @@
  * The interface between the parser and its readers: the result for a line, and the context of earlier lines.
  */
 import type { AgentLog } from "../evidence/logFact.ts";
-import type { MemberCount, MemberList, SeenMember, SeenStore } from "../evidence/evidence.ts";
+import type { MemberCount, MemberList, SeenStore } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { Pod } from "../evidence/pods.ts";
 import type { PoolType, RaftPeer } from "../../view/view.ts";
 
@@ -60,7 +61,7 @@ export interface Found {
 }
 
 export interface FoundMembers extends Pick<MemberList, "ring"> {
-  readonly members: readonly SeenMember[];
+  readonly members: readonly Member[];
   /** Values that are no member as far as we understand them. */
   readonly unread: readonly string[];
   readonly command: Command;
@@ -79,7 +80,7 @@ export type Block = {
   /** What is left to read of that line, if the block ends inside of it. */
   readonly rest?: string;
 } & (
-  | { readonly kind: "members"; readonly table: Rows<SeenMember> }
+  | { readonly kind: "members"; readonly table: Rows<Member> }
   | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
   /** Lists and Raft configurations that were found by their fields, and unread lines between them. */
   | (Found & { readonly kind: "found"; readonly unreadAt: readonly number[] })

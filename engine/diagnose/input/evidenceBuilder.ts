@@ -7,10 +7,10 @@ import {
   type MemberCount,
   type MemberList,
   type RaftConfiguration,
-  type SeenMember,
   type SeenStore,
   type TextLine,
 } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import { savedPods, type Pod } from "../evidence/pods.ts";
 import { AgentLogs } from "./agentLogs.ts";
 import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
@@ -30,7 +30,7 @@ export class EvidenceBuilder {
   private agent = "";
   private hasListOfCommand = false;
   private heading: string | undefined;
-  private members: OpenTable<SeenMember> | undefined;
+  private members: OpenTable<Member> | undefined;
   private peers: OpenTable<RaftPeer> | undefined;
   private readonly logs = new AgentLogs();
   private readonly lists: MemberList[] = [];
@@ -197,7 +197,7 @@ export class EvidenceBuilder {
     }
   }
 
-  private addMembers(table: Rows<SeenMember>, cursor: Cursor): void {
+  private addMembers(table: Rows<Member>, cursor: Cursor): void {
     if (this.members?.continuesWith(table, cursor) === true) this.members.adopt(table, cursor);
     else this.begin(table, cursor);
     for (const each of table.rows) {

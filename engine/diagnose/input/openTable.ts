@@ -3,7 +3,8 @@
  * since a merged list in two halves looks like two healthy ones. Only what surely begins another table does.
  */
 import type { RaftPeer } from "../../view/view.ts";
-import type { Coverage, MemberList, SeenMember, TextLine } from "../evidence/evidence.ts";
+import type { Coverage, MemberList, TextLine } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { Row, Rows, TableForm, TableHead } from "./block.ts";
 import { hasColumns, mayBeRow } from "./cells.ts";
 import type { Cursor, Line } from "./line.ts";
@@ -18,7 +19,7 @@ export interface RowKind<Value> {
   readonly isCopy: (value: Value, above: Value) => boolean;
 }
 
-export const MEMBERS: RowKind<SeenMember> = {
+export const MEMBERS: RowKind<Member> = {
   // Names that were made unreadable, or a part of them, may look the same.
   key: ({ name }) => (/^[xX*#•█….?-]+$|X{3}|x{4}|\*{2}|#{2}|[•█…]|<\w+>/.test(name) ? "" : name),
   isCopy: ({ name, ip }, above) => above.name === name && above.ip !== ip,

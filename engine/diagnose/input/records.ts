@@ -10,7 +10,7 @@ import { asList, asRecord, asText, field, type JsonRecord } from "../../base/for
 import { SERF_STATUSES } from "../../protocol/serf/tags.ts";
 import { ALERTMANAGER, isAlertmanager, isNamedAtStart, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
 import type { MemberState, RaftPeer } from "../../view/view.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { Command, Found, FoundMembers, FoundPeers } from "./block.ts";
 import { isMasked, listedState, tagsOf } from "./cells.ts";
 import { readNotation } from "./notation.ts";
@@ -123,7 +123,7 @@ function isPageRow(fields: Fields): boolean {
 }
 
 /** Whether a list is that of a ring, by the field that holds it and by its rows. */
-function ringOf(key: string, first: Fields, members: readonly SeenMember[]): Pick<FoundMembers, "ring"> {
+function ringOf(key: string, first: Fields, members: readonly Member[]): Pick<FoundMembers, "ring"> {
   if (isInstance(first)) return { ring: "instances" };
   const isOfPage = key === "SortedMembers" || isPageRow(first);
   const isOurs = first.has("product") && (first.has("inc") || first.has("incarnation"));
@@ -195,7 +195,7 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
   // Alertmanager lists who is there, and only them.
   const isOfPeers = key.toLowerCase() === "peers";
   const isNamed = isOfPeers || /members$/i.test(key);
-  const members: SeenMember[] = [];
+  const members: Member[] = [];
   const unread: string[] = [];
   let catalog = 0;
   for (const value of values) {
@@ -240,7 +240,7 @@ function isStateless(fields: Fields): boolean {
   return !fields.has("status") && (isPicked || /(?:^|,)role=nomad(?:,|$)/.test(textOf(fields, "tags")));
 }
 
-function memberOf(fields: Fields, isNamed: boolean): SeenMember | undefined {
+function memberOf(fields: Fields, isNamed: boolean): Member | undefined {
   const name = nameOf(fields);
   if (name === "") return undefined;
   // A distributor enters its ring with port 0.
@@ -266,7 +266,7 @@ function memberOf(fields: Fields, isNamed: boolean): SeenMember | undefined {
 }
 
 /** Our own output names the product. */
-function systemOf(name: string, fields: Fields): Pick<SeenMember, "system"> {
+function systemOf(name: string, fields: Fields): Pick<Member, "system"> {
   const isPeer = startOfPeer(name) !== undefined && !fields.has("tags");
   const system = isPeer ? ALERTMANAGER : textOf(fields, "product");
   return system === ALERTMANAGER || RING_SYSTEMS.includes(system) ? { system } : {};
@@ -282,7 +282,7 @@ function stateOf(fields: Fields): MemberState | undefined {
   return known === "unknown" ? undefined : known;
 }
 
-function factsOf(fields: Fields): Pick<SeenMember, "agent" | "known"> {
+function factsOf(fields: Fields): Pick<Member, "agent" | "known"> {
   const tags = fields.get("tags");
   if (typeof tags === "string") return { agent: agentFacts(tagsOf(tags)), known: "tags" };
   if (tags === null || asRecord(tags) !== undefined)

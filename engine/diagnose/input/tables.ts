@@ -15,7 +15,7 @@ import {
   type Role,
 } from "../../protocol/products/agentFacts.ts";
 import type { RaftPeer } from "../../view/view.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { BlockReader, Row, Rows, TableForm, TableHead } from "./block.ts";
 import {
   cellsOf,
@@ -113,7 +113,7 @@ function readTable<Value>(
 const AGENT = row("name endpoint state rest?", "$");
 const TYPED = row("type build:word? protocol:word? datacenter:word? partition:word? segment:word?");
 
-const AGENTS: Table<SeenMember> = {
+const AGENTS: Table<Member> = {
   header: /^\s{0,12}Node\s+Address\s+Status\s+(?:Type|Tags)\b/,
   headOf: (words) => ({
     form: words.includes("Type") ? "types" : "tags",
@@ -138,7 +138,7 @@ const SERVER = row(
 );
 const TRUNCATED_SERVER = row("name address? port state", String.raw`\s`);
 
-const SERVERS: Table<SeenMember> = {
+const SERVERS: Table<Member> = {
   header: /^\s{0,12}Name\s+Addr(?:ess)?\s+Port\s+Status\s+(?:Leader|Proto)\b/,
   headOf: () => ({ form: "nomad", ...PLAIN_HEAD }),
   forms: ["nomad"],
@@ -154,7 +154,7 @@ const SERVERS: Table<SeenMember> = {
     const { build = "", datacenter = "", region = "" } = cells;
     const ip = parseIp(address);
     const typed = { ...NO_FACTS, product: "nomad", role: "server", build, datacenter, region } as const;
-    const value: SeenMember = {
+    const value: Member = {
       name,
       ip: ip.ok ? ip.value : "",
       port: Number(port),
@@ -211,10 +211,10 @@ function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typ
 }
 
 function agentOf(
-  { state, ...found }: Pick<SeenMember, "name" | "ip" | "port"> & { readonly state: string },
+  { state, ...found }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
   rest: string,
   head: TableHead | undefined,
-): Omit<Row<SeenMember>, "at"> & { readonly form: TableForm } {
+): Omit<Row<Member>, "at"> & { readonly form: TableForm } {
   const seen = { ...found, state: listedState(state), firstSeenMs: undefined, id: undefined };
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {

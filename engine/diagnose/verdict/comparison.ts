@@ -1,7 +1,7 @@
 /** Decides which member lists may be compared: only lists of one kind, and of one pool. */
 import { addTo, memoize } from "../../base/collections.ts";
 import { isNamedAtStart } from "../../view/ring.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { Pool, Pools } from "./pools.ts";
 
 /** Each list is compared with at most this many others, the largest first, so time stays linear. */
@@ -34,12 +34,12 @@ const pairLists = memoize(({ pools }: Pools): ReadonlyMap<Pool, readonly Pool[]>
   return pairs;
 });
 
-export function memberKey({ name, ip }: SeenMember): string {
+export function memberKey({ name, ip }: Member): string {
   return `${name} ${ip}`;
 }
 
 export const membersByName = memoize(
-  ({ members }: Pool): ReadonlyMap<string, SeenMember> => new Map(members.map((one) => [one.name, one])),
+  ({ members }: Pool): ReadonlyMap<string, Member> => new Map(members.map((one) => [one.name, one])),
 );
 
 /** Whether the lists are the views of two agents, and not one pool before and after a change. */
@@ -50,7 +50,7 @@ export function areTwoViews(one: Pool, other: Pool): boolean {
 }
 
 /** The present members of `larger` that `smaller` lacks. Empty unless `larger` has all of `smaller`. */
-export function missingFrom(smaller: Pool, larger: Pool): SeenMember[] {
+export function missingFrom(smaller: Pool, larger: Pool): Member[] {
   const [inSmaller, inLarger] = [membersByName(smaller), membersByName(larger)];
   const missing = larger.present.filter(({ name }) => !inSmaller.has(name));
   return missing.length > 0 && smaller.present.every(({ name, ip }) => inLarger.get(name)?.ip === ip)

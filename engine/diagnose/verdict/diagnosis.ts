@@ -2,7 +2,7 @@
 import type { Message } from "../../base/message.ts";
 import { censusMember } from "../census/member.ts";
 import { tornBy } from "../census/oneCluster.ts";
-import { sidePairs, sidesOfMerge } from "../census/sides.ts";
+import { sidePairs, sidesOfMerge } from "../census/sidePairs.ts";
 import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { joinSummaries } from "../input/messageGroups.ts";
@@ -12,7 +12,7 @@ import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
 import { isMerge, type Finding } from "./finding.ts";
 import { findMergesIn } from "./findMerges.ts";
-import { isInLane, type Lane } from "./lane.ts";
+import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
 import { takeCensuses, type PoolCensus } from "./poolCensus.ts";
 import { poolsOf, type Pools } from "./pools.ts";

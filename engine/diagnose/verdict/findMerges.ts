@@ -25,7 +25,7 @@ import type { Evidence } from "../evidence/evidence.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { compareCertainty, isMerge, type Detection, type Detector, type Finding } from "./finding.ts";
 import { adaptToProgram, withSafeStep } from "./firstStep.ts";
-import type { Lane } from "./lane.ts";
+import type { Lane } from "../census/sides.ts";
 import { mainProgram, poolsOf, programOfLog, type Pool, type Pools, type Program } from "./pools.ts";
 import { isSuperseded } from "./precedence.ts";
 

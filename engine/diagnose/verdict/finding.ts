@@ -2,7 +2,8 @@
 import type { Message } from "../../base/message.ts";
 import { CERTAINTIES, type Certainty, type FindingKind, type MergeKind } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
-import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Pool, Pools } from "./pools.ts";
 import { FIRST, type Confirmation, type FirstStep } from "./steps.ts";
@@ -23,7 +24,7 @@ export interface Finding {
   /** Replaces the words of `step`, with the names of this case. */
   readonly advice?: Message | undefined;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
-  readonly members: readonly SeenMember[];
+  readonly members: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
 }

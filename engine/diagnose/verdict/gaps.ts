@@ -6,9 +6,10 @@ import { showsMembers } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
-import { areInOneLane, isInLane } from "./lane.ts";
+import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { PoolCensus } from "./poolCensus.ts";
-import { grouped, isClient, isComplete, isServer, mainProgram, type Pool, type Pools } from "./pools.ts";
+import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
+import { isClient, isServer } from "../evidence/member.ts";
 import { ASK, askFor, type Ask } from "./steps.ts";
 import { namesOf } from "./words.ts";
 

@@ -1,12 +1,12 @@
 /** What only the user can say: whether groups of members belong together. */
 import { either, msg } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import { isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { Case, Gap, ReadText } from "./gaps.ts";
-import { areInOneLane, isInLane, peerPlace, type Placed } from "./lane.ts";
-import { grouped, isServer, type Pool } from "./pools.ts";
+import { areInOneLane, isInLane, peerPlace, type Placed } from "../census/sides.ts";
+import { grouped, type Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
 import { askFor, type Ask } from "./steps.ts";
 import { namesOf } from "./words.ts";
@@ -66,7 +66,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
     }
 }
 
-function areOneRelease(members: readonly SeenMember[]): boolean {
+function areOneRelease(members: readonly Member[]): boolean {
   const [release = "", ...others] = new Set(members.map((member) => member.release));
   return others.length === 0 && release !== "" && release !== NO_POD;
 }

@@ -5,7 +5,8 @@
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
-import { isPresent, NO_EVIDENCE, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import { NO_EVIDENCE, type MemberList } from "../evidence/evidence.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
 import { byDatacenter, byRegion, poolsOf, type Pool } from "./pools.ts";
 import { copyAdvice } from "./raftGroups.ts";
 
@@ -15,7 +16,7 @@ export interface JoinSide {
   readonly place: string;
   readonly list: MemberList;
   /** The member that answered; undefined if its address isn't in its list, as behind a forwarded port. */
-  readonly self: SeenMember | undefined;
+  readonly self: Member | undefined;
   readonly isRing: boolean;
   readonly isEncrypted: boolean | undefined;
   /** memberlist's label, "" for none. */
@@ -54,12 +55,12 @@ function withPool(side: JoinSide): Side {
 }
 
 /** Whether both lists name one machine. Node IDs decide, since sites may reuse names and addresses. */
-function isSame(a: SeenMember, b: SeenMember): boolean {
+function isSame(a: Member, b: Member): boolean {
   const [x, y] = [a.agent.nodeId, b.agent.nodeId];
   return a.name === b.name && a.ip === b.ip && a.port === b.port && (x === "" || y === "" || x === y);
 }
 
-function lists({ pool }: Side, member: SeenMember | undefined): boolean {
+function lists({ pool }: Side, member: Member | undefined): boolean {
   return member !== undefined && pool.present.some((each) => isSame(each, member));
 }
 
@@ -87,7 +88,7 @@ function together(a: Side, b: Side): JoinAnswer | undefined {
   );
 }
 
-function sharedBy(a: Side, b: Side): SeenMember[] {
+function sharedBy(a: Side, b: Side): Member[] {
   return a.pool.present.filter((member) => lists(b, member));
 }
 
@@ -98,7 +99,7 @@ function overlapping(a: Side, b: Side): JoinAnswer | undefined {
     (member) => ![a.self, b.self].some((self) => self !== undefined && isSame(self, member)),
   );
   if (others.length === 0) return undefined;
-  const without = ({ pool }: Side): SeenMember[] =>
+  const without = ({ pool }: Side): Member[] =>
     pool.present.filter((member) => !shared.some((each) => isSame(each, member)));
   return unknown(
     msg`Can't tell, because both sides list ${listed(others.map(({ name }) => name))}, but not each other. They may be merging right now, or an agent is in both.`,

@@ -20,7 +20,7 @@ import {
 } from "../evidence/memberEvents.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
 import type { Case, Gap } from "./gaps.ts";
-import { areInOneLane } from "./lane.ts";
+import { areInOneLane } from "../census/sides.ts";
 import { grouped, mainProgram, programOfLog } from "./pools.ts";
 import { askFor } from "./steps.ts";
 import { namesOf } from "./words.ts";

@@ -4,7 +4,7 @@
  */
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
-import { isInLane, withOthers, type Lane } from "./lane.ts";
+import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 import type { Verdict } from "./diagnosis.ts";
 
 export interface NextStart {

@@ -3,7 +3,8 @@ import { listed, msg, type Message, type Sentence } from "../../base/message.ts"
 import type { Refusal } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { isMerge, type Finding } from "./finding.ts";
-import { byDatacenter, grouped, isServer, mainProgram, mayHide, type Pools } from "./pools.ts";
+import { byDatacenter, grouped, mainProgram, mayHide, type Pools } from "./pools.ts";
+import { isServer } from "../evidence/member.ts";
 import { askFor, inWords, type Confirmation } from "./steps.ts";
 import { namedAll } from "./words.ts";
 

@@ -3,12 +3,13 @@ import { parseIp } from "../../base/address.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusView } from "../../view/census.ts";
 import { summarizeCensus } from "../census/summary.ts";
-import { ALL_READ, type RaftConfiguration, type SeenMember } from "../evidence/evidence.ts";
+import { ALL_READ, type RaftConfiguration } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { memberKey } from "./comparison.ts";
-import { peerPlace } from "./lane.ts";
+import { peerPlace } from "../census/sides.ts";
 import { toPool, type Pool, type Pools } from "./pools.ts";
 
 export interface PoolCensus extends CensusView {
@@ -45,7 +46,7 @@ export function takeCensuses(all: Pools): PoolCensus[] {
 
 /** A catalog doesn't say which nodes are servers, but their names may. Only a server's tags have `expect`. */
 function withLikelyServers(pool: Pool): Pool {
-  const asServer = (member: SeenMember): SeenMember =>
+  const asServer = (member: Member): Member =>
     member.agent.role === "unknown" && (member.agent.expect > 0 || /srv|server|master/i.test(member.name))
       ? { ...member, agent: { ...member.agent, role: "server" } }
       : member;
@@ -72,11 +73,11 @@ function poolOfLog(log: AgentLog): Pool {
   return toPartialPool(log.from, members);
 }
 
-function toMember(name: string, ip: string, state: SeenMember["state"], agent: AgentFacts): SeenMember {
+function toMember(name: string, ip: string, state: Member["state"], agent: AgentFacts): Member {
   return { name, ip, port: 0, state, agent, known: "type", firstSeenMs: undefined, id: undefined };
 }
 
-function toPartialPool(from: string, members: readonly SeenMember[]): Pool {
+function toPartialPool(from: string, members: readonly Member[]): Pool {
   const unknown = { reporter: "", poolType: undefined, beganAs: "", isLoose: false };
   return toPool({ ...unknown, from, members, isPartial: true, coverage: ALL_READ });
 }

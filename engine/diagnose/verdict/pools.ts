@@ -1,4 +1,4 @@
-/** Member lists with what detectors need: the kind of list, its program, and who takes part. */
+/** Item lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy } from "../../base/collections.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
@@ -6,10 +6,11 @@ import type { Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
-import { isPresent, type Evidence, type MemberList, type SeenMember } from "../evidence/evidence.ts";
+import type { Evidence, MemberList } from "../evidence/evidence.ts";
+import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
-import { withOthers, type Lane } from "./lane.ts";
+import { withOthers, type Lane } from "../census/sides.ts";
 
 export type { Program };
 
@@ -24,7 +25,7 @@ export interface Pool extends Omit<MemberList, "poolType"> {
   /** The list comes from a live pool, so it is known when each member was first seen. */
   readonly isWatched: boolean;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
-  readonly present: readonly SeenMember[];
+  readonly present: readonly Member[];
   /** Members whose address now belongs to a pod of another release; absent without pods. */
   readonly reused?: readonly ReusedAddress[];
 }
@@ -120,16 +121,8 @@ export function mainProgram({ pools, evidence: { logs, warnings, raft, stores } 
   return PROGRAMS.find((program) => seen.has(program)) ?? "consul";
 }
 
-export function isServer({ agent }: SeenMember): boolean {
-  return agent.role === "server";
-}
-
-export function isClient({ agent }: SeenMember): boolean {
-  return agent.role === "client";
-}
-
 /** Members of a Consul or Nomad pool that are agents of another product. Any agent may be in a Serf pool. */
-export function otherProducts({ product, present }: Pool): SeenMember[] {
+export function otherProducts({ product, present }: Pool): Member[] {
   if (product === "serf") return [];
   const own = present.filter(({ agent }) => agent.product === product);
   // Lanekeeper's own member does harm only where it is in two pools.
@@ -149,18 +142,18 @@ export function mayHide({ product, members }: Pick<Pool, "product" | "members">)
 }
 
 /** Whether this is a server under its WAN name, `node.dc`. Only its LAN entry has a tag with the WAN port. */
-export function isWanSelf({ name, agent }: SeenMember): boolean {
+export function isWanSelf({ name, agent }: Member): boolean {
   const isConsulServer = agent.product === "consul" && agent.role === "server";
   return isConsulServer && agent.wanJoinPort === 0 && nodeOfWanName(name, agent.datacenter) !== undefined;
 }
 
 /** Whether this is a server under its LAN name. */
-export function isLanSelf(member: SeenMember): boolean {
+export function isLanSelf(member: Member): boolean {
   return member.agent.product === "consul" && member.agent.role === "server" && !isWanSelf(member);
 }
 
 /** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */
-function poolTypeOf({ poolType }: MemberList, present: readonly SeenMember[]): PoolType {
+function poolTypeOf({ poolType }: MemberList, present: readonly Member[]): PoolType {
   const wanSelves = present.filter(isWanSelf).length;
   const others = present.filter(({ agent }) => agent.product === "consul").length - wanSelves;
   if (present.some(({ agent }) => agent.product === "nomad") && others + wanSelves === 0) return "wan";
@@ -173,26 +166,26 @@ function poolTypeOf({ poolType }: MemberList, present: readonly SeenMember[]): P
   return !hasClient && wanSelves >= others ? "wan" : "lan";
 }
 
-function productOf(members: readonly SeenMember[]): Product {
+function productOf(members: readonly Member[]): Product {
   const products = new Set(members.map(({ agent }) => agent.product));
   if (products.has("consul")) return "consul";
   return products.has("nomad") ? "nomad" : "serf";
 }
 
-export function byDatacenter(members: readonly SeenMember[]): ReadonlyMap<string, SeenMember[]> {
+export function byDatacenter(members: readonly Member[]): ReadonlyMap<string, Member[]> {
   return grouped(members, ({ agent }) => agent.datacenter);
 }
 
 /** Groups Nomad's servers by region; each region has its own Raft. */
-export function byRegion(members: readonly SeenMember[]): ReadonlyMap<string, SeenMember[]> {
+export function byRegion(members: readonly Member[]): ReadonlyMap<string, Member[]> {
   return grouped(members, ({ agent }) => agent.region);
 }
 
 /** Groups items by a key. Those whose key is "" are left out. */
-export function grouped<Member>(
-  members: readonly Member[],
-  nameOf: (member: Member) => string,
-): ReadonlyMap<string, Member[]> {
+export function grouped<Item>(
+  members: readonly Item[],
+  nameOf: (member: Item) => string,
+): ReadonlyMap<string, Item[]> {
   const groups = groupBy(members, nameOf);
   groups.delete("");
   return groups;
@@ -202,7 +195,7 @@ export function grouped<Member>(
  * The datacenter that owns the pool: the one that it began with, else that of the agent whose list this is,
  * else that of most members.
  */
-export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): string {
+export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly Member[]>): string {
   if (groups.has(pool.beganAs)) return pool.beganAs;
   const reporter = pool.members.find(({ name }) => name === pool.reporter)?.agent.datacenter ?? "";
   if (groups.has(reporter)) return reporter;

@@ -1,19 +1,20 @@
 /** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
 import type { Message } from "../../base/message.ts";
 import { environmentOf } from "../census/names.ts";
-import type { RaftConfiguration, SeenMember } from "../evidence/evidence.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import { isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
-import { isInLane } from "./lane.ts";
-import { byDatacenter, byRegion, grouped, isLanSelf, isServer, type Pool, type Pools } from "./pools.ts";
+import { isInLane } from "../census/sides.ts";
+import { byDatacenter, byRegion, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
 import { copyFirst } from "./steps.ts";
 
 export interface RaftGroup {
   /** Name of the datacenter, or of the Nomad region. */
   readonly name: string;
-  readonly servers: readonly SeenMember[];
+  readonly servers: readonly Member[];
 }
 
-export function raftGroups({ product, poolType }: Pool, members: readonly SeenMember[]): RaftGroup[] {
+export function raftGroups({ product, poolType }: Pool, members: readonly Member[]): RaftGroup[] {
   if (product === "serf" || (product === "consul" && poolType === "wan")) return [];
   const servers = members.filter(product === "nomad" ? isServer : isLanSelf);
   const groups = product === "nomad" ? byRegion(servers) : byDatacenter(servers);
@@ -24,12 +25,8 @@ export function raftGroups({ product, poolType }: Pool, members: readonly SeenMe
 }
 
 /** Servers of one Consul datacenter or one Nomad region form one Raft. */
-export function haveOneRaftName(
-  pool: Pool,
-  own: readonly SeenMember[],
-  other: readonly SeenMember[],
-): boolean {
-  const namesOf = (side: readonly SeenMember[]): string[] =>
+export function haveOneRaftName(pool: Pool, own: readonly Member[], other: readonly Member[]): boolean {
+  const namesOf = (side: readonly Member[]): string[] =>
     raftGroups(pool, side).flatMap(({ name, servers }) => (servers.length > 0 ? [name] : []));
   const names = namesOf(own);
   return namesOf(other).some((name) => names.includes(name));
@@ -38,8 +35,8 @@ export function haveOneRaftName(
 /** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */
 export function copyAdvice(
   pool: Pool,
-  own: readonly SeenMember[],
-  other: readonly SeenMember[],
+  own: readonly Member[],
+  other: readonly Member[],
   raft: readonly RaftConfiguration[] = [],
 ): Message {
   const isAtRisk = haveOneRaftName(pool, own, other) && stateBetween(own, other, raft) !== "apart";
@@ -47,10 +44,7 @@ export function copyAdvice(
 }
 
 /** The servers whose Raft consists of themselves, while the others of their cluster have another one. */
-export function selfElected(
-  servers: readonly SeenMember[],
-  { evidence, lanes }: Pools,
-): readonly SeenMember[] {
+export function selfElected(servers: readonly Member[], { evidence, lanes }: Pools): readonly Member[] {
   if (grouped(servers, ({ name }) => environmentOf(name)).size > 1) return [];
   if (lanes.filter((lane) => servers.some((server) => isInLane(lane, server))).length > 1) return [];
   const rafts = distinctRafts(evidence.raft)
@@ -63,8 +57,8 @@ export function selfElected(
     .flatMap(({ members }) => members);
   // Two such servers may just as well be two clusters of one server each.
   if (kept === undefined) return alone.length > 2 ? alone : [];
-  const withoutNumbers = ({ name }: SeenMember): string => name.replace(/\b\d\w*|\d+/g, "");
-  const isOwn = (server: SeenMember): boolean =>
+  const withoutNumbers = ({ name }: Member): string => name.replace(/\b\d\w*|\d+/g, "");
+  const isOwn = (server: Member): boolean =>
     kept.peers.some(({ address }) => ipOf(address) === server.ip) ||
     kept.members.map(withoutNumbers).includes(withoutNumbers(server));
   return others.length === 0 && alone.every(isOwn) ? alone : [];

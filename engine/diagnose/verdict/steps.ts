@@ -4,7 +4,7 @@ import { msg, term, type Sentence, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import type { PoolKind } from "../../view/view.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 import type { Program } from "./pools.ts";
 
 /** Prints Raft's configuration as the asked server has it, with a leader or without. */
@@ -149,7 +149,7 @@ export function checksText(checks: readonly Confirmation[]): Message {
 }
 
 /** An agent that has just started wasn't in another pool. Empty if the newcomers weren't seen arriving. */
-export function askStartTime(product: Product, [first]: readonly SeenMember[]): Confirmation[] {
+export function askStartTime(product: Product, [first]: readonly Member[]): Confirmation[] {
   if (first?.firstSeenMs === undefined) return [];
   return [
     msg`run \`ps -o lstart= -C ${term(product)}\` on ${first.name}: if that agent started long before ${utcText(first.firstSeenMs)}, another pool came with it`,

@@ -1,7 +1,7 @@
 /** Formats names, counts and addresses for the sentences of findings. */
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, term, type Message } from "../../base/message.ts";
-import type { SeenMember } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
 
 export const POOL_TYPES = { lan: term("LAN"), wan: term("WAN") } as const;
 
@@ -13,10 +13,10 @@ export function namesOf(members: readonly { readonly name: string }[]): Message 
 }
 
 /** `s11 (10.0.0.1:8301)`. */
-function named({ name, ip, port }: SeenMember): string {
+function named({ name, ip, port }: Member): string {
   return ip === "" ? name : `${name} (${formatAddress({ ip, port })})`;
 }
 
-export function namedAll(members: readonly SeenMember[]): Message {
+export function namedAll(members: readonly Member[]): Message {
   return listed(members.map(named));
 }

@@ -4,8 +4,8 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { censusMember } from "../../diagnose/census/member.ts";
-import { isPresent, sidesByOrigin, type SeenMember } from "../../diagnose/evidence/evidence.ts";
-import { isInLane, parseLane } from "../../diagnose/verdict/lane.ts";
+import { isPresent, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
+import { isInLane, parseLane } from "../../diagnose/census/sides.ts";
 import {
   byDatacenter,
   byRegion,
@@ -50,25 +50,24 @@ export function withMemberIds(census: CensusView, pool: Pool): CensusView {
   return { ...census, groups };
 }
 
-function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly SeenMember[]>): EdgeRow[] {
+function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly Member[]>): EdgeRow[] {
   const sides = sidesByOrigin(pool.members.filter(isThere));
   if (sides === undefined) return [];
   const names = groups.size === 0 ? [""] : [...groups.keys()];
   return names.flatMap((name) => {
-    const isOfName = (member: SeenMember): boolean =>
-      name === "" || groups.get(name)?.includes(member) === true;
+    const isOfName = (member: Member): boolean => name === "" || groups.get(name)?.includes(member) === true;
     const arrived = sides.came.filter(isOfName);
     if (arrived.length === 0 || !sides.own.some(isOfName)) return [];
     return [{ ...edge(pool.poolType, name, name, arrived), expected: false }];
   });
 }
 
-function isThere(member: SeenMember): boolean {
+function isThere(member: Member): boolean {
   return isPresent(member) || member.state === "failed";
 }
 
 /** Members by datacenter, in Nomad by region, in a ring by product. */
-function groupsOf(pool: Pool): ReadonlyMap<string, readonly SeenMember[]> {
+function groupsOf(pool: Pool): ReadonlyMap<string, readonly Member[]> {
   const there = pool.members.filter(isThere);
   if (pool.ring !== undefined) return grouped(there, ({ system = "" }) => system);
   return pool.product === "nomad"
@@ -76,7 +75,7 @@ function groupsOf(pool: Pool): ReadonlyMap<string, readonly SeenMember[]> {
     : byDatacenter(there.filter(({ known }) => known !== "nothing"));
 }
 
-function edge(poolType: PoolType, from: string, to: string, members: readonly SeenMember[]): EdgeRow {
+function edge(poolType: PoolType, from: string, to: string, members: readonly Member[]): EdgeRow {
   const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
   // A Consul server under its LAN name does not belong in a WAN pool.
   const isExpected =

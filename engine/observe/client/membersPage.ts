@@ -2,7 +2,7 @@
 import { asRecord, asText, field, parseJson } from "../../base/foreignJson.ts";
 import { msg } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import { NO_COMMAND, type Found } from "../../diagnose/input/block.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
 import { findRecords } from "../../diagnose/input/records.ts";

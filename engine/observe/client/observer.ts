@@ -7,7 +7,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { msg, term, type Message } from "../../base/message.ts";
-import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/health/signals.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../../protocol/serf/tags.ts";

@@ -4,7 +4,7 @@
  * older than our clock allows, it joined somewhere else, so two pools have merged. Measured on Consul, Serf
  * and Nomad; plain memberlist has no such clock.
  */
-import { isPresent } from "../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";

@@ -5,9 +5,9 @@ import {
   NO_EVIDENCE,
   type Evidence,
   type RaftConfiguration,
-  type SeenMember,
   type TextLine,
 } from "../../diagnose/evidence/evidence.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
 import { censusMember } from "../../diagnose/census/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
@@ -45,7 +45,7 @@ export interface RosterMember {
   /** Its installation in Kubernetes, if pods were read. */
   readonly release?: string;
   /** Which pool it joined first, where a watched pool's clock tells. */
-  readonly origin?: NonNullable<SeenMember["origin"]>;
+  readonly origin?: NonNullable<Member["origin"]>;
   /** Its row in pasted text, if that shows no address: `a.txt, line 5`. */
   readonly place?: string;
 }
@@ -157,8 +157,8 @@ function picked(from: string): string {
 }
 
 /** The only place of each name, for lists in which its address was made unreadable. */
-function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, SeenMember | undefined> {
-  const found = new Map<string, SeenMember | undefined>();
+function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, Member | undefined> {
+  const found = new Map<string, Member | undefined>();
   for (const member of pools.flatMap(({ members }) => members)) {
     const known = found.get(member.name);
     const isOther = found.has(member.name) && (known?.ip !== member.ip || known.port !== member.port);
@@ -171,7 +171,7 @@ function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, SeenMember | u
 function reportedList(
   pool: Pool,
   members: Map<string, RosterMember>,
-  addressed: ReadonlyMap<string, SeenMember | undefined>,
+  addressed: ReadonlyMap<string, Member | undefined>,
 ): ReportedList {
   const states = new Map<number, MemberState>();
   for (const listed of pool.members) {
@@ -187,7 +187,7 @@ function reportedList(
   return { reporter: pool.reporter, stateOf: (id) => states.get(id) };
 }
 
-function memberOf(seen: SeenMember, id: number): RosterMember {
+function memberOf(seen: Member, id: number): RosterMember {
   const { name, ip, port, state, agent, row, origin, system, roles, release } = seen;
   const { datacenter, isServer, build, expect = 0 } = censusMember(seen);
   const { wanJoinPort: wanPort, rpcPort } = agent;

@@ -1,8 +1,8 @@
 /** How people name the two sides: by choosing groups of the census, or by typing ranges, patterns and names. */
 import { msg, type Message } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sides.ts";
-import { isNamed, parseLane } from "../../diagnose/verdict/lane.ts";
+import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
+import { isNamed, parseLane } from "../../diagnose/census/sides.ts";
 import { isMerge, type PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster, type RosterMember } from "./roster.ts";
 import type { SideRule, SidesRule } from "./sides.ts";

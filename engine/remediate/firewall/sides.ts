@@ -1,6 +1,6 @@
 /** Assigns each member to one of the two sides, without guessing. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
-import { sidesByOrigin } from "../../diagnose/evidence/evidence.ts";
+import { sidesByOrigin } from "../../diagnose/evidence/member.ts";
 import type { RosterMember } from "./roster.ts";
 
 export type SideKey = "a" | "b";

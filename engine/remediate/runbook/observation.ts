@@ -3,7 +3,8 @@
  * it.
  */
 import { t, type Message } from "../../base/message.ts";
-import { isPresent, type Evidence, type MemberList } from "../../diagnose/evidence/evidence.ts";
+import type { Evidence, MemberList } from "../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../firewall/sides.ts";

@@ -3,7 +3,8 @@
  * a pod another address too, so members are counted by side and not looked up one by one.
  */
 import { formatAddress } from "../../base/address.ts";
-import { isPresent, type Evidence, type SeenMember } from "../../diagnose/evidence/evidence.ts";
+import type { Evidence } from "../../diagnose/evidence/evidence.ts";
+import { isPresent, type Member } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hostOf } from "../../view/ring.ts";
 import {
@@ -15,7 +16,7 @@ import {
 } from "../../view/view.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 
-type Named = Pick<SeenMember, "name" | "ip" | "port">;
+type Named = Pick<Member, "name" | "ip" | "port">;
 
 export interface RingList {
   /** The address or file that it came from, for display. */

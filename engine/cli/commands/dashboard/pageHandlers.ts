@@ -5,7 +5,7 @@ import { wanAddressOf } from "../../../view/federation.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
-import { selectorFor } from "../../../diagnose/census/selector.ts";
+import { selectorFor } from "../../../diagnose/census/selectorFor.ts";
 import { CAREFUL } from "../../../remediate/firewall/buildPolicy.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../../remediate/firewall/formats/index.ts";
 import { previewRules, requestedSides } from "../../../remediate/firewall/rulesView.ts";

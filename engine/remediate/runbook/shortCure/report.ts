@@ -4,7 +4,8 @@
  */
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { isPresent, type MemberList } from "../../../diagnose/evidence/evidence.ts";
+import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../firewall/sides.ts";

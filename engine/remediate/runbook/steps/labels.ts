@@ -4,7 +4,7 @@
  * agree.
  */
 import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
-import { isPresent } from "../../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { parseLane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { memberlistPage, pod, podList } from "../../../support/pods.ts";
 
 function judge(members: string, pods: readonly object[] | string, lane?: string) {

@@ -1,7 +1,7 @@
 /** The census of a watched pool, as `observe`, the dashboard and MCP show it. */
 import { expect, it } from "vitest";
 import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
-import type { SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { worded } from "../../../support/worded.ts";
@@ -9,15 +9,15 @@ import { client, evidence, list, member, server } from "../verdict/lists.ts";
 
 const WATCHED = { seenMs: 0 };
 
-function servers(name: string, first: number): SeenMember[] {
+function servers(name: string, first: number): Member[] {
   return [1, 2, 3].map((n) => server(`${name}-${n}`, `10.1.0.${first + n}`, "dc1", WATCHED));
 }
 
-function sidesOf(members: readonly SeenMember[]): readonly string[] | undefined {
+function sidesOf(members: readonly Member[]): readonly string[] | undefined {
   return summarizeCensus(toPool(list(members)), []).question?.sides;
 }
 
-function findingsOf(members: readonly SeenMember[]): string[] {
+function findingsOf(members: readonly Member[]): string[] {
   return findMerges(evidence([members])).map(({ kind, certainty }) => `${kind} ${certainty}`);
 }
 
@@ -51,7 +51,7 @@ it("finds two server sets among clients of many names", () => {
 });
 
 it("takes the roles of a Serf pool for one cluster, and the same roles twice for two", () => {
-  const named = (names: string): SeenMember[] =>
+  const named = (names: string): Member[] =>
     names.split(" ").map((name, n) => member(name, `10.1.0.${n + 1}`));
   expect(sidesOf(named("web-1 web-2 db-1 db-2"))).toBeUndefined();
   expect(sidesOf(named("shop-web shop-db mail-web mail-db"))).toEqual(["mail-*", "shop-*"]);

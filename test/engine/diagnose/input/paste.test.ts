@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import type { SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 
 const CONSUL = `Node    Address            Status  Type     Build  Protocol  DC   Segment
 s1      127.85.250.1:8301  alive   server   1.8.7  2         dc1  <all>
@@ -51,7 +51,7 @@ const SERF_JSON = `{
 const CONSUL_JSON =
   '[{"Name":"s1","Addr":"127.85.250.1","Port":8301,"Tags":{"role":"node","dc":"dc1"},"Status":4}]';
 
-function brief({ name, ip, port, state, agent, known }: SeenMember): string {
+function brief({ name, ip, port, state, agent, known }: Member): string {
   return `${name} ${ip} ${port} ${state} ${known} ${agent.product} ${agent.role} ${agent.datacenter}`;
 }
 

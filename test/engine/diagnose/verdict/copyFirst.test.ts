@@ -3,20 +3,20 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { textOf, type Message } from "../../../../engine/base/message.ts";
 import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
-import type { SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { firstStepText } from "../../../../engine/diagnose/verdict/finding.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/verdict/joinCheck.ts";
-import { parseLane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { copyFirst, copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
 import { client, evidence, list, raftOf, server } from "./lists.ts";
 
 const beginsWithCopy = (advice: Message): boolean => textOf(advice).startsWith(textOf(copyFirst("consul")));
-const servers = (name: string, subnet: number, datacenter: string): SeenMember[] =>
+const servers = (name: string, subnet: number, datacenter: string): Member[] =>
   [1, 2, 3].map((host) => server(`${name}-${host}`, `10.${subnet}.0.${host}`, datacenter));
 
 const [BLUE, GREEN, OF_DC2] = [
@@ -58,7 +58,7 @@ it.each([
 });
 
 it("the question whether two server sets are one pool has it, until Raft shows them apart", () => {
-  const caution = (...rafts: SeenMember[][]): string =>
+  const caution = (...rafts: Member[][]): string =>
     textOf(summarizeCensus(toPool(list([...BLUE, ...GREEN])), rafts.map(raftOf)).question?.caution ?? "?");
   expect(caution()).toContain(copyRaft("consul"));
   expect(caution(BLUE, GREEN)).toBe("");
@@ -68,7 +68,7 @@ it.each([
   [GREEN, true],
   [OF_DC2, false],
 ])("a check of a join between sides that are merging right now (%#)", (others, isCopied) => {
-  const side = (own: readonly SeenMember[]): JoinSide => ({
+  const side = (own: readonly Member[]): JoinSide => ({
     place: "",
     list: list([...own, client("web", "10.1.0.9", "dc1")]),
     self: own[0],

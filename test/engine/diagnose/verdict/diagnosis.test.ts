@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { isMerge } from "../../../../engine/diagnose/verdict/finding.ts";
-import { parseLane, type Lane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { checksText, checkText, FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { worded } from "../../../support/worded.ts";

@@ -2,10 +2,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import type { Evidence, SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import type { Finding } from "../../../../engine/diagnose/verdict/finding.ts";
-import { parseLane, type Lane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { checksText } from "../../../../engine/diagnose/verdict/steps.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { client, evidence, list, member, raftOf, server } from "./lists.ts";
@@ -43,7 +44,7 @@ const FOREIGN = [server("s21", "10.2.0.11", "dc2"), client("c21", "10.2.0.21", "
 const WAN = [server("s11.dc1", "10.1.0.11", "dc1"), server("s12.dc1", "10.1.0.12", "dc1")];
 const WAN_FOREIGN = server("s21.dc2", "10.2.0.11", "dc2");
 
-function at(seenMs: number, members: readonly SeenMember[]): SeenMember[] {
+function at(seenMs: number, members: readonly Member[]): Member[] {
   return members.map((one) => ({ ...one, firstSeenMs: seenMs }));
 }
 
@@ -82,7 +83,7 @@ describe("what is no mix", () => {
   });
 });
 
-function nomad(name: string, region: string): SeenMember {
+function nomad(name: string, region: string): Member {
   return member(name, `10.1.${region.charCodeAt(0)}.${name.charCodeAt(1)}`, {
     tags: { role: "nomad", region, dc: region, port: "4647" },
   });
@@ -133,7 +134,7 @@ describe("kind P, plain pools", () => {
 });
 
 describe("kind P, the rings of two systems", () => {
-  const ring = (...names: readonly string[]): SeenMember[] =>
+  const ring = (...names: readonly string[]): Member[] =>
     names.map((name, index) => member(name, `10.8.0.${index + 1}`));
 
   it("is likely by the names of their hosts, and is mended by labels", () => {
@@ -229,7 +230,7 @@ describe("kind R, server sets of one datacenter name", () => {
   });
 
   it("is seen in a region of Nomad too, and not between regions", () => {
-    const region = (names: readonly string[], net: string, name: string): SeenMember[] =>
+    const region = (names: readonly string[], net: string, name: string): Member[] =>
       names.map((node, index) =>
         member(`${node}.${name}`, `${net}.${index + 1}`, {
           tags: { role: "nomad", region: name, dc: net, port: "4647", expect: "3" },

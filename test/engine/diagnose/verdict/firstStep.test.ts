@@ -1,7 +1,7 @@
 /** Firewall rules through a merged Raft cost the quorum, so no damage to the text may make them the first step. */
 import { expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { parseLane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { worded } from "../../../support/worded.ts";
 
 const MEMBERS = [

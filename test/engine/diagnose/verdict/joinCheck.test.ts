@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import type { SeenMember } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/verdict/joinCheck.ts";
 import { client, list, member, server } from "./lists.ts";
 import { worded } from "../../../support/worded.ts";
 
 /** The pool as its first member lists it. */
-function side(members: readonly SeenMember[], more: Partial<JoinSide> = {}): JoinSide {
+function side(members: readonly Member[], more: Partial<JoinSide> = {}): JoinSide {
   const [self] = members;
   const place = `${self?.ip}:${self?.port}`;
   return {
@@ -27,7 +27,7 @@ const OWN = [
   client("c1", "10.1.0.3", "dc1"),
 ];
 const OTHER = [server("t1", "10.1.0.11", "dc1"), server("t2", "10.1.0.12", "dc1")];
-const wan = (name: string, dc: string, ip: string): SeenMember => server(`${name}.${dc}`, ip, dc);
+const wan = (name: string, dc: string, ip: string): Member => server(`${name}.${dc}`, ip, dc);
 
 it("two clusters with the same datacenter name, in the same network, are two, with their sizes and leaders", () => {
   expect(worded(checkJoin(side(OWN, { leader: "s1" }), side(OTHER, { leader: "t2" })))).toMatchObject({
@@ -39,7 +39,7 @@ it("two clusters with the same datacenter name, in the same network, are two, wi
 });
 
 it("members that list each other are one cluster already", () => {
-  const [s1, s2, c1] = OWN as [SeenMember, SeenMember, SeenMember];
+  const [s1, s2, c1] = OWN as [Member, Member, Member];
   expect(checkJoin(side(OWN), side([s2, s1, c1]))).toMatchObject({
     verdict: "oneCluster",
     effect: "nothing",
@@ -84,7 +84,7 @@ it("a server that was rebuilt for another cluster is still in the old list, and 
 });
 
 it("members in both lists may be a merge that is under way", () => {
-  const [, , c1] = OWN as [SeenMember, SeenMember, SeenMember];
+  const [, , c1] = OWN as [Member, Member, Member];
   expect(worded(checkJoin(side(OWN), side([...OTHER, c1])))).toMatchObject({
     verdict: "unknown",
     sentence: expect.stringContaining("both sides list c1") as string,

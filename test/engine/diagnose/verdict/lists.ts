@@ -4,20 +4,20 @@ import {
   ALL_READ,
   NO_EVIDENCE,
   type Evidence,
-  type SeenMember,
   type MemberList,
   type RaftConfiguration,
 } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 
 export interface MemberOptions {
   readonly port?: number;
-  readonly state?: SeenMember["state"];
+  readonly state?: Member["state"];
   readonly seenMs?: number;
   readonly tags?: Readonly<Record<string, string>>;
 }
 
 /** A Consul server as it is in the LAN pool, or in the WAN pool if its name ends with the datacenter. */
-export function server(name: string, ip: string, dc: string, options: MemberOptions = {}): SeenMember {
+export function server(name: string, ip: string, dc: string, options: MemberOptions = {}): Member {
   const isWan = name.endsWith(`.${dc}`);
   const tags = {
     role: "consul",
@@ -33,7 +33,7 @@ export function server(name: string, ip: string, dc: string, options: MemberOpti
   return member(name, ip, { port: isWan ? 8302 : 8301, ...options, tags });
 }
 
-export function client(name: string, ip: string, dc: string, options: MemberOptions = {}): SeenMember {
+export function client(name: string, ip: string, dc: string, options: MemberOptions = {}): Member {
   return member(name, ip, {
     port: 8301,
     ...options,
@@ -42,7 +42,7 @@ export function client(name: string, ip: string, dc: string, options: MemberOpti
 }
 
 /** A plain Serf agent. */
-export function member(name: string, ip: string, options: MemberOptions = {}): SeenMember {
+export function member(name: string, ip: string, options: MemberOptions = {}): Member {
   return {
     name,
     ip,
@@ -55,7 +55,7 @@ export function member(name: string, ip: string, options: MemberOptions = {}): S
   };
 }
 
-export function list(members: readonly SeenMember[], rest: Partial<MemberList> = {}): MemberList {
+export function list(members: readonly Member[], rest: Partial<MemberList> = {}): MemberList {
   return {
     from: "the list",
     reporter: "",
@@ -70,7 +70,7 @@ export function list(members: readonly SeenMember[], rest: Partial<MemberList> =
 }
 
 export function evidence(
-  lists: readonly (MemberList | readonly SeenMember[])[],
+  lists: readonly (MemberList | readonly Member[])[],
   rest: Partial<Evidence> = {},
 ): Evidence {
   const whole = lists.map((one) => ("members" in one ? one : list(one)));
@@ -78,7 +78,7 @@ export function evidence(
 }
 
 /** A Raft configuration of these servers, the first being its leader. */
-export function raftOf(members: readonly SeenMember[]): RaftConfiguration {
+export function raftOf(members: readonly Member[]): RaftConfiguration {
   const peers = members.map(({ name, ip, agent }, index) => ({
     id: agent.nodeId,
     node: name,

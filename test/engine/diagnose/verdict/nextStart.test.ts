@@ -4,7 +4,7 @@ import {
   readStartFile,
   type StartFile,
 } from "../../../../engine/protocol/products/dataFolder.ts";
-import { parseLane } from "../../../../engine/diagnose/verdict/lane.ts";
+import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { nextStart } from "../../../../engine/diagnose/verdict/nextStart.ts";
 
 function read(path: string, text: string): StartFile {

@@ -1,6 +1,6 @@
 /** Names a group of members in the syntax of `--a`, `--b` and `--lane`, as briefly as is still exact. */
 import { startOfPeer } from "../../view/ring.ts";
-import { isInLane, parseLane } from "../verdict/lane.ts";
+import { isInLane, parseLane } from "./sides.ts";
 import type { CensusMember } from "./member.ts";
 import { stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { CensusMember } from "../../../../engine/diagnose/census/member.ts";
 import { tornBy } from "../../../../engine/diagnose/census/oneCluster.ts";
-import { sideArguments, sidePairs, sidesOfMerge } from "../../../../engine/diagnose/census/sides.ts";
+import { sideArguments, sidePairs, sidesOfMerge } from "../../../../engine/diagnose/census/sidePairs.ts";
 
 /** Members `NAME-1` and on, in 10.SUBNET.0.0/24. */
 function some(name: string, count: number, subnet: number, more: Partial<CensusMember> = {}): CensusMember[] {

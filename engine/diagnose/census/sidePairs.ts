@@ -1,0 +1,73 @@
+/** The pairs of sides that a pool's census suggests. */
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { takeCensus, type Group, type Grouping } from "./census.ts";
+import { findClusters } from "./clusters.ts";
+import type { CensusMember } from "./member.ts";
+import { tornBy } from "./oneCluster.ts";
+import { selectorFor } from "./selectorFor.ts";
+import type { Trait } from "./traits.ts";
+
+export interface SidePair<Member> extends Pick<Grouping<Member>, "by" | "unplaced"> {
+  readonly a: Group<Member>;
+  readonly b: Group<Member>;
+}
+
+/** Traits that divide one cluster too: by role, by zone, or during an upgrade. */
+const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
+
+/**
+ * The most telling first. Of more than two groups, each is paired with all the others together. No pair tears a
+ * cluster apart.
+ */
+export function sidePairs<Member extends CensusMember>(
+  members: readonly Member[],
+  raft?: Parameters<typeof takeCensus>[1],
+): SidePair<Member>[] {
+  const census = takeCensus(members, raft);
+  const clusters = findClusters(members, census)?.clusters ?? [];
+  const leavesClients = (side: readonly Member[]): boolean =>
+    side.every(({ isServer }) => isServer) &&
+    clusters.some(
+      (one) =>
+        one.members.some(({ isServer }) => !isServer) && side.some((server) => one.members.includes(server)),
+    );
+  const pairs = census.flatMap(({ by, groups, unplaced }) =>
+    groups.slice(groups.length === 2 ? 1 : 0).flatMap((b) => {
+      const others = groups.filter((group) => group !== b);
+      const rest = others.flatMap((group) => group.members);
+      const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
+      if (tornBy([rest, b.members], isGuess) !== undefined) return [];
+      if (isGuess && [rest, b.members].some(leavesClients)) return [];
+      const isWhole = others.some((group) => group.isWhole);
+      return { by, unplaced, a: { selector: selectorFor(rest, members, by), members: rest, isWhole }, b };
+    }),
+  );
+  const key = ({ a, b }: SidePair<Member>): string => [a.selector, b.selector].sort().join("\n");
+  return pairs.filter((pair, index) => pairs.findIndex((other) => key(other) === key(pair)) === index);
+}
+
+/** `--a dc1 --b 'qa-*'`, ready for a shell. */
+export function sideArguments({ a, b }: SidePair<unknown>): string {
+  return `--a ${quoteIfNeeded(a.selector)} --b ${quoteIfNeeded(b.selector)}`;
+}
+
+/**
+ * The pair that fits a merge: the members that its finding names are all on one side, which becomes side B.
+ * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
+ * fit.
+ */
+export function sidesOfMerge<Member>(
+  pairs: readonly SidePair<Member>[],
+  isNamed: (member: Member) => boolean,
+): SidePair<Member> | undefined {
+  return (
+    pairs
+      .flatMap((pair) => [pair, { ...pair, a: pair.b, b: pair.a }])
+      .find(
+        ({ a, b }) =>
+          !a.members.some(isNamed) &&
+          b.members.some(isNamed) &&
+          (b.members.every(isNamed) || (a.isWhole && b.isWhole)),
+      ) ?? pairs.find(({ a, b }) => a.isWhole && b.isWhole)
+  );
+}
