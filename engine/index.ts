@@ -7,8 +7,7 @@ export { escapeControlChars } from "./base/controlChars.ts";
 export { formatVia, parseVia, type Via } from "./base/via.ts";
 export { series } from "./base/message.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
-export { CONSUL_API_PORTS, parseApiUrl } from "./protocol/products/apiUrl.ts";
-export { NOMAD_PORTS } from "./protocol/products/agentFacts.ts";
+export { parseApiUrl } from "./protocol/products/apiUrl.ts";
 export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";
 export { rosterOfView, type Roster, type RosterMember } from "./remediate/firewall/roster.ts";
 export {

@@ -2,6 +2,7 @@
  * Implements the API for other extensions (`types.d.ts`), and offers the MCP server to VS Code's assistant.
  */
 import * as vscode from "vscode";
+import { PRODUCTS } from "../engine/base/products.ts";
 import { toDiagnostic } from "./linting/inEditor.ts";
 import { pathOf, uriOf } from "./linting/linting.ts";
 import { messageOf, type Log } from "./log.ts";
@@ -100,7 +101,7 @@ function openPools(sessions: Sessions): string[] {
   return sessions
     .list()
     .filter(({ pool, view }) => {
-      const isPlain = view?.info.encrypted !== true && pool.label === "" && pool.kind !== "ring";
+      const isPlain = view?.info.encrypted !== true && pool.label === "" && !PRODUCTS[pool.kind].isTcpOnly;
       return pool.api === undefined && pool.via === undefined && pool.poolType === "lan" && isPlain;
     })
     .map(({ pool }) => seedText(pool));

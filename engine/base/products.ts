@@ -6,15 +6,25 @@
 /** `ring` is the memberlist of Loki, Tempo and Mimir; `memberlist` is that of any other program. */
 export const POOL_KINDS = ["consul", "nomad", "serf", "memberlist", "ring"] as const;
 export type PoolKind = (typeof POOL_KINDS)[number];
+/** Those that are programs of their own, built on Serf. `serf` also stands for an agent of unknown product. */
+export type Product = "consul" | "nomad" | "serf";
+export type PoolType = "lan" | "wan";
+
+// Names and commands have literal types, so that `term` accepts them as texts that need no redaction.
+type Name = "Consul" | "Nomad" | "Serf" | "memberlist" | "Loki, Tempo, or Mimir";
+type Command = `${Product} ${string}`;
+type Service = "RPC" | "server RPC" | "HTTP" | "HTTPS" | "gRPC" | "gRPC TLS" | "DNS";
 
 interface ProductFacts {
-  readonly name: string;
+  readonly name: Name;
   /** What it calls one cluster. Where there is Raft, each has its own. */
   readonly clusterNoun: "datacenter" | "region" | "cluster";
   /** The default, like every port here. */
   readonly gossipPort: number;
   /** Of a second pool, in which the servers of all clusters meet. */
   readonly wanPort?: number;
+  /** The ports on which it listens for anything but gossip, each with its name. */
+  readonly services: Readonly<Record<number, Service>>;
   /** Clients are in no pool, and the servers of all clusters share one, with memberlist's WAN timing. */
   readonly onlyServersGossip: boolean;
   /** Members gossip over TCP only, and so can't probe each other on request. */
@@ -22,33 +32,42 @@ interface ProductFacts {
   /** Members keep hash rings in the pool's state. */
   readonly hasRings: boolean;
   /** The values of the tag `role`, if the product sets it. */
-  readonly roles?: { readonly server: string; readonly client?: string };
+  readonly roles?: Roles;
   /** Absent for a library, which has no command line. */
   readonly commands?: Commands;
   readonly raft?: Raft;
 }
 
-/** A product that is a program of its own, built on Serf. */
 interface AgentProduct extends ProductFacts {
   /** Also the name of its systemd unit. */
-  readonly program: string;
+  readonly program: Product;
   readonly configFolder: string;
+  /** How long its pool keeps a failed member. */
+  readonly keptHours: number;
   readonly commands: Commands;
 }
 
 export interface RaftProduct extends AgentProduct {
+  readonly program: RaftKind;
+  readonly roles: Roles;
   readonly api: HttpApi;
+  readonly files: ServerFiles;
   readonly raft: Raft;
 }
 
+interface Roles {
+  readonly server: string;
+  readonly client?: string;
+}
+
 interface Commands {
-  readonly members: string;
-  readonly membersWithTags: string;
-  readonly join: string;
-  readonly forceLeave: string;
-  readonly keygen: string;
-  readonly keyring: string;
-  readonly listKeys: string;
+  readonly members: Command;
+  readonly membersWithTags: Command;
+  readonly join: Command;
+  readonly forceLeave: Command;
+  readonly keygen: Command;
+  readonly keyring: Command;
+  readonly listKeys: Command;
 }
 
 interface HttpApi {
@@ -57,24 +76,31 @@ interface HttpApi {
   readonly variablePrefix: string;
   readonly addressVariable: string;
   readonly tokenVariable: string;
+  readonly loginVariable: string;
+}
+
+interface ServerFiles {
+  /** What follows `data_dir` in the path of the folder with `node-id`, `raft`, and the files below. */
+  readonly subfolder: string;
+  readonly keyring: string;
+  /** Has the members that it joins when it starts. */
+  readonly serfSnapshot: string;
 }
 
 interface Raft {
   /** The servers' RPC port. */
   readonly port: number;
-  /** What follows `data_dir` in the path of a server's folder with `node-id`, `raft` and `serf`. */
-  readonly subfolder: string;
-  readonly listPeers: string;
+  readonly listPeers: Command;
   /** Followed by `save`, `inspect` or `restore`. */
-  readonly snapshot: string;
+  readonly snapshot: Command;
   /** After servers were added, Raft takes no snapshot until something is written. */
-  readonly harmlessWrite: string;
+  readonly harmlessWrite: Command;
   /** Lists the data of the server that it runs on: top-level keys, or jobs. */
-  readonly listData: string;
+  readonly listData: Command;
   /** Prints this server's own keys or jobs. They are equal on all servers of one Raft cluster. */
-  readonly exportData: string;
+  readonly exportData: Command;
   /** Lists what a user would look through for the other side's data. */
-  readonly review: readonly string[];
+  readonly review: readonly Command[];
 }
 
 /** Source: consul agent/config/default.go, agent/consul/{server,client}_serf.go, api/api.go, command/. */
@@ -82,9 +108,11 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   name: "Consul",
   program: "consul",
   configFolder: "/etc/consul.d",
+  keptHours: 72,
   clusterNoun: "datacenter",
   gossipPort: 8301,
   wanPort: 8302,
+  services: { 8300: "server RPC", 8500: "HTTP", 8501: "HTTPS", 8502: "gRPC", 8503: "gRPC TLS", 8600: "DNS" },
   onlyServersGossip: false,
   isTcpOnly: false,
   hasRings: false,
@@ -103,10 +131,11 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
     variablePrefix: "CONSUL",
     addressVariable: "CONSUL_HTTP_ADDR",
     tokenVariable: "CONSUL_HTTP_TOKEN",
+    loginVariable: "CONSUL_HTTP_AUTH",
   },
+  files: { subfolder: "", keyring: "serf/local.keyring", serfSnapshot: "serf/local.snapshot" },
   raft: {
     port: 8300,
-    subfolder: "",
     listPeers: "consul operator raft list-peers",
     snapshot: "consul snapshot",
     harmlessWrite: "consul kv delete lanekeeper-no-such-key",
@@ -121,8 +150,10 @@ export const NOMAD: RaftProduct = {
   name: "Nomad",
   program: "nomad",
   configFolder: "/etc/nomad.d",
+  keptHours: 72,
   clusterNoun: "region",
   gossipPort: 4648,
+  services: { 4646: "HTTP", 4647: "RPC" },
   onlyServersGossip: true,
   isTcpOnly: false,
   hasRings: false,
@@ -141,10 +172,11 @@ export const NOMAD: RaftProduct = {
     variablePrefix: "NOMAD",
     addressVariable: "NOMAD_ADDR",
     tokenVariable: "NOMAD_TOKEN",
+    loginVariable: "NOMAD_HTTP_AUTH",
   },
+  files: { subfolder: "/server", keyring: "serf.keyring", serfSnapshot: "serf/snapshot" },
   raft: {
     port: 4647,
-    subfolder: "/server",
     listPeers: "nomad operator raft list-peers",
     snapshot: "nomad operator snapshot",
     harmlessWrite: "nomad system reconcile summaries",
@@ -159,9 +191,11 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   name: "Serf",
   program: "serf",
   configFolder: "/etc/serf",
+  keptHours: 24,
   clusterNoun: "cluster",
   gossipPort: 7946,
   rpcPort: 7373,
+  services: { 7373: "RPC" },
   onlyServersGossip: false,
   isTcpOnly: false,
   hasRings: false,
@@ -181,6 +215,7 @@ const MEMBERLIST: ProductFacts = {
   name: "memberlist",
   clusterNoun: "cluster",
   gossipPort: 7946,
+  services: {},
   onlyServersGossip: false,
   isTcpOnly: false,
   hasRings: false,
@@ -198,7 +233,8 @@ export const PRODUCTS: Readonly<Record<PoolKind, ProductFacts>> = {
 };
 
 /** The products whose servers keep data in Raft. */
-export type RaftKind = "consul" | "nomad";
+export const RAFT_KINDS = ["consul", "nomad"] as const;
+export type RaftKind = (typeof RAFT_KINDS)[number];
 
 export function hasRaft(kind: PoolKind): kind is RaftKind {
   return PRODUCTS[kind].raft !== undefined;
@@ -206,6 +242,33 @@ export function hasRaft(kind: PoolKind): kind is RaftKind {
 
 export function hasWanPool(kind: PoolKind): boolean {
   return PRODUCTS[kind].wanPort !== undefined;
+}
+
+export function hasForceLeave(kind: PoolKind): boolean {
+  return PRODUCTS[kind].commands !== undefined;
+}
+
+/** Whether it is the product's second pool. Nomad's only pool, or Serf's with WAN timing, is not. */
+export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
+  return poolType === "wan" && hasWanPool(kind);
+}
+
+/** Lists the members of that pool. */
+export function membersCommandOf(kind: PoolKind, poolType: PoolType): string {
+  return agentProductOf(kind).commands.members + (isWanPool(kind, poolType) ? " -wan" : "");
+}
+
+/** The product that gossips on this port by default. Serf stands for all that use memberlist's. */
+export function productOfPort(port: number): PoolKind | undefined {
+  return POOL_KINDS.find((kind) => port === PRODUCTS[kind].gossipPort || port === PRODUCTS[kind].wanPort);
+}
+
+/** The product that sets this `role` tag. Other programs use `node` too; `agentFacts` tells them apart. */
+export function productOfRole(role: string | undefined): RaftKind | undefined {
+  if (role === undefined) return undefined;
+  return RAFT_KINDS.find(
+    (kind) => role === PRODUCTS[kind].roles?.server || role === PRODUCTS[kind].roles?.client,
+  );
 }
 
 /** Whose commands to print about Raft. Servers that show no sign of their product are taken for Consul's. */

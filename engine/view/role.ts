@@ -1,4 +1,5 @@
 /** A member's role, from its tags, Raft or its rings, and the reasons why a member needs attention. */
+import { productOfRole, raftProductOf } from "../base/products.ts";
 import { ringRoles } from "./ring.ts";
 import { addressOf, stateOf, tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
 
@@ -16,9 +17,9 @@ export function roleOf(view: PoolView, id: MemberId): string {
 
 function readRole(view: PoolView, id: MemberId): string {
   const role = tagRecord(view, id)["role"] ?? "";
-  // Source: consul agent/consul/server_serf.go and client_serf.go; nomad nomad/server.go setupSerf.
-  if (role === "consul" || role === "nomad") return "server";
-  return role === "node" ? "client" : role;
+  const product = productOfRole(role);
+  if (product === undefined) return role;
+  return role === raftProductOf(product).roles.server ? "server" : "client";
 }
 
 export type RaftRole = "leader" | "voter" | "nonvoter";

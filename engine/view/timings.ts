@@ -2,6 +2,7 @@
  * How long probes and suspicions take in a pool, by memberlist's LAN or WAN defaults. These are estimates,
  * because agents may be configured differently.
  */
+import { PRODUCTS } from "../base/products.ts";
 import type { PoolInfo } from "./view.ts";
 
 export interface Timings {
@@ -22,11 +23,9 @@ const PROFILES = {
 } as const;
 const LONGEST = 6;
 
-/**
- * Nomad's servers use WAN times in every pool. Source: nomad config.go, DefaultConfig; memberlist util.go.
- */
+/** Source: memberlist util.go, suspicionTimeout. */
 export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType">, members: number): Timings {
-  const profile = kind === "nomad" || poolType === "wan" ? "WAN" : "LAN";
+  const profile = PRODUCTS[kind].onlyServersGossip || poolType === "wan" ? "WAN" : "LAN";
   const { suspicionMult, probeIntervalMs, probeTimeoutMs } = PROFILES[profile];
   const scale = Math.max(1, Math.log10(Math.max(1, members)));
   const shortest = Math.round(suspicionMult * scale * probeIntervalMs);

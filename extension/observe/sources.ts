@@ -1,14 +1,14 @@
 /** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
+import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../engine/base/products.ts";
 import {
   coveringRanges,
   formatAddress,
-  NOMAD_PORTS,
   parseApiUrl,
   parseCidr,
   parseHostPort,
   type FleetSummary,
-  type PoolType,
   type PoolKind,
+  type PoolType,
   type PreflightReport,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -29,49 +29,49 @@ export const POOL_CHOICES = [
     poolType: "lan",
     label: t`Consul LAN`,
     detail: t`servers and clients of one datacenter`,
-    defaultPort: 8301,
+    defaultPort: CONSUL.gossipPort,
   },
   {
     kind: "consul",
     poolType: "wan",
     label: t`Consul WAN`,
     detail: t`servers of all datacenters`,
-    defaultPort: 8302,
+    defaultPort: CONSUL.wanPort,
   },
   {
     kind: "nomad",
     poolType: "wan",
     label: t`Nomad servers`,
     detail: t`servers of all regions`,
-    defaultPort: 4648,
+    defaultPort: NOMAD.gossipPort,
   },
   {
     kind: "serf",
     poolType: "lan",
     label: "Serf",
     detail: t`plain Serf agents, LAN timing`,
-    defaultPort: 7946,
+    defaultPort: SERF.gossipPort,
   },
   {
     kind: "serf",
     poolType: "wan",
     label: t`Serf, WAN profile`,
     detail: t`plain Serf agents started with -profile=wan`,
-    defaultPort: 7946,
+    defaultPort: SERF.gossipPort,
   },
   {
     kind: "memberlist",
     poolType: "lan",
     label: "memberlist",
     detail: t`anything else that speaks memberlist, such as Alertmanager`,
-    defaultPort: 7946,
+    defaultPort: PRODUCTS.memberlist.gossipPort,
   },
   {
     kind: "ring",
     poolType: "lan",
     label: t`Loki, Tempo, or Mimir`,
     detail: t`the memberlist pool that keeps their rings, over TCP only`,
-    defaultPort: 7946,
+    defaultPort: PRODUCTS.ring.gossipPort,
   },
 ] as const satisfies readonly PoolChoice[];
 
@@ -197,9 +197,9 @@ export function readSource(
     const url = parseApiUrl(text);
     return url.ok ? { ok: true, value: { kind, ...url.value } } : url;
   }
-  const location = parseHostPort(text, kind === "serfRpc" ? 7373 : 8301);
+  const location = parseHostPort(text, kind === "serfRpc" ? SERF.rpcPort : CONSUL.gossipPort);
   if (!location.ok) return location;
-  const other = kind === "gossip" ? parseHostPort(text, 7946) : location;
+  const other = kind === "gossip" ? parseHostPort(text, SERF.gossipPort) : location;
   const isPortOpen = other.ok && other.value.port !== location.value.port;
   return { ok: true, value: { kind, ...location.value, ...(isPortOpen ? { isPortOpen } : {}) } };
 }
@@ -208,15 +208,17 @@ export function readSource(
 function likelyKinds(text: string): readonly SourceKind[] {
   if (/^[a-z]+:\/\//i.test(text)) return ["consulHttp"];
   const port = Number(/:(\d+)$/.exec(text)?.[1] ?? 0);
-  if ([8500, 8501, NOMAD_PORTS.http].includes(port)) return ["consulHttp", "gossip", "serfRpc"];
-  if (port === 7373) return ["serfRpc", "gossip", "consulHttp"];
+  if ([...Object.values(CONSUL.api.ports), NOMAD.api.ports.http].includes(port))
+    return ["consulHttp", "gossip", "serfRpc"];
+  if (port === SERF.rpcPort) return ["serfRpc", "gossip", "consulHttp"];
   return ["gossip", "consulHttp", "serfRpc"];
 }
 
 /** The kind of pool that most likely belongs to a source. */
 export function guessSource({ kind, port }: PoolAddress): ReturnType<typeof guessPool> {
-  if (kind === "consulHttp") return guessPool(port === NOMAD_PORTS.http ? NOMAD_PORTS.gossip : 8301);
-  return guessPool(kind === "serfRpc" ? 7946 : port);
+  if (kind === "consulHttp")
+    return guessPool(port === NOMAD.api.ports.http ? NOMAD.gossipPort : CONSUL.gossipPort);
+  return guessPool(kind === "serfRpc" ? SERF.gossipPort : port);
 }
 
 export interface FoundSeed {
@@ -230,15 +232,12 @@ export interface FoundSeed {
 /** At most this many are offered; the Agent Configs view has them all. */
 const SEEDS_MAX = 20;
 
-/** Gossip ports by product, for seeds without a port. */
-const PORTS: Readonly<Record<string, number>> = { consul: 8301, nomad: 4648, serf: 7946 };
-
 /** Each address once. Templates and auto-join strings are not addresses, and are left out. */
 export function workspaceSeeds(fleet: FleetSummary | undefined): readonly FoundSeed[] {
   const found = new Map<string, FoundSeed>();
   for (const { name, product, seeds } of fleet?.lanes ?? []) {
     for (const { text, path, line } of seeds) {
-      const read = /[=\s{}$]/.test(text) ? undefined : parseHostPort(text, PORTS[product] ?? 7946);
+      const read = /[=\s{}$]/.test(text) ? undefined : parseHostPort(text, PRODUCTS[product].gossipPort);
       if (read?.ok !== true) continue;
       const { host, port } = read.value;
       const address = formatAddress({ ip: host, port });

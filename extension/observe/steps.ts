@@ -1,5 +1,6 @@
 /** The steps of *Observe Pool…* after the address: for a gossip port, and for the API of an agent. */
 import * as vscode from "vscode";
+import { hasRaft, isWanPool } from "../../engine/base/products.ts";
 import {
   formatVia,
   keyFingerprint,
@@ -157,12 +158,11 @@ function budgetText(report: PreflightReport): string {
 }
 
 export const chooseApiPool: ObserveStep = async (frame, draft) => {
-  const items = POOL_CHOICES.filter(({ kind }) => kind === "consul" || kind === "nomad").map((choice) => ({
+  const items = POOL_CHOICES.filter(({ kind }) => hasRaft(kind)).map((choice) => ({
     label: choice.label,
-    detail:
-      choice.kind === "consul" && choice.poolType === "wan"
-        ? t`${choice.detail}; known only to server agents`
-        : choice.detail,
+    detail: isWanPool(choice.kind, choice.poolType)
+      ? t`${choice.detail}; known only to server agents`
+      : choice.detail,
     choice,
   }));
   const active = items.find(({ choice }) => choice === draft.choice);

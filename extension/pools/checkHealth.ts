@@ -64,6 +64,6 @@ async function askToCheck(pool: KnownPool): Promise<boolean> {
     pool.confirmedCidrs.length === 0
       ? t`Only ${seedText(pool)} is contacted. To check the other members too, edit the pool's IP ranges.`
       : t`Only ${seedText(pool)} and members in ${pool.confirmedCidrs.join(", ")} are contacted.`;
-  const detail = [...describeCheck(pool.kind === "ring").map((sentence) => textOf(sentence)), contacted];
+  const detail = [...describeCheck(pool.kind).map((sentence) => textOf(sentence)), contacted];
   return askInDialog(t`Check the health of ${pool.name}?`, detail.join("\n\n"), t`Send Pings`);
 }

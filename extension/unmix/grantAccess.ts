@@ -2,14 +2,8 @@
  * Gives a runbook the access that it lacks: more IP ranges, a gossip port, or the HTTP API of its servers.
  */
 import * as vscode from "vscode";
-import {
-  CONSUL_API_PORTS,
-  missingRanges,
-  NOMAD_PORTS,
-  rosterOfView,
-  type RunbookCase,
-  type SideKey,
-} from "../../engine/index.ts";
+import { raftProductOf } from "../../engine/base/products.ts";
+import { missingRanges, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { setSource, startDraft } from "../observe/observeDraft.ts";
@@ -107,7 +101,7 @@ function endpointItems(
   const servers = namesText(members.filter(({ isServer, side }) => isServer && side !== "apart"));
   const schemes = known?.scheme === "https" ? (["https", "http"] as const) : (["http", "https"] as const);
   return schemes.map((scheme) => {
-    const usual = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
+    const usual = raftProductOf(poolKind).api.ports[scheme];
     const port = Number(typed) || (scheme === known?.scheme ? known.port : usual);
     const detail = t`Asks ${servers} until the runbook ends. Changes nothing.`;
     return { label: `${scheme}://SERVER:${port}`, detail, scheme, port };

@@ -3,6 +3,7 @@
  * the kind of merge if a wrong guess could do harm. The back button leads to the sides.
  */
 import type * as vscode from "vscode";
+import { hasRaft } from "../../engine/base/products.ts";
 import {
   assign,
   isIsolationNext,
@@ -123,8 +124,7 @@ const askFirewallFormat: Step = async (frame, draft) => {
 /** Offers the likeliest kind first. The firewall format is the usual one, and a row changes it. */
 const askKind: Step = async (frame, draft) => {
   const opened = caseOf({ ...draft, kind: undefined });
-  const hasRaft = ["consul", "nomad"].includes(draft.view.info.kind);
-  const placeHolder = hasRaft
+  const placeHolder = hasRaft(draft.view.info.kind)
     ? t`What kind of merge is it? If you aren't sure about Raft, choose “Merged pools and Raft”`
     : t`What kind of merge is it?`;
   const format = {
@@ -132,7 +132,7 @@ const askKind: Step = async (frame, draft) => {
     description: textOf(draft.firewallFormat.title),
     mergeKind: undefined,
   };
-  const kinds = kindChoices(opened?.ok === true ? opened.value.kind : "pools", hasRaft);
+  const kinds = kindChoices(opened?.ok === true ? opened.value.kind : "pools", hasRaft(draft.view.info.kind));
   const result = await pickStep(frame, placeHolder, [...kinds, format]);
   if (result.kind !== "next") return result;
   draft.kind = result.value.mergeKind;

@@ -1,4 +1,5 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
+import { isWanPool } from "../../engine/base/products.ts";
 import { wholeText } from "../../engine/view/formatting.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { roleOf } from "../../engine/view/role.ts";
@@ -130,7 +131,7 @@ export function countsText({ counts, view, isStale }: Card): string {
   const states = MEMBER_STATES.filter((state) => counts[state] > 0);
   const text = states.map((state) => `${wholeText(counts[state])} ${STATE_WORDS[state]}`).join(", ");
   if (isStale) return t`last known: ${text}`;
-  return view.info.kind === "consul" && view.info.poolType === "wan" ? t`servers: ${text}` : text;
+  return isWanPool(view.info.kind, view.info.poolType) ? t`servers: ${text}` : text;
 }
 
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Shown while there is no runbook: the merges, what can be done without one, and the failed members. */
+  import { hasForceLeave } from "../../engine/base/products.ts";
   import { isAboutHealth } from "../../engine/view/health.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import { isMerge, memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
@@ -17,7 +18,7 @@
   const edges = $derived(view.edges.filter(({ expected }) => !expected));
   /** Rings and plain memberlist have no force-leave. Members of another side are offered together. */
   const failed = $derived(
-    isRingView(view) || view.info.kind === "memberlist" || edges.length > 0
+    isRingView(view) || !hasForceLeave(view.info.kind) || edges.length > 0
       ? []
       : [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed"),
   );

@@ -8,7 +8,7 @@ import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
 import { textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
-import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
 import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";
@@ -102,8 +102,8 @@ export function withPort(to: string, from: string): string {
 const UNKNOWN_PORT = 1;
 /** Gossip ports by API port, for Nomad's HTTP API and Serf's RPC. Consul's depends on the pool type. */
 const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
-  [NOMAD_PORTS.http, NOMAD_PORTS.gossip],
-  [7373, 7946],
+  [NOMAD.api.ports.http, NOMAD.gossipPort],
+  [SERF.rpcPort, SERF.gossipPort],
 ]);
 
 function joinAccess(

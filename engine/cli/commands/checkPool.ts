@@ -68,7 +68,7 @@ async function runCheckPool(
   const request = { ...first, seeds: requests.map(({ seed }) => seed) };
   const refusal = refusalToCheck(request);
   if (refusal !== undefined) return exitWith(2, problemText(refusal));
-  for (const sentence of describeCheck(first.kind === "ring")) warn(sentence);
+  for (const sentence of describeCheck(first.kind)) warn(sentence);
   warn(
     options.cidr.length === 0
       ? t`Only the given addresses are contacted. To check the other members too, add --cidr.`

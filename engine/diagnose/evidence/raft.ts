@@ -1,5 +1,6 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers share a Raft. */
-import { NOMAD_PORTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
+import { NOMAD } from "../../base/products.ts";
+import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "./evidence.ts";
@@ -68,7 +69,7 @@ function isComplete({ coverage }: Reading): boolean {
 }
 
 export function isOfNomad({ peers }: Peers): boolean {
-  return peers.some(({ address }) => address.endsWith(`:${NOMAD_PORTS.rpc}`));
+  return peers.some(({ address }) => address.endsWith(`:${NOMAD.raft.port}`));
 }
 
 /** The IP of `ip:port`. */

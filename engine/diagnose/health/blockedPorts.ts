@@ -1,6 +1,7 @@
 /** Members that answer one kind of request and never another, and those that only this machine misses. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { Probe } from "./signals.ts";
@@ -197,8 +198,8 @@ export function tcpBlocked(tally: Tally): Found[] {
   const fromPeers = tally.subjects.flatMap((member) => {
     const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
     const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
-    // Rings send their pings over TCP too.
-    if (tally.pool.kind === "ring") return [];
+    // Their pings go over TCP too.
+    if (PRODUCTS[tally.pool.kind].isTcpOnly) return [];
     if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
     const evidence = msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`;
     return [noTcp(member, evidence, tryIt(member))];

@@ -1,6 +1,7 @@
 /** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, term } from "../../base/message.ts";
+import { agentProductOf, hasRaft, PRODUCTS } from "../../base/products.ts";
 import type { Found } from "./cause.ts";
 import { THIS_MACHINE, type Listing } from "./signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
@@ -36,7 +37,8 @@ function findSides(tally: Tally, fits: (a: Listing, b: Listing) => boolean): rea
 export function split(tally: Tally): Found[] {
   const [a, b] = findSides(tally, (a, b) => overlaps(a.failed, b.alive) && overlaps(b.failed, a.alive));
   if (a === undefined || b === undefined) return [];
-  const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
+  const larger = tally.names(a.alive);
+  const smaller = tally.names(b.alive);
   return [
     {
       kind: "split",
@@ -61,8 +63,7 @@ export function notJoined(tally: Tally): Found[] {
   const { hint } = expected;
   const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
   const { kind } = tally.pool;
-  const join = { consul: term("consul join"), nomad: term("nomad server join"), serf: term("serf join") };
-  const hasRaft = kind === "consul" || kind === "nomad";
+  const join = term(agentProductOf(kind).commands.join);
   return [
     {
       kind: "notJoined",
@@ -71,12 +72,12 @@ export function notJoined(tally: Tally): Found[] {
       sentence: msg`The pool is split into two separate pools: ${larger} in one, ${smaller} in the other.`,
       evidence: [msg`Their lists have no alive member in common.`, ...(hint === undefined ? [] : [hint])],
       toBeCertain: hint === undefined ? "" : msg`If they are meant to be two pools, nothing is wrong.`,
-      firstStep: hasRaft
+      firstStep: hasRaft(kind)
         ? msg`Compare the Raft peers of both sides first. If each side has its own leader, don't join them:
-            one side would lose its data. Otherwise, join them with \`${join[kind]}\` and set
+            one side would lose its data. Otherwise, join them with \`${join}\` and set
             \`retry_join\`.`
-        : kind === "serf"
-          ? msg`If they should be one pool, join them with \`${join[kind]}\` and set \`retry_join\`.`
+        : PRODUCTS[kind].commands !== undefined
+          ? msg`If they should be one pool, join them with \`${join}\` and set \`retry_join\`.`
           : msg`If they should be one pool, give both sides the same join addresses, and restart one side.`,
     },
   ];

@@ -1,4 +1,5 @@
 /** The cells of a table's row, for rows that no pattern of a whole row matches. */
+import { productOfRole } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { MemberState } from "../../view/view.ts";
 import { STATE } from "./tokens.ts";
@@ -122,7 +123,7 @@ export function factsOfTruncatedTags(text: string): AgentFacts | undefined {
   // Newer Consuls print `ap` and `segment` for every member, even for a plain Serf agent.
   const isAgent = found.length > 1 && found.some((tag) => !/^,?(?:ap|segment)=/.test(tag));
   const tags = tagsOf(text);
-  if (!isAgent || /^(?:consul|node|nomad)$/.test(tags["role"] ?? "")) return undefined;
+  if (!isAgent || productOfRole(tags["role"]) !== undefined) return undefined;
   const { dc = "", region = "" } = tagsOf(text.slice(0, text.lastIndexOf(",") + 1));
   return { ...NO_FACTS, product: "region" in tags ? "nomad" : "consul", datacenter: dc, region };
 }

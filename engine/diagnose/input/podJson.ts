@@ -6,6 +6,7 @@
  */
 import { parseIp } from "../../base/address.ts";
 import { asList, asRecord, asText, asUint, field, parseJson } from "../../base/foreignJson.ts";
+import { CONSUL, PRODUCTS } from "../../base/products.ts";
 import { isoMs } from "../../base/time.ts";
 import { ALERTMANAGER, RING_SYSTEMS, systemOfName } from "../../view/ring.ts";
 import { NO_EVIDENCE, type Evidence } from "../evidence/evidence.ts";
@@ -102,7 +103,7 @@ const ENTERPRISE_IMAGES = new Map([
   ["enterprise-metrics", "mimir"],
 ]);
 const API_PORTS = new Map([
-  ["consul", 8500],
+  ["consul", CONSUL.api.ports.http],
   [ALERTMANAGER, 9093],
   ["loki", 3100],
   ["tempo", 3200],
@@ -118,7 +119,9 @@ const AGENT = { isServer: false, mayRunAlone: false, label: "" };
 function readRing(container: Container, labels: unknown, pod: string): PodAgent | undefined {
   const { image, ports } = container;
   const ofImage = RING_SYSTEMS.includes(image) ? image : ENTERPRISE_IMAGES.get(image);
-  const hasPort = ports.some(({ name, port }) => port === 7946 || /memberlist|gossip/.test(name));
+  const hasPort = ports.some(
+    ({ name, port }) => port === PRODUCTS.ring.gossipPort || /memberlist|gossip/.test(name),
+  );
   const names = hasPort ? [image, textAt(labels, "app.kubernetes.io/name"), pod] : [];
   const product = ofImage ?? names.map(systemOfName).find((system) => system !== "");
   if (product === undefined) return undefined;
@@ -146,14 +149,14 @@ function readConsul({ image, args, ports }: Container, labels: unknown): PodAgen
   const portOf = (names: RegExp, usual: number): number | undefined =>
     ports.find(({ name, port }) => names.test(name) || port === usual)?.port;
   const isAgent = /^consul(?:-enterprise)?$/.test(image) && args.some((arg) => /\bagent\b/.test(arg));
-  if (!isAgent && portOf(/^serf-?lan/, 8301) === undefined) return undefined;
-  const http = portOf(/^http$/, 8500);
-  const https = http === undefined ? portOf(/^https$/, 8501) : undefined;
+  if (!isAgent && portOf(/^serf-?lan/, CONSUL.gossipPort) === undefined) return undefined;
+  const http = portOf(/^http$/, CONSUL.api.ports.http);
+  const https = http === undefined ? portOf(/^https$/, CONSUL.api.ports.https) : undefined;
   return {
     ...AGENT,
     product: "consul",
-    isServer: textAt(labels, "component") === "server" || portOf(/^server$/, 8300) !== undefined,
-    api: { port: https ?? http ?? 8500, isTls: https !== undefined, pathPrefix: "" },
+    isServer: textAt(labels, "component") === "server" || portOf(/^server$/, CONSUL.raft.port) !== undefined,
+    api: { port: https ?? http ?? CONSUL.api.ports.http, isTls: https !== undefined, pathPrefix: "" },
   };
 }
 

@@ -3,8 +3,8 @@
  * meant. Where the lists don't show it, the answer is "unknown", never "fine".
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
+import { raftProductOf } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import { NO_EVIDENCE, type MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import { byDatacenter, byRegion, poolsOf, type Pool } from "./pools.ts";
@@ -228,7 +228,7 @@ function mayBeNew({ place, pool, self, isRing }: Side): JoinAnswer {
     );
   return unknown(
     msg`Can't tell, because ${name} is alone, but gossip doesn't show whether it has Raft data of another cluster.`,
-    msg`Give its HTTP API instead, such as http://${self?.ip ?? place}:${pool.product === "nomad" ? NOMAD_PORTS.http : 8500}.`,
+    msg`Give its HTTP API instead, such as http://${self?.ip ?? place}:${raftProductOf(pool.product).api.ports.http}.`,
   );
 }
 

@@ -7,9 +7,9 @@ import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
+import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { parseApiUrl, splitLogin } from "../../protocol/products/apiUrl.ts";
-import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
 
 export interface ApiFlags {
@@ -34,7 +34,8 @@ export type RepeatedApis = Partial<Record<"http" | "rpc", true | string | readon
 
 /** One set of flags for each address. Both kinds at once stay in one set, which `resolveApiTarget` refuses. */
 export function apiFlagsOf({ http = [], rpc = [] }: RepeatedApis): Pick<ApiFlags, "http" | "rpc">[] {
-  const [urls, ports] = [[http].flat(), [rpc].flat()];
+  const urls = [http].flat();
+  const ports = [rpc].flat();
   if (urls[0] !== undefined && ports[0] !== undefined) return [{ http: urls[0], rpc: ports[0] }];
   return [...urls.map((url) => ({ http: url })), ...ports.map((port) => ({ rpc: port }))];
 }
@@ -67,8 +68,6 @@ export async function resolveApiTarget(
   return ok(undefined);
 }
 
-type Product = "consul" | "nomad";
-
 /** Source of the variables' names and meaning: consul api/api.go; nomad api/api.go. */
 async function consulTarget(
   flags: ApiFlags,
@@ -93,7 +92,7 @@ async function consulTarget(
   const tls = await tlsIdentity(
     flags,
     environment,
-    owner ?? (seed.port === NOMAD_PORTS.http ? "nomad" : "consul"),
+    owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul"),
   );
   if (!tls.ok) return tls;
   const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : owner);
@@ -137,7 +136,7 @@ interface HttpTarget {
   readonly url: string;
   readonly seed: AttachRequest["seed"];
   /** The product whose variable names the address; undefined if none does, or both. */
-  readonly owner: Product | undefined;
+  readonly owner: RaftKind | undefined;
 }
 
 /** Parses an address by the rules of the product whose variable has the same text or origin. */
@@ -155,7 +154,7 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   }
   const usual = text === consul || text === nomad ? WEB_PORTS : undefined;
   const asWritten = parseApiUrl(text, false, usual);
-  const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD_PORTS.http && /^http:/i.test(text);
+  const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD.api.ports.http && /^http:/i.test(text);
   // A port that a variable names with https:// can't also speak plain HTTP.
   const isNamedWithTls = [consul, nomad].some((named) => {
     const other = /^https:/i.test(named) ? parseApiUrl(named, true, WEB_PORTS) : undefined;
@@ -176,7 +175,7 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   return ok({ url: url.value.url, seed: { host, port }, owner: ownerOf(isAt(consul, isSsl), isAt(nomad)) });
 }
 
-function ownerOf(isConsul: boolean, isNomad: boolean): Product | undefined {
+function ownerOf(isConsul: boolean, isNomad: boolean): RaftKind | undefined {
   return isConsul === isNomad ? undefined : isConsul ? "consul" : "nomad";
 }
 
@@ -187,23 +186,23 @@ function ownerOf(isConsul: boolean, isNomad: boolean): Product | undefined {
 async function readLogin(
   { tokenFile }: ApiFlags,
   environment: Environment,
-  owner: Product | undefined,
+  owner: RaftKind | undefined,
 ): Promise<Result<HttpLogin & Pick<Extract<ApiAccess, { kind: "consulHttp" }>, "logins">, string>> {
   const given = tokenFile === undefined ? undefined : await tokenIn(tokenFile);
-  const hasBasicAuth = Object.values(BASIC_AUTH).some((name) => (environment[name] ?? "") !== "");
+  const basicAuthOf = (product: RaftKind): string =>
+    environment[raftProductOf(product).api.loginVariable] ?? "";
+  const hasBasicAuth = RAFT_KINDS.some((product) => basicAuthOf(product) !== "");
   if (given !== undefined && !(given.ok && owner === undefined && hasBasicAuth))
-    return given.ok
-      ? login(given.value, owner === undefined ? undefined : environment[BASIC_AUTH[owner]])
-      : given;
+    return given.ok ? login(given.value, owner === undefined ? undefined : basicAuthOf(owner)) : given;
   const consulToken = async (): Promise<Result<string, string>> => {
     const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
     const text = file === "" ? ok("") : await tokenIn(file);
-    return text.ok && text.value === "" ? ok(environment["CONSUL_HTTP_TOKEN"] ?? "") : text;
+    return text.ok && text.value === "" ? ok(environment[CONSUL.api.tokenVariable] ?? "") : text;
   };
-  const of = async (product: Product): Promise<Result<HttpLogin, string>> => {
-    const own = product === "consul" ? consulToken : () => ok(environment["NOMAD_TOKEN"] ?? "");
+  const of = async (product: RaftKind): Promise<Result<HttpLogin, string>> => {
+    const own = product === "consul" ? consulToken : () => ok(environment[NOMAD.api.tokenVariable] ?? "");
     const token = given ?? (await own());
-    const shown = token.ok ? login(token.value, environment[BASIC_AUTH[product]]) : token;
+    const shown = token.ok ? login(token.value, basicAuthOf(product)) : token;
     const isOwn = given === undefined && shown.ok && shown.value.token !== undefined;
     return isOwn ? ok({ ...shown.value, product }) : shown;
   };
@@ -213,8 +212,6 @@ async function readLogin(
   const nomad = await of("nomad");
   return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
 }
-
-const BASIC_AUTH = { consul: "CONSUL_HTTP_AUTH", nomad: "NOMAD_HTTP_AUTH" } as const;
 
 export async function tokenIn(file: string): Promise<Result<string, string>> {
   const text = await read(file, "token");
@@ -239,15 +236,15 @@ function bytesOf(secret: string): Uint8Array {
 async function tlsIdentity(
   flags: ApiFlags,
   environment: Environment,
-  owner: Product,
+  owner: RaftKind,
 ): Promise<Result<TlsIdentity, string>> {
-  const product = owner === "nomad" ? "NOMAD" : "CONSUL";
+  const prefix = raftProductOf(owner).api.variablePrefix;
   const files = {
-    ca: flags.caFile ?? environment[`${product}_CACERT`],
-    clientCertificate: flags.clientCertFile ?? environment[`${product}_CLIENT_CERT`],
-    clientKey: flags.clientKeyFile ?? environment[`${product}_CLIENT_KEY`],
+    ca: flags.caFile ?? environment[`${prefix}_CACERT`],
+    clientCertificate: flags.clientCertFile ?? environment[`${prefix}_CLIENT_CERT`],
+    clientKey: flags.clientKeyFile ?? environment[`${prefix}_CLIENT_KEY`],
   };
-  const serverName = flags.tlsServerName ?? environment[`${product}_TLS_SERVER_NAME`] ?? "";
+  const serverName = flags.tlsServerName ?? environment[`${prefix}_TLS_SERVER_NAME`] ?? "";
   const identity: Record<string, string> =
     serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };
   for (const [name, file] of Object.entries(files)) {
@@ -256,10 +253,10 @@ async function tlsIdentity(
     if (!text.ok) return text;
     identity[name] = text.value;
   }
-  const folder = environment[`${product}_CAPATH`] ?? "";
+  const folder = environment[`${prefix}_CAPATH`] ?? "";
   if (identity["ca"] !== undefined || folder === "") return ok(identity);
   const ca = await certificatesIn(folder);
-  return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${product}_CAPATH: ${ca.error}`);
+  return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${prefix}_CAPATH: ${ca.error}`);
 }
 
 /** All certificates in a folder, which is used if no CA file is named. Source: go-rootcerts, LoadCACerts. */
@@ -280,8 +277,8 @@ async function serfTarget(
   given: string | true,
   environment: Environment,
 ): Promise<Result<ApiTarget, string>> {
-  const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1:7373" : given;
-  const seed = parseHostPort(text, 7373);
+  const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1" : given;
+  const seed = parseHostPort(text, SERF.rpcPort);
   if (!seed.ok) return seed;
   const file = authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await read(authFile, "auth");
   if (!file.ok) return file;

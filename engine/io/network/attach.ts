@@ -6,7 +6,7 @@ import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
-import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { CONSUL, NOMAD, productOfRole, RAFT_KINDS } from "../../base/products.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
@@ -139,7 +139,7 @@ async function loginFor(
   const product = await http.product();
   http.end();
   if (!product.ok) return product;
-  const usual = Number(new URL(url).port) === NOMAD_PORTS.http ? "nomad" : "consul";
+  const usual = Number(new URL(url).port) === NOMAD.api.ports.http ? "nomad" : "consul";
   return ok({ ...logins[product.value ?? usual], ...forAnyone });
 }
 
@@ -256,7 +256,7 @@ export function preflightReport(view: PoolView): PreflightReport {
   const [first] = view.reporters;
   const asked = first?.member === undefined ? undefined : members[first.member]?.datacenter;
   const datacenters = [...counts].sort(
-    ([a, x], [b, y]) => Number(b === asked) - Number(a === asked) || y - x,
+    ([one, ofOne], [other, ofOther]) => Number(other === asked) - Number(one === asked) || ofOther - ofOne,
   );
   return {
     answeredBy: first?.address ?? "",
@@ -275,12 +275,12 @@ export function preflightReport(view: PoolView): PreflightReport {
 
 /** Servers of a WAN pool are called `node.datacenter`. Source: consul server_serf.go. */
 function isWanMember({ name, tags }: MemberRow): boolean {
-  return tags["role"] === "consul" && name.endsWith(`.${tags["dc"] ?? ""}`);
+  return tags["role"] === CONSUL.roles.server && name.endsWith(`.${tags["dc"] ?? ""}`);
 }
 
 function detectPoolKind(members: readonly MemberRow[]): PoolKind {
-  if (members.some(({ tags }) => tags["role"] === "consul" || tags["role"] === "node")) return "consul";
-  if (members.some(({ tags }) => tags["role"] === "nomad")) return "nomad";
+  const product = RAFT_KINDS.find((kind) => members.some(({ tags }) => productOfRole(tags["role"]) === kind));
+  if (product !== undefined) return product;
   return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
 }
 
@@ -321,7 +321,7 @@ export async function planMember(
   await looked.value.detach();
   const ip = access.ip ?? (await addressTowards(seed.value));
   const identity = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
-  const kind = isConsul(seen) ? ("consul" as const) : request.kind;
+  const kind = preflightReport(seen).kind === "consul" ? ("consul" as const) : request.kind;
   const view = { ...seen, info: { ...seen.info, kind } };
   const refusal = refusalToJoin(identity, view);
   if (refusal !== undefined) return fail(refusal);
@@ -358,13 +358,4 @@ async function resolveSeed({ seed }: AttachRequest): Promise<Result<Address, Poo
 
 function infoOf({ poolId, poolName, kind, poolType, environment }: AttachRequest): PoolInfo {
   return { id: poolId, name: poolName, kind, poolType, environment, attach: "member", encrypted: undefined };
-}
-
-function isConsul({ strings, tagSets }: PoolView): boolean {
-  return tagSets.some((set) =>
-    set.some((id, i) => {
-      const value = strings[set[i + 1] ?? -1];
-      return i % 2 === 0 && strings[id] === "role" && (value === "consul" || value === "node");
-    }),
-  );
 }

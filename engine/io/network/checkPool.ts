@@ -1,6 +1,7 @@
 /** Runs a check of a pool's health on sockets. */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { sshCommand } from "../../base/via.ts";
 import { needsUdp } from "../../observe/client/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -27,7 +28,7 @@ export interface CheckRequest extends Pick<
 /** Why a pool can't be checked this way, and what to run instead. Only a ring is checked without UDP. */
 export function refusalToCheck(request: CheckRequest): PoolProblem | undefined {
   const { via, kind, seeds, confirmedCidrs } = request;
-  if (via === undefined || kind === "ring") return undefined;
+  if (via === undefined || PRODUCTS[kind].isTcpOnly) return undefined;
   const words = [
     ...seeds.map(({ host, port }) => formatAddress({ ip: host, port })),
     `--cidr ${confirmedCidrs.join(",") || "RANGES"}`,

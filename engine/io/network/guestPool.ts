@@ -5,6 +5,7 @@
 import { isLoopback, parseCidr, type Address, type Cidr } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
@@ -82,7 +83,7 @@ export class GuestPool extends FedPool implements PoolSource {
     this.seedName =
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs);
-    this.transport = new GuestTransport(security, [seed], confirmed, info.kind === "ring");
+    this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer = new Observer(info, options.membersMax);
     this.feed = new PoolFeed(
       this.observer.viewBuilder,

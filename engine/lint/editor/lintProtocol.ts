@@ -6,6 +6,7 @@ import type { JoinLine, JoinLines, MergedPool } from "../../view/remediation.ts"
 import type { LintFinding, FindingLocation, ResolvedFix, Severity } from "../finding.ts";
 import type { LaneIsolation } from "../laneIsolation.ts";
 import type { LiveLane, LivePool } from "../live/comparison.ts";
+import type { GossipProduct } from "../model/agent.ts";
 import type { Span } from "../parse/tree.ts";
 
 export type { LintFinding, FindingLocation, LaneIsolation, LiveLane, LivePool };
@@ -33,7 +34,7 @@ export interface FileFindings {
 export interface LaneSummary {
   readonly id: string;
   readonly name: string;
-  readonly product: string;
+  readonly product: GossipProduct;
   /** Environment, `""` where there is only one. */
   readonly site: string;
   /** Fingerprints of the lane's gossip keys, never the keys themselves. */

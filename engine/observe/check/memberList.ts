@@ -1,6 +1,7 @@
 /** The member lists that a check reads, and the pool that they describe together. */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { addTo, majorityOf } from "../../base/collections.ts";
+import { productOfRole } from "../../base/products.ts";
 import { decodeSerfState } from "../../protocol/serf/pushPullMessage.ts";
 import { decodeTags, tagValue } from "../../protocol/serf/tags.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
@@ -23,12 +24,6 @@ export interface MemberList {
   readonly members: ReadonlyMap<string, KnownMember>;
 }
 
-const KIND_OF_ROLE: ReadonlyMap<string, PoolKind> = new Map([
-  ["consul", "consul"],
-  ["node", "consul"],
-  ["nomad", "nomad"],
-]);
-
 export function readMemberList(rows: PushPullColumns, askedAt: string): MemberList {
   const decoded = decodeSerfState(rows.userState);
   const serf = decoded.ok ? decoded.value : undefined;
@@ -46,7 +41,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
     const state = stateOfRow(rows, row, name, serf);
     const incarnation = rows.incarnations[row] ?? 0;
     members.set(name, { name, address, state, incarnation, datacenter: tag("dc") });
-    kind = KIND_OF_ROLE.get(tag("role")) ?? kind;
+    kind = productOfRole(tag("role")) ?? kind;
     if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
   // The table of causes keeps the empty name for this machine.

@@ -1,4 +1,5 @@
 /** What a check asks, step by step. Each step sees the answers to all steps before it. */
+import { PRODUCTS } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
 import { isActive, type KnownMember } from "./memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
@@ -27,7 +28,7 @@ type Steps<Result> = Generator<readonly Request[], Result, Results>;
 /** Yields the requests of each step. `checked` gets the members that are checked closely. */
 export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Random): Steps<void> {
   let results = yield seeds.map((to) => ({ kind: "list", to }));
-  const isRing = results.kind === "ring";
+  const { isTcpOnly } = PRODUCTS[results.kind];
   if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
   for (let hop = 0; hop < LIST_HOPS; hop += 1) {
     const added = choose(results, checked, random);
@@ -38,9 +39,9 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
     results = yield unread.map((to) => ({ kind: "list", to }));
   }
   const peers = checked.filter((peer) => !results.isUnusable(peer));
-  const round = isRing ? (["tcp"] as const) : ROUND;
+  const round = isTcpOnly ? (["tcp"] as const) : ROUND;
   const direct = peers.flatMap((to) => repeat(ROUNDS, round).map((kind) => ({ kind, to })));
-  const pairs = (isRing ? [] : peers).flatMap((to, at) =>
+  const pairs = (isTcpOnly ? [] : peers).flatMap((to, at) =>
     // Each helper begins with its neighbor, so that not all ping the same member at once.
     [...peers.slice(at + 1), ...peers.slice(0, at)]
       .filter((target) => results.mayPing(to, target))
@@ -49,7 +50,7 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   // In a small pool, each pair is tried several times, so that every member has enough pings to show loss.
   const tries = Math.floor((CHECKED_MAX - 1) / Math.max(1, peers.length - 1));
   results = yield [...direct, ...repeat(tries, pairs)];
-  if (isRing) return;
+  if (isTcpOnly) return;
   results = yield [...retryPairs(results, pairs, RETRIES), ...repeatPings(results, peers)];
   // A member that has restarted meanwhile must not look as if only some could reach it.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
@@ -72,7 +73,7 @@ function reachable(results: Results): { member: KnownMember; peer: Peer }[] {
 
 /** Pings the members of a large pool once, and again those that didn't answer. */
 function* screen(before: Results, random: Random): Steps<Results> {
-  const kinds = before.kind === "ring" ? (["tcp"] as const) : (["paddedUdp", "tcp"] as const);
+  const kinds = PRODUCTS[before.kind].isTcpOnly ? (["tcp"] as const) : (["paddedUdp", "tcp"] as const);
   const ping = (to: Peer): Request[] => kinds.map((kind) => ({ kind, to }));
   const active = reachable(before).filter(({ member }) => isActive(member));
   const peers = shuffled(active, random)

@@ -5,6 +5,7 @@
 import type { Cidr } from "../../base/address.ts";
 import type { Input, Machine, Outbox } from "../../base/machine.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { PRODUCTS, type PoolKind } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
@@ -26,9 +27,9 @@ const SMALL_POOL_MS_MAX = 58_000;
 const LARGE_POOL_MS_MAX = 118_000;
 
 /** What a check will send. Users see this before it begins. */
-export function describeCheck(isRing: boolean): Message[] {
+export function describeCheck(kind: PoolKind): Message[] {
   return [
-    isRing
+    PRODUCTS[kind].isTcpOnly
       ? msg`This check reads the lists of up to ${CHECKED_MAX} members, and pings members over TCP.`
       : msg`This check reads the lists of up to ${CHECKED_MAX} members, pings members over TCP, over UDP and
           with ${PADDED_PACKET_BYTES} bytes, and asks them to ping each other.`,

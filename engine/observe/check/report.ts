@@ -1,5 +1,6 @@
 /** The result of a check as data: who reaches whom, the findings, and what stays open. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
 import type { HealthFinding } from "../../diagnose/health/signals.ts";
 import { compareNames } from "../../view/nameOrder.ts";
@@ -49,7 +50,7 @@ export function buildReport(
 ): CheckReport {
   const peers = [...checked].sort((a, b) => compareNames(a.name, b.name));
   const members = peers.map((peer) => checkedMember(results, peer));
-  const pairs = (results.kind === "ring" ? [] : peers).flatMap((from) =>
+  const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
   const findings = findCauses(signalsOf(results));
@@ -70,7 +71,7 @@ export function buildReport(
     healthy:
       members.length < poolSize
         ? msg`No problem found in a sample of this pool.`
-        : results.kind === "ring"
+        : PRODUCTS[results.kind].isTcpOnly
           ? msg`No problem found: every member answers, and lists all others as alive.`
           : msg`Healthy: every member answers, and reaches all others.`,
   }[verdict];
@@ -101,7 +102,7 @@ function scopeOf(results: Results, checked: number, pairsTried: number): Message
     msg`Checked ${checked} of ${size}{1 member|# members}.`,
     asked > checked ? msg`${asked - checked} more got only a first ping.` : "",
   ]);
-  if (results.kind === "ring")
+  if (PRODUCTS[results.kind].isTcpOnly)
     return [members, msg`A ring gossips over TCP only, so the paths between its members weren't tested.`];
   return [
     joinMessages([members, msg`Tried ${pairsTried} of ${size * (size - 1)} pairs, counting each direction.`]),

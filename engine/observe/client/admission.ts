@@ -14,6 +14,7 @@ import {
   type Cidr,
 } from "../../base/address.ts";
 import { joinMessages, listed, msg, term, textOf, type Message } from "../../base/message.ts";
+import { agentProductOf, productOfRole, PRODUCTS } from "../../base/products.ts";
 import { isConsulServer, type PoolLane } from "../../protocol/products/mergeGuards.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { isObserver } from "../../protocol/products/tags.ts";
@@ -48,7 +49,7 @@ export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): 
       GUEST,
     );
   }
-  return kind === "nomad" ? onlyServersJoin(name) : undefined;
+  return PRODUCTS[kind].onlyServersGossip ? onlyServersJoin(name) : undefined;
 }
 
 /** Nomad servers reject any other member, which would then have a one-sided view of the pool. */
@@ -61,7 +62,8 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
   const pool = refusalOfPool(view.info);
   if (pool !== undefined) return pool;
   const members = rowsOf(view);
-  if (members.some(({ tags }) => tags["role"] === "nomad")) return onlyServersJoin(view.info.name);
+  if (members.some(({ tags }) => productOfRole(tags["role"]) === "nomad"))
+    return onlyServersJoin(view.info.name);
   if (!MEMBER_NAME.test(name)) {
     return refused(
       msg`"${name}" isn't a valid member name.`,
@@ -90,7 +92,7 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
 /** What joining does and what it leaves behind. The user reads and confirms this first. */
 export function consequencesOfJoining(identity: JoinIdentity, view: PoolView): string {
   const others = rowsOf(view).filter(({ state }) => state === "alive").length;
-  const hours = view.info.kind === "consul" ? 72 : 24;
+  const hours = agentProductOf(view.info.kind).keptHours;
   const catalog =
     view.info.kind === "consul"
       ? msg`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
@@ -175,7 +177,7 @@ function isFormerObserver({ state, tags }: MemberRow): boolean {
 }
 
 function isConsulAgent({ tags }: MemberRow): boolean {
-  return tags["role"] === "consul" || tags["role"] === "node";
+  return productOfRole(tags["role"]) === "consul";
 }
 
 function isServer(tags: Readonly<Record<string, string>>): boolean {

@@ -1,6 +1,7 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
+import { CONSUL, productOfPort, PRODUCTS, SERF } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { CHECK_MACOS, checkTunnel, problem, usualService } from "./problems.ts";
 
@@ -266,19 +267,16 @@ export function notSerfRpc(address: string, what: Message): PoolProblem {
 function withUsualService(address: string, message: Message): Message {
   const hostAndPort = hostPort(address);
   const port = Number(hostAndPort.slice(hostAndPort.lastIndexOf(":") + 1));
-  const isMeant = address.includes("://") ? HTTP_PORTS.includes(port) : port === RPC_PORT;
+  const isMeant = address.includes("://") ? HTTP_PORTS.includes(port) : port === SERF.rpcPort;
   const service = isMeant ? undefined : (usualService(hostAndPort) ?? usualGossip(port));
   return service === undefined ? message : joinMessages([message, msg`That is usually ${service}.`]);
 }
 
-const HTTP_PORTS = [80, 443, 8500, 8501];
-const RPC_PORT = 7373;
+const HTTP_PORTS = [80, 443, ...Object.values(CONSUL.api.ports)];
 
-/** Source: default ports of serf, consul and nomad. */
 function usualGossip(port: number): Message | undefined {
-  if (port === 8301 || port === 8302) return msg`Consul's gossip port`;
-  if (port === 7946) return msg`Serf's gossip port`;
-  return port === 4648 ? msg`Nomad's gossip port` : undefined;
+  const kind = productOfPort(port);
+  return kind === undefined ? undefined : msg`${term(PRODUCTS[kind].name)}'s gossip port`;
 }
 
 /** `host:port` of a URL; any other text is returned as it is. */

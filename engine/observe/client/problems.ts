@@ -2,7 +2,8 @@
 import { isLoopback, parseHostPort } from "../../base/address.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import type { Outbox, StreamEnd } from "../../base/machine.ts";
-import { joinMessages, listed, msg, mapArguments, type Message } from "../../base/message.ts";
+import { joinMessages, listed, mapArguments, msg, term, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import type { Framing } from "../../protocol/wire/packet.ts";
@@ -323,24 +324,14 @@ export class PoolProblems {
   }
 }
 
-const SERVICES: ReadonlyMap<number, Message> = new Map<number, Message>([
-  [8300, msg`Consul's server RPC port`],
-  [8500, msg`Consul's HTTP port`],
-  [8501, msg`Consul's HTTPS port`],
-  [8502, msg`Consul's gRPC port`],
-  [8600, msg`Consul's DNS port`],
-  [7373, msg`Serf's RPC port`],
-  [4646, msg`Nomad's HTTP port`],
-  [4647, msg`Nomad's RPC port`],
-  [22, "SSH"],
-  [80, "HTTP"],
-  [443, "HTTPS"],
-]);
+const COMMON_SERVICES: Readonly<Record<number, string>> = { 22: "SSH", 80: "HTTP", 443: "HTTPS" };
 
-/**
- * The service that usually listens on the port of `ip:port`, if any is known. Source: the default ports of
- * Consul, Nomad and Serf.
- */
+/** The service that usually listens on the port of `ip:port`, if any is known. */
 export function usualService(address: string): Message | undefined {
-  return SERVICES.get(Number(address.slice(address.lastIndexOf(":") + 1)));
+  const port = Number(address.slice(address.lastIndexOf(":") + 1));
+  for (const { name, services } of Object.values(PRODUCTS)) {
+    const service = services[port];
+    if (service !== undefined) return msg`${term(name)}'s ${term(service)} port`;
+  }
+  return COMMON_SERVICES[port];
 }

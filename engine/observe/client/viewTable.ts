@@ -3,6 +3,7 @@
  * once; rows are never reused.
  */
 import { hideIn } from "../../base/hideSecrets.ts";
+import { NOMAD } from "../../base/products.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
 import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../view/columns.ts";
 import type { MemberId, PoolInfo, StringId, TagSet } from "../../view/view.ts";
@@ -132,7 +133,7 @@ export class ViewTable {
  * server it is the region, which is the unit that shares a Raft.
  */
 export function datacenterOf(name: string, tags: Tags, { poolType }: PoolInfo): string {
-  const isNomad = tags.some(([key, value]) => key === "role" && value === "nomad");
+  const isNomad = tags.some(([key, value]) => key === "role" && value === NOMAD.roles.server);
   const region = isNomad ? tags.find(([key]) => key === "region") : undefined;
   if (region !== undefined) return region[1];
   const tag = tags.find(([key]) => key === "dc") ?? tags.find(([key]) => key === "datacenter");

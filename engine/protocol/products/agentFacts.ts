@@ -4,11 +4,11 @@
  */
 import { textFromBytes } from "../../base/bytes.ts";
 import { hideIn } from "../../base/hideSecrets.ts";
+import { productOfRole, type Product } from "../../base/products.ts";
 import { decodeSerfPushPull } from "../serf/pushPullMessage.ts";
 import { OBSERVER_TAGS } from "./tags.ts";
 
-/** Who wrote the tags; `serf` is any agent that is neither Consul nor Nomad. */
-export type Product = "consul" | "nomad" | "serf";
+export type { Product };
 export type Role = "server" | "client" | "unknown";
 
 /** A member's tags. Records made from network data have no prototype. */
@@ -83,12 +83,12 @@ export function releaseTag(tags: TagRecord, key: string): string {
 
 /** Reads the tags of one member. */
 export function agentFacts(tags: TagRecord): AgentFacts {
-  const role = tags["role"] ?? "";
+  const product = productOfRole(tags["role"]);
   // Other programs use the role `node` too, but only Consul's agents also have tags for protocol and
   // datacenter.
   const isConsul = tags["vsn"] !== undefined || tags["dc"] !== undefined || tags["build"] !== undefined;
-  if ((role === "consul" || role === "node") && isConsul) return consulFacts(tags);
-  return role === "nomad" ? nomadFacts(tags) : plainSerfFacts(tags);
+  if (product === "consul" && isConsul) return consulFacts(tags);
+  return product === "nomad" ? nomadFacts(tags) : plainSerfFacts(tags);
 }
 
 /** The tags that Consul and Nomad have in common. */
@@ -121,9 +121,6 @@ function plainSerfFacts(tags: TagRecord): AgentFacts {
     ...(isObserver ? { isObserver } : {}),
   };
 }
-
-/** Consul's default ports. Source: consul agent/config/default.go. */
-export const CONSUL_PORTS = { rpc: 8300, lan: 8301, wan: 8302 } as const;
 
 /**
  * Reads the tags of a member whose role is `consul` or `node`. Source: consul agent/consul/server_serf.go,
@@ -167,9 +164,6 @@ export function leaderIn(userState: Uint8Array): string | undefined {
   const [last] = elections.sort((a, b) => b.time - a.time);
   return last === undefined ? undefined : textFromBytes(last.payload);
 }
-
-/** Nomad's default ports. Source: nomad command/agent/config.go, DefaultConfig. */
-export const NOMAD_PORTS = { http: 4646, rpc: 4647, gossip: 4648 } as const;
 
 /**
  * Reads the tags of a member whose role is `nomad`. Only servers gossip, all regions in one pool, under the

@@ -5,18 +5,13 @@
 import { parseHostPort } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import { CONSUL } from "../../base/products.ts";
 
 export interface ApiUrl {
   /** Without a trailing slash. */
   readonly url: string;
   readonly host: string;
   readonly port: number;
-}
-
-/** The port of an address that names none. */
-export interface UsualPorts {
-  readonly http: number;
-  readonly https: number;
 }
 
 /** An address without its login, so that it can be shown. */
@@ -49,8 +44,6 @@ function percentDecoded(text: string): string | undefined {
   }
 }
 
-export const CONSUL_API_PORTS: UsualPorts = { http: 8500, https: 8501 };
-
 /**
  * With `isTlsAsked` the scheme is `https` even if `http://` is written, so that a token is never sent in
  * plain text.
@@ -58,7 +51,7 @@ export const CONSUL_API_PORTS: UsualPorts = { http: 8500, https: 8501 };
 export function parseApiUrl(
   text: string,
   isTlsAsked = false,
-  usual = CONSUL_API_PORTS,
+  usual = CONSUL.api.ports,
 ): Result<ApiUrl, string> {
   const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
   if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);

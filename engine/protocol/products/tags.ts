@@ -3,6 +3,7 @@
  * clusters and simulations: we never join a live pool with the tags of an agent. Source: consul
  * agent/consul/server_serf.go setupSerfConfig; client_serf.go setupSerf.
  */
+import { CONSUL } from "../../base/products.ts";
 import { tagValue, type Tags } from "../serf/tags.ts";
 
 export interface ConsulIdentity {
@@ -48,7 +49,7 @@ export function clientTags({ datacenter, id, build, segment = "" }: ConsulIdenti
 
 /** A server, in the LAN pool of its datacenter. */
 export function serverLanTags(server: ConsulServer): Tags {
-  const { wanPort = 8302, segments = {} } = server;
+  const { wanPort = CONSUL.wanPort, segments = {} } = server;
   const served = Object.entries(segments).map(([name, address]) => [`sl_${name}`, address] as const);
   return [...serverTags(server), ...served, ["wan_join_port", String(wanPort)]];
 }

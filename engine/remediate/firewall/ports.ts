@@ -1,5 +1,5 @@
 /** The ports that a side listens on, from its members' tags, or else the product's defaults. */
-import { CONSUL_PORTS, NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
+import { CONSUL, PRODUCTS } from "../../base/products.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { RosterMember } from "./roster.ts";
 
@@ -33,10 +33,6 @@ export interface PortGroup {
 }
 
 const GOSSIP = ["tcp", "udp"] as const;
-const RPC_DEFAULTS: Readonly<Partial<Record<PoolKind, number>>> = {
-  consul: CONSUL_PORTS.rpc,
-  nomad: NOMAD_PORTS.rpc,
-};
 
 export function portGroups(
   members: readonly RosterMember[],
@@ -59,11 +55,11 @@ export function portGroups(
         "WAN gossip",
         GOSSIP,
         servers.map(({ wanPort }) => wanPort),
-        CONSUL_PORTS.wan,
+        CONSUL.wanPort,
       ),
     );
   }
-  const rpcDefault = RPC_DEFAULTS[kind];
+  const rpcDefault = PRODUCTS[kind].raft?.port;
   if (choice.serverRpc && rpcDefault !== undefined && servers.length > 0) {
     groups.push(
       group(

@@ -2,14 +2,13 @@
  * How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself.
  */
 import { formatAddress, isLoopback, parseHostPort } from "../../base/address.ts";
+import { raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { coveringRanges, missingRanges } from "../../observe/client/admission.ts";
 import { looksLikeTunnel, splitMember } from "../../observe/client/tunnels.ts";
-import { NOMAD_PORTS } from "../../protocol/products/agentFacts.ts";
-import { CONSUL_API_PORTS, parseApiUrl } from "../../protocol/products/apiUrl.ts";
+import { parseApiUrl } from "../../protocol/products/apiUrl.ts";
 import { commandBlocks } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { serverTools } from "./agentText.ts";
 import { hasSharedRaft, type CaseMember } from "./case.ts";
 import { agentsToRead } from "./checks.ts";
 import type { Access, Journal } from "./journal.ts";
@@ -125,7 +124,7 @@ function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "") {
   const parsed = parseApiUrl(knownUrl);
   const known = parsed.ok ? parsed.value : undefined;
   const scheme = known?.url.startsWith("https:") === true ? "https" : "http";
-  const usualPort = poolKind === "nomad" ? NOMAD_PORTS.http : CONSUL_API_PORTS[scheme];
+  const usualPort = raftProductOf(poolKind).api.ports[scheme];
   const port = known !== undefined && members.some(({ ip }) => ip === known.host) ? known.port : usualPort;
   return { scheme, port, isDefault: scheme === "http" && port === usualPort };
 }
@@ -138,7 +137,7 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
   const { scheme, port, isDefault } = likelyApi(journal, http[0]);
   if (isDefault) return lines;
-  const { addressVariable, variablePrefix } = serverTools(journal.case.poolKind);
+  const { addressVariable, variablePrefix } = raftProductOf(journal.case.poolKind).api;
   const settings = Object.entries({
     [addressVariable]: `${scheme}://127.0.0.1:${port}`,
     [`${variablePrefix}_CACERT`]: caFile,

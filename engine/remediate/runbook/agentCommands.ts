@@ -5,6 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
+import { agentProductOf, hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { shellWord } from "../../base/shell.ts";
 import type { SideKey } from "../firewall/sides.ts";
 import {
@@ -13,9 +14,9 @@ import {
   hostNames,
   onEach,
   RUN_NOTE,
+  serverFolder,
   startLine,
   stopLine,
-  unitOf,
 } from "./agentText.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
@@ -64,12 +65,9 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
         !ids.includes(id),
     );
   const [partition] = partitionsOf(journal.case);
+  const inPartition = partition === undefined ? "" : ` -partition ${shellWord(partition)}`;
   const join =
-    poolKind === "nomad"
-      ? "nomad server join"
-      : poolKind === "consul"
-        ? `consul join${poolType === "wan" ? " -wan" : partition === undefined ? "" : ` -partition ${shellWord(partition)}`}`
-        : "serf join";
+    agentProductOf(poolKind).commands.join + (isWanPool(poolKind, poolType) ? " -wan" : inPartition);
   const alone = stuck.filter((member) => peerOf(member) === undefined);
   return {
     title: t`Let ${memberNames(stuck)} join another of your own members again`,
@@ -92,7 +90,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
 
 function stopCommands({ case: runbookCase }: Journal): ActionCommands {
   const all = hostsOf(runbookCase, "a");
-  const unit = unitOf(runbookCase.poolKind);
+  const unit = agentProductOf(runbookCase.poolKind).program;
   return {
     title: t`Stop all agents of the datacenter`,
     where: t`Root on every host, clients first: ${all.length} hosts.`,
@@ -155,12 +153,10 @@ const REJOINS = `awk '/^alive: /{ at = $NF; sub(/^alive: /, ""); sub(/ [^ ]*$/, 
 
 function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
   const { poolKind, poolType } = runbookCase;
-  const file =
-    poolKind === "consul"
-      ? `"\${${DATA_DIR}:?}/serf/${poolType === "wan" ? "remote" : "local"}.snapshot"`
-      : poolKind === "nomad"
-        ? `"\${${DATA_DIR}:?}/server/serf/snapshot"`
-        : '"${SNAPSHOT:?}"';
+  const inFolder = isWanPool(poolKind, poolType)
+    ? "serf/remote.snapshot"
+    : raftProductOf(poolKind).files.serfSnapshot;
+  const file = hasRaft(poolKind) ? `${serverFolder(poolKind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
   return {
     title: t`Find snapshots that bring the other side back`,
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,
@@ -177,7 +173,7 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
     }),
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
-      poolKind === "consul" || poolKind === "nomad"
+      hasRaft(poolKind)
         ? DATA_DIR_NOTE
         : t`SNAPSHOT is the agent's snapshot_path on that host. An agent without one rejoins no members by itself.`,
     ],

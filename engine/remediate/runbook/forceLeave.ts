@@ -4,6 +4,7 @@
  * in test/netns: serfIsolation, serfTraps and serfReturns.
  */
 import { msg, series, t, type Message } from "../../base/message.ts";
+import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import type { Roster, RosterMember } from "../firewall/roster.ts";
 import { lineText } from "../firewall/plainText.ts";
@@ -260,7 +261,7 @@ function lanWanRefusal(roster: Roster): Refusal | undefined {
 /** Plain memberlist has no force-leave. Source: memberlist config.go, GossipToTheDeadTime. */
 function forgettingRefusal({ kind }: Roster): Refusal | undefined {
   if (kind === "ring") return { reason: t`a ring's pool has no force-leave`, advice: RING_WAY };
-  if (kind !== "memberlist") return undefined;
+  if (hasForceLeave(kind)) return undefined;
   return {
     reason: t`memberlist has no force-leave`,
     advice: t`Nothing to do: when gossip is blocked, failed members are removed within a minute or two.`,
@@ -270,10 +271,9 @@ function forgettingRefusal({ kind }: Roster): Refusal | undefined {
 /** In a WAN pool, no member is force-left if one server is too old for `force-leave -wan`. */
 function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
   // A member without an address was reaped, so its version doesn't matter.
-  const old =
-    poolType === "wan" && kind === "consul"
-      ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
-      : undefined;
+  const old = isWanPool(kind, poolType)
+    ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
+    : undefined;
   if (old === undefined) return undefined;
   return {
     reason: t`${lineText(old.name, 40)} (${old.build === "" ? t`version unknown` : old.build}) does not know force-leave -wan`,
@@ -308,12 +308,12 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
       t`Nothing is pruned. That is safe only if every agent shows the name as left, and not every agent was read.`,
     );
   }
-  if (kind === "consul" && poolType === "wan")
+  if (isWanPool(kind, poolType))
     notes.push(
       t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
     );
   const servers = members.filter(({ isServer, datacenter }) => isServer && datacenter !== "");
-  if (kind === "consul" && poolType === "lan" && servers.length > 0) {
+  if (hasWanPool(kind) && poolType === "lan" && servers.length > 0) {
     const wanNames = servers.map(({ name, datacenter }) => lineText(wanName(name, datacenter), 60));
     notes.push(
       t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,

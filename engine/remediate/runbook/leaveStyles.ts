@@ -3,6 +3,7 @@
  * list, in `$listing`, is known to have everybody: Consul's ACLs leave members out, Serf and Nomad show all or none.
  */
 import { unreachable } from "../../base/assert.ts";
+import { agentProductOf, isWanPool } from "../../base/products.ts";
 import { quoteIfNeeded, shellWord } from "../../base/shell.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { LeavePlan } from "./forceLeave.ts";
@@ -13,7 +14,8 @@ export type LeaveStyle = (typeof LEAVE_STYLES)[number];
 
 /** The style of a product when nobody chose one. */
 export function defaultStyle(kind: PoolKind): LeaveStyle {
-  return kind === "consul" ? "cli" : kind === "nomad" ? "nomad" : "serf";
+  const { program } = agentProductOf(kind);
+  return program === "consul" ? "cli" : program;
 }
 
 /** The command for one member that has failed in a pool that isn't merged. */
@@ -21,13 +23,12 @@ export function forceLeaveLine(
   { kind, poolType, partition }: Pick<LeavePlan, "kind" | "poolType" | "partition">,
   name: string,
 ): string {
-  const program = kind === "consul" ? "consul" : kind === "nomad" ? "nomad server" : "serf";
   const flags = [
-    ...(kind === "consul" && poolType === "wan" ? ["-wan"] : []),
+    ...(isWanPool(kind, poolType) ? ["-wan"] : []),
     ...(partition === "" ? [] : ["-partition", quoteIfNeeded(partition)]),
     ...(name.startsWith("-") ? ["--"] : []),
   ];
-  return [program, "force-leave", ...flags, quoteIfNeeded(name)].join(" ");
+  return [agentProductOf(kind).commands.forceLeave, ...flags, quoteIfNeeded(name)].join(" ");
 }
 
 /** `agent:read` shows how many members there are. Source: consul agent_endpoint.go, AgentForceLeave and AgentMembers. */

@@ -4,6 +4,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
+import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
@@ -14,7 +15,7 @@ import {
   onEach,
   rpcPortOf,
   RUN_NOTE,
-  serverTools,
+  serverFolder,
   startLine,
   stopLine,
 } from "./agentText.ts";
@@ -27,7 +28,7 @@ import type { ActionCommands, Remaining } from "./step.ts";
 export function saveCommands(journal: Journal): ActionCommands {
   const { poolKind } = journal.case;
   const sides = sidesOf(journal.case);
-  const { snapshot, listData } = serverTools(poolKind);
+  const { snapshot, listData } = raftProductOf(poolKind).raft;
   return {
     title: t`Copy Raft, then save a snapshot`,
     where: t`Root on the servers. With ACLs, use a management token of the server's own side.`,
@@ -62,7 +63,7 @@ export function saveCommands(journal: Journal): ActionCommands {
  * An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own.
  */
 function saveLines(kind: PoolKind, file: string): string[] {
-  const { snapshot, harmlessWrite } = serverTools(kind);
+  const { snapshot, harmlessWrite } = raftProductOf(kind).raft;
   return [
     `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${harmlessWrite} || :; sleep 5; done`,
     `chmod 600 ${file}`,
@@ -97,7 +98,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
 
 export function resetCommands({ members, poolKind }: RunbookCase, member: number): ActionCommands {
   const server = members.filter(({ id }) => id === member);
-  const { folder } = serverTools(poolKind);
+  const folder = serverFolder(poolKind);
   return {
     title: t`Give ${hostNames(server)} the log of its own leader`,
     where: t`Root on ${hostNames(server)} only.`,
@@ -122,7 +123,7 @@ export function resetCommands({ members, poolKind }: RunbookCase, member: number
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);
   // Stays English: it is a command.
-  const save = `${serverTools(runbookCase.poolKind).snapshot} save -stale ${file}`;
+  const save = `${raftProductOf(runbookCase.poolKind).raft.snapshot} save -stale ${file}`;
   return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
 }
 
@@ -133,7 +134,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const otherServers = runningServers(journal, otherSide(on));
   const leaderFile = snapshotName(journal.case, otherSide(on), "-leader");
   const [own, other] = [names[on], names[otherSide(on)]];
-  const { snapshot, listData, exportData } = serverTools(poolKind);
+  const { snapshot, listData, exportData } = raftProductOf(poolKind).raft;
   // Without a token, every server gives the same empty or refused answer. Stays English: it is a command.
   const stateSum = `data=$(${exportData}); case $data in "["*"{"*) echo "$data" | cksum ;; *) echo "no sum: the answer is empty or was refused" >&2; false ;; esac`;
   return {
@@ -174,16 +175,16 @@ const STILL_FEDERATED = msg`If one side is federated, the other datacenters keep
 export function reviewAfterRestore(journal: Journal): Remaining {
   const { names, poolKind } = journal.case;
   const servers = sidesOf(journal.case).flatMap((side) => runningServers(journal, side).slice(0, 1));
-  const isConsul = poolKind === "consul";
+
   const lines = [
     ...onEach(servers),
-    ...serverTools(poolKind).review,
-    ...(isConsul ? ["consul members -wan"] : []),
+    ...raftProductOf(poolKind).raft.review,
+    ...(hasWanPool(poolKind) ? [membersCommandOf(poolKind, "wan")] : []),
   ];
   return {
     notes: [
       msg`${names.a} and ${names.b} may each hold data of the other, unless you restored a backup from before the merge. Values may have been overwritten or deleted.`,
-      ...(isConsul ? [STILL_FEDERATED] : []),
+      ...(hasWanPool(poolKind) ? [STILL_FEDERATED] : []),
     ],
     commands: { title: t`List the data to review`, where: "", files: [], lines, notes: [] },
   };
@@ -191,7 +192,7 @@ export function reviewAfterRestore(journal: Journal): Remaining {
 
 /** Restores the file that `restoreCommands` saved first, on whichever side that was. */
 export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
-  return `${serverTools(poolKind).snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
+  return `${raftProductOf(poolKind).raft.snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
 }
 
 function runningServers(journal: Journal, side: SideKey): CaseMember[] {
@@ -219,7 +220,8 @@ const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, 
 export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const { members, names, poolKind } = journal.case;
   const down = downMembers(journal);
-  const { snapshot, folder, rpcPort: usualPort } = serverTools(poolKind);
+  const { snapshot, port: usualPort } = raftProductOf(poolKind).raft;
+  const folder = serverFolder(poolKind);
   const servers = members.filter(({ side, isServer, id }) => side === on && isServer && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
   const unknown = servers.filter((server) => !NODE_ID.test(idOf(server)) || server.ip === "");
@@ -256,7 +258,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       RUN_NOTE,
       DATA_DIR_NOTE,
       t`Every server is written as a voter; what was a read replica before has to be made one again.`,
-      ...(poolKind === "nomad" ? [NOMAD_CLIENTS] : []),
+      ...(PRODUCTS[poolKind].onlyServersGossip ? [NOMAD_CLIENTS] : []),
       ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
     ],
   };
@@ -264,6 +266,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
 
 function unknownText(servers: readonly CaseMember[], unknown: readonly CaseMember[], kind: PoolKind): string {
   if (servers.length === 0) return t`This side has no server that is known and not stopped.`;
-  const { folder, rpcPort } = serverTools(kind);
+  const folder = serverFolder(kind);
+  const rpcPort = raftProductOf(kind).raft.port;
   return t`No peers.json was written: the node id (Raft protocol 3) or the address of ${memberNames(unknown)} was not read before. Read \`${folder}/node-id"\` there and write an array of {"id": NODE_ID, "address": "IP:${rpcPort}", "non_voter": false}, one entry a server.`;
 }

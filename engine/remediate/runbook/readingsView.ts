@@ -4,6 +4,7 @@
  */
 import { listPeers } from "../../diagnose/verdict/steps.ts";
 import { t } from "../../base/message.ts";
+import { agentProductOf, isWanPool } from "../../base/products.ts";
 import type { ReadingCount, ReadingsView } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { hasSharedRaft, type CaseMember } from "./case.ts";
@@ -50,11 +51,7 @@ export function readingsView(
   const oldest = ({ listAtMs, raftAtMs = Infinity }: (typeof agents)[number]): number =>
     Math.min(listAtMs, raftAtMs);
   const members =
-    poolKind === "consul"
-      ? `consul members -detailed${poolType === "wan" ? " -wan" : ""}`
-      : poolKind === "nomad"
-        ? "nomad server members -verbose"
-        : "serf members";
+    agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, poolType) ? " -wan" : "");
   return {
     lists: countOf(agents.map(({ listAtMs }) => listAtMs)),
     raft: countOf(agents.flatMap(({ raftAtMs }) => raftAtMs ?? [])),

@@ -3,6 +3,7 @@ import { utcText } from "../../base/time.ts";
 import { markdownText } from "../../base/markdown.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, t, textOf } from "../../base/message.ts";
+import { hasForceLeave } from "../../base/products.ts";
 import { buildPolicy, CAREFUL } from "../firewall/buildPolicy.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { firewallFormatOf } from "../firewall/formats/index.ts";
@@ -119,7 +120,7 @@ function failureText({ a, b, kind, poolType }: Policy): string {
   const [more, fewer] = sides.sort((one, other) => other.count - one.count);
   if (more === undefined || fewer === undefined) return "";
   const within = (own: number, others: number): string => waitText(failureWindow(own, others, poolType).toMs);
-  const next = kind === "ring" ? "" : t`Begin a force-leave on ${more.name}.`;
+  const next = hasForceLeave(kind) ? t`Begin a force-leave on ${more.name}.` : "";
   return more.count === fewer.count
     ? t`That takes up to ${within(more.count, fewer.count)}.`
     : textOf(

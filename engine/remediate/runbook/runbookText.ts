@@ -5,6 +5,7 @@
 import { utcText } from "../../base/time.ts";
 import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { joinMessages, msg, t, textOf, type Sentence } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { KINDS, type Certainty } from "../../view/findingKinds.ts";
 import { capital } from "../../view/formatting.ts";
@@ -15,10 +16,8 @@ import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import { instructionOf, type ActionCommands, type Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
-/** Only Consul and Nomad have Raft. */
 export function kindTitle({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Sentence {
-  const hasRaft = poolKind === "consul" || poolKind === "nomad";
-  return kind === "pools" && !hasRaft ? msg`merged pools` : KINDS[kind].runbook.title;
+  return kind === "pools" && !hasRaft(poolKind) ? msg`merged pools` : KINDS[kind].runbook.title;
 }
 
 const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {

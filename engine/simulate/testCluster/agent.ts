@@ -1,6 +1,6 @@
 /** One agent of a cluster: its plan, its state, and its nodes while it runs. */
 import { formatAddress, type Address } from "../../base/address.ts";
-import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
+import { CONSUL } from "../../base/products.ts";
 import { lanGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
@@ -122,5 +122,5 @@ function identityOf({ name: node, datacenter, id }: AgentPlan): Omit<ConsulServe
 }
 
 function serverOf(plan: AgentPlan): ConsulServer {
-  return { ...identityOf(plan), port: CONSUL_PORTS.rpc, wanPort: plan.wan?.port ?? CONSUL_PORTS.wan };
+  return { ...identityOf(plan), port: CONSUL.raft.port, wanPort: plan.wan?.port ?? CONSUL.wanPort };
 }

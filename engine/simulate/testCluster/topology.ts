@@ -14,7 +14,7 @@ import {
 import { bytesFromText, hexFromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
-import { CONSUL_PORTS } from "../../protocol/products/agentFacts.ts";
+import { CONSUL, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
 
@@ -71,7 +71,7 @@ export function planTopology(
       host = nextUsable(host + 1);
       const place = agentAddress(range.value, host, addressing, agents.length, spec.product);
       if (!place.ok) return place;
-      const wan = spec.product === "consul" && role === "server" ? place.value.wan : undefined;
+      const wan = hasWanPool(spec.product) && role === "server" ? place.value.wan : undefined;
       const { lan } = place.value;
       agents.push({ name, datacenter: datacenter.name, role, id: nodeId(`${spec.name}/${name}`), lan, wan });
     }
@@ -159,10 +159,10 @@ function agentAddress(
   const ip = ipFromBytes(bytes);
   if (!ip.ok || !cidrContains(range, ip.value))
     return fail(t`${range.base}/${range.prefixBits} doesn't have enough addresses for this cluster`);
-  const lanPort = product === "consul" ? CONSUL_PORTS.lan : SERF_PORT;
+  const lanPort = PRODUCTS[product].gossipPort;
   return ok({
     lan: { ip: ip.value, port: lanPort },
-    wan: { ip: ip.value, port: CONSUL_PORTS.wan },
+    wan: { ip: ip.value, port: CONSUL.wanPort },
   });
 }
 

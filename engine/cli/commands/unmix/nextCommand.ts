@@ -1,6 +1,7 @@
 /** The command that continues a runbook, ready to be copied, and what to do before it. */
 import path from "node:path";
 import { listed, t, textOf, type Message } from "../../../base/message.ts";
+import { membersCommandOf, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { wrapped, type Terminal } from "../../../base/terminal.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
@@ -190,7 +191,7 @@ function outputToCollect(
     return agents.length === 0 ? [] : [...onEach(agents), command];
   };
   const lines = withApiSettings(journal, [
-    ...block("lists", membersCommand(journal.case)),
+    ...block("lists", membersCommandOf(journal.case.poolKind, journal.case.poolType)),
     ...block("raft", listPeers(journal.case.poolKind)),
   ]);
   return lines.length === 0
@@ -228,14 +229,8 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
 
 /** The API address that the product's own command line uses here, without its login. */
 function usualApi({ poolKind }: RunbookCase): string | undefined {
-  const address = splitLogin(process.env[poolKind === "nomad" ? "NOMAD_ADDR" : "CONSUL_HTTP_ADDR"] ?? "");
+  const address = splitLogin(process.env[raftProductOf(poolKind).api.addressVariable] ?? "");
   return address.ok ? address.value.text : undefined;
-}
-
-function membersCommand({ poolKind, poolType }: RunbookCase): string {
-  if (poolKind === "nomad") return "nomad server members";
-  if (poolKind !== "consul") return "serf members";
-  return poolType === "wan" ? "consul members -wan" : "consul members";
 }
 
 function joinWords(...parts: readonly string[]): string {

@@ -3,6 +3,7 @@
  * English, like the script.
  */
 import { t } from "../../../base/message.ts";
+import { hasWanPool } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
@@ -90,7 +91,7 @@ function readBody(
   // Every server lists itself. An empty answer must not pass for one without the other side.
   const isWhole =
     (raft.length === 1 || (task === "save" && lines.includes("no peers"))) &&
-    lists.length === (task === "check" && runbookCase.poolKind === "consul" ? 2 : 1) &&
+    lists.length === (task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1) &&
     (task === "save" ? members.listed : members.alive).includes(agent) &&
     [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
   if (!isWhole && !(isRefused && task === "save")) return undefined;

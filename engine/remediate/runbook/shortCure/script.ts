@@ -4,114 +4,113 @@
  * stays English, like all commands. test/netns/shortCure.ts runs it on real agents.
  */
 import { formatAddress } from "../../../base/address.ts";
+import {
+  membersCommandOf,
+  NOMAD,
+  raftProductOf,
+  type RaftKind,
+  type RaftProduct,
+} from "../../../base/products.ts";
 import type { RuleFile } from "../../firewall/format.ts";
-import { rpcPortOf, serverTools, type ServerTools } from "../agentText.ts";
+import { rpcPortOf, serverFolder } from "../agentText.ts";
 import type { RunbookCase } from "../case.ts";
 import { cureMembers } from "./members.ts";
 
-/** What differs between the products, besides `ServerTools`. Paths are below the folder with `raft`. */
+/** The lines of the script that differ by more than a command's name. */
 interface Dialect {
-  readonly lists: readonly [own: string, ...others: string[]];
-  /** The list that shows other datacenters. */
-  readonly federation: string;
-  /** The column of a member's state in these lists. */
+  /** The column of a member's state in the lists of members. */
   readonly stateColumn: number;
   /** Takes this server out of Raft: the bare command, and the script's lines. */
   readonly leave: readonly [bare: string, ...lines: string[]];
-  readonly keyring: string;
-  readonly serfSnapshot: string;
   readonly keySetting: string;
   readonly review: string;
 }
 
-const CONSUL: Dialect = {
-  lists: ["consul members", "consul members -wan"],
-  federation: "consul members -wan",
-  stateColumn: 3,
-  leave: [
-    "consul leave",
-    'consul info >/dev/null 2>&1 || use_token "$other_token"',
-    "# The agent may end before it has answered.",
-    'answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac',
-  ],
-  keyring: "serf/local.keyring",
-  serfSnapshot: "serf/local.snapshot",
-  keySetting: 'encrypt = "%s"',
-  review: `keys=$(consul kv get -recurse -detailed -base64)
+const DIALECTS: Readonly<Record<RaftKind, Dialect>> = {
+  consul: {
+    stateColumn: 3,
+    leave: [
+      "consul leave",
+      'consul info >/dev/null 2>&1 || use_token "$other_token"',
+      "# The agent may end before it has answered.",
+      'answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac',
+    ],
+    keySetting: 'encrypt = "%s"',
+    review: `keys=$(consul kv get -recurse -detailed -base64)
   echo "Keys, the last changed first:"
   echo "$keys" | awk -v since="$1" '$1 == "Key" { sub(/^Key +/, ""); key = $0 } $1 == "ModifyIndex" && $2 > since { print $2, key }' | sort -rn
   echo "Services:"
   consul catalog services`,
-};
-
-const NOMAD: Dialect = {
-  lists: ["nomad server members"],
-  federation: "nomad server members",
-  stateColumn: 4,
-  leave: [
-    "nomad operator raft remove-peer -peer-id ID",
-    `id=$(echo "$peers" | awk -v rpc="$rpc" '$3 == rpc { print $2 }')`,
-    'either nomad operator raft remove-peer -peer-id "$id"',
-  ],
-  keyring: "serf.keyring",
-  serfSnapshot: "serf/snapshot",
-  keySetting: 'server { encrypt = "%s" }',
-  review: serverTools("nomad").review.join("\n  "),
+  },
+  nomad: {
+    stateColumn: 4,
+    leave: [
+      "nomad operator raft remove-peer -peer-id ID",
+      `id=$(echo "$peers" | awk -v rpc="$rpc" '$3 == rpc { print $2 }')`,
+      'either nomad operator raft remove-peer -peer-id "$id"',
+    ],
+    keySetting: 'server { encrypt = "%s" }',
+    review: NOMAD.raft.review.join("\n  "),
+  },
 };
 
 export function cureFiles(runbookCase: RunbookCase): RuleFile[] {
-  const tools = serverTools(runbookCase.poolKind);
-  const dialect = runbookCase.poolKind === "nomad" ? NOMAD : CONSUL;
+  const product = raftProductOf(runbookCase.poolKind);
+  const kind = product.program;
+  const dialect = DIALECTS[kind];
+  // Only the WAN pool shows other datacenters. A product without one has a single list.
+  const wanList = membersCommandOf(kind, "wan");
+  const lists = [...new Set([product.commands.members, wanList])];
   const script = [
-    opening(runbookCase, tools),
-    saveTask(tools, dialect),
-    leaveTasks(tools, dialect),
-    resetTask(tools, dialect),
-    restoreTask(tools),
-    checkTasks(tools, dialect),
-    closing(runbookCase, tools),
+    opening(runbookCase, product),
+    saveTask(product, wanList),
+    leaveTasks(product, dialect, lists),
+    resetTask(product, dialect),
+    restoreTask(product),
+    checkTasks(product, dialect, lists),
+    closing(runbookCase, product),
   ].join("\n\n");
   return [
     { name: "cure.sh", languageId: "shellscript", text: `${script}\n` },
-    { name: "cure.txt", languageId: "plaintext", text: bareCommands(runbookCase, tools, dialect) },
+    { name: "cure.txt", languageId: "plaintext", text: bareCommands(runbookCase, product, dialect) },
   ];
 }
 
-function bareCommands({ id }: RunbookCase, tools: ServerTools, dialect: Dialect): string {
-  const { program, snapshot, folder } = tools;
+function bareCommands({ id }: RunbookCase, product: RaftProduct, dialect: Dialect): string {
+  const { program, configFolder, commands, files, raft } = product;
   return `# Lanekeeper cure commands of runbook ${id}: what cure.sh changes, without its checks.
 
 # save, on every server
-${snapshot} save -stale FILE
+${raft.snapshot} save -stale FILE
 
 # leave, on each server that leaves
 ${dialect.leave[0]}
 
 # drop and remove, on a server that stays, for each member of the other side that has failed
-${tools.forceLeave} NAME
+${commands.forceLeave} NAME
 
 # reset, on each stopped agent that leaves
-cd ${folder}" && mv raft serf* OLD/
-printf '${dialect.keySetting}\\n' "$NEW_KEY" >/etc/${program}.d/${KEY_FILE}
-echo "alive: NAME ADDRESS" >>${dialect.serfSnapshot}    # for each server of its own side
+cd ${serverFolder(program)}" && mv raft serf* OLD/
+printf '${dialect.keySetting}\\n' "$NEW_KEY" >${configFolder}/${KEY_FILE}
+echo "alive: NAME ADDRESS" >>${files.serfSnapshot}    # for each server of its own side
 
 # restore, on the server with the file
 ${program} acl bootstrap    # only with ACLs
-${snapshot} restore FILE
+${raft.snapshot} restore FILE
 `;
 }
 
 /** It sorts last in the config folder, so it overrides the old key. */
 const KEY_FILE = "zz-gossip-key.hcl";
 
-function opening({ id }: RunbookCase, { program, tokenVariable }: ServerTools): string {
+function opening({ id }: RunbookCase, { configFolder, api }: RaftProduct): string {
   return `#!/bin/sh
 # Lanekeeper cure commands of runbook ${id}. cure.txt has them without the checks.
 # Run a task as root, when the runbook asks for it. The script reads these variables:
 #   DATA_DIR          the agent's data_dir
 #   TOKEN_A, TOKEN_B  with ACLs: a management token of each side, as it was before the merge
 #   NEW_KEY           for reset: the new gossip key
-#   CONFIG_DIR        for reset: the agent's config folder, if it isn't /etc/${program}.d
+#   CONFIG_DIR        for reset: the agent's config folder, if it isn't ${configFolder}
 #   AGENT_NAME        the agent's name, if this host doesn't have the address that it advertises
 set -eu
 umask 077
@@ -119,7 +118,7 @@ umask 077
 fail() { echo "cure.sh: $*" >&2; exit 1; }
 
 use_token() {
-  [ -z "$1" ] || { unset ${tokenVariable}_FILE; export ${tokenVariable}="$1"; }
+  [ -z "$1" ] || { unset ${api.tokenVariable}_FILE; export ${api.tokenVariable}="$1"; }
 }
 
 # The leader may know only the other side's token.
@@ -135,10 +134,10 @@ begin_report() { echo "== $1 report ${id}/$number $name"; }
 show() { echo "\\$ $*"; "$@"; }`;
 }
 
-function saveTask({ snapshot, harmlessWrite, listPeers }: ServerTools, { federation }: Dialect): string {
+function saveTask({ raft }: RaftProduct, wanList: string): string {
   return `# Prints whose mark and whose servers a snapshot has. Nothing for a file that can't be restored.
 describe() {
-  ${snapshot} inspect "$2" >/dev/null || return 0
+  ${raft.snapshot} inspect "$2" >/dev/null || return 0
   meta=$(tar xzOf "$2" meta.json)
   marks=
   if tar xzOf "$2" state.bin 2>/dev/null | grep -qaF -e "$mark_a"; then marks=a; fi
@@ -164,9 +163,9 @@ save() {
   cp -al "$data/raft/snapshots" "$now.before" || [ -d "$now.before" ]
   outcome=stalled
   for _ in 1 2 3 4 5 6; do
-    if error=$(${snapshot} save -stale "$now.snap" 2>&1); then outcome=saved; break; fi
+    if error=$(${raft.snapshot} save -stale "$now.snap" 2>&1); then outcome=saved; break; fi
     case $error in
-      *"cannot take snapshot now"*) either ${harmlessWrite} >/dev/null 2>&1 || :; sleep 3 ;;
+      *"cannot take snapshot now"*) either ${raft.harmlessWrite} >/dev/null 2>&1 || :; sleep 3 ;;
       *"ACL not found"* | *"ermission denied"* | *"token not found"*) outcome=refused; break ;;
       *) fail "$error" ;;
     esac
@@ -187,21 +186,25 @@ save() {
   if [ $outcome = refused ]; then
     echo "token refused"
   else
-    peers=$(show ${listPeers} -stale) || echo "no peers"
+    peers=$(show ${raft.listPeers} -stale) || echo "no peers"
     echo "== lists"
     echo "$peers"
-    show ${federation}
+    show ${wanList}
   fi
   echo "== end"
 }`;
 }
 
-function leaveTasks({ listPeers, forceLeave }: ServerTools, { lists, stateColumn, leave }: Dialect): string {
+function leaveTasks(
+  { commands, raft }: RaftProduct,
+  { stateColumn, leave }: Dialect,
+  lists: string[],
+): string {
   return `# leave SIDE: takes this server out of Raft. Two that were out and still ran could elect a leader, so
 # they take turns. The leader goes last, so that there is one election.
 leave() {
   only_on "$1"
-  peers=$(either ${listPeers})
+  peers=$(either ${raft.listPeers})
   case $peers in *" $rpc "*) ;; *" leader "*) return ;; *) fail "Raft has no leader. Nothing was changed." ;; esac
   next=$(echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") {
     if ($4 == "leader") last = $3; else if (!first) first = $3 } END { print first ? first : last }')
@@ -218,7 +221,7 @@ drop() {
     !listed { if ($1 == side) known[$6]; next }
     { name = $1; if (!(name in known)) sub(/\\.[^.]*$/, "", name) }
     name in known && $${stateColumn} != "left" { print name, $${stateColumn} }' | sort -u | while read -r member state; do
-    [ "$state" != failed ] || ${forceLeave} "$member" >/dev/null
+    [ "$state" != failed ] || ${commands.forceLeave} "$member" >/dev/null
     echo "$member $state"
   done
 }
@@ -228,7 +231,7 @@ remove() {
   until=$(($(date +%s) + 180))
   while [ "$(date +%s)" -lt $until ]; do
     rest=$(drop "$1")
-    rest=$rest$(${listPeers} -stale | awk -v own="$(servers_of "$1")" 'index(own, " " $3 " ")')
+    rest=$rest$(${raft.listPeers} -stale | awk -v own="$(servers_of "$1")" 'index(own, " " $3 " ")')
     [ -n "$rest" ] || break
     sleep 2
   done
@@ -236,7 +239,7 @@ remove() {
 }`;
 }
 
-function resetTask({ program }: ServerTools, { keyring, serfSnapshot, keySetting }: Dialect): string {
+function resetTask({ configFolder, files }: RaftProduct, { keySetting }: Dialect): string {
   return `# reset SIDE: sets this agent's Raft and gossip state aside, and gives it the new key.
 reset() {
   only_on "$1"
@@ -247,9 +250,9 @@ reset() {
     16 | 24 | 32) ;;
     *) fail "set NEW_KEY to a gossip key" ;;
   esac
-  [ -e "$work/old.keyring" ] || cat "$data/${keyring}" >"$work/old.keyring" 2>/dev/null || :
+  [ -e "$work/old.keyring" ] || cat "$data/${files.keyring}" >"$work/old.keyring" 2>/dev/null || :
   if printf %s "$NEW_KEY" | grep -qFf - "$work/old.keyring"; then fail "NEW_KEY is the old key"; fi
-  config=\${CONFIG_DIR:-/etc/${program}.d}
+  config=\${CONFIG_DIR:-${configFolder}}
   [ -d "$config" ] || fail "there is no folder $config. Set CONFIG_DIR to the agent's config folder."
   old=$work/old-$(date +%s)
   mkdir "$old"
@@ -257,25 +260,25 @@ reset() {
   printf '${keySetting}\\n' "$NEW_KEY" >"$config/${KEY_FILE}"
   # The agent joins these when it starts, even if its config names no server.
   mkdir "$data/serf"
-  members | awk -v side="$side" '$1 == side && $5 != "-" { print "alive:", $6, $4 }' >"$data/${serfSnapshot}"
+  members | awk -v side="$side" '$1 == side && $5 != "-" { print "alive:", $6, $4 }' >"$data/${files.serfSnapshot}"
   chown -R "$(stat -c %u:%g "$data")" "$data/serf" "$config/${KEY_FILE}"
 }`;
 }
 
-function restoreTask({ program, snapshot, listPeers, tokenVariable }: ServerTools): string {
+function restoreTask({ program, api, raft }: RaftProduct): string {
   return `# restore SIDE FILE: waits for a leader, and restores the file unless Raft has a server of the other side.
 restore() {
   only_on "$1"
   [ -e "$work/old.keyring" ] || fail "this server wasn't reset. Nothing was changed."
   for _ in $(seq 60); do
     # With ACLs, the empty cluster knows no token yet. The restore brings back the old ones, and ends this one.
-    token=$(unset ${tokenVariable}; ${program} acl bootstrap 2>/dev/null | awk '/^Secret ?ID/ { print $NF }')
+    token=$(unset ${api.tokenVariable}; ${program} acl bootstrap 2>/dev/null | awk '/^Secret ?ID/ { print $NF }')
     [ -z "$token" ] || echo "$token" >"$work/token"
     [ ! -s "$work/token" ] || use_token "$(cat "$work/token")"
-    if answer=$(${listPeers} 2>&1); then
+    if answer=$(${raft.listPeers} 2>&1); then
       strangers=$(echo "$answer" | awk -v own="$(servers_of "$side")" 'NR > 1 && NF && !index(own, " " $3 " ")')
       [ -z "$strangers" ] || fail "Raft has servers that aren't of this side. Nothing was restored: $strangers"
-      if answer=$(${snapshot} restore "$2" 2>&1); then
+      if answer=$(${raft.snapshot} restore "$2" 2>&1); then
         rm -f "$work/token"
         touch "$work/restored"
         echo "$answer"
@@ -288,16 +291,16 @@ restore() {
 }`;
 }
 
-function checkTasks({ listPeers }: ServerTools, { lists, keyring, review }: Dialect): string {
+function checkTasks({ files, raft }: RaftProduct, { review }: Dialect, lists: string[]): string {
   return `# check: reports the members and peers of this server.
 check() {
   begin_report check
-  if [ -e "$work/old.keyring" ] && [ -s "$data/${keyring}" ] && ! cmp -s "$work/old.keyring" "$data/${keyring}"; then
+  if [ -e "$work/old.keyring" ] && [ -s "$data/${files.keyring}" ] && ! cmp -s "$work/old.keyring" "$data/${files.keyring}"; then
     echo "new gossip key"
   fi
   [ ! -e "$work/restored" ] || echo restored
   echo "== lists"
-  show ${listPeers}
+  show ${raft.listPeers}
 ${lists.map((list) => `  show ${list}`).join("\n")}
   echo "== end"
 }
@@ -308,7 +311,7 @@ review() {
 }`;
 }
 
-function closing(runbookCase: RunbookCase, { folder, addressVariable }: ServerTools): string {
+function closing(runbookCase: RunbookCase, { program, api }: RaftProduct): string {
   return `# Side, number, IP address, gossip address, RPC address, name.
 members() {
   cat <<'END'
@@ -323,16 +326,16 @@ read -r side number ip port rpc name <<END
 $row
 END
 port=\${port##*:}
-case \${${addressVariable}:-localhost} in
+case \${${api.addressVariable}:-localhost} in
   unix:* | *localhost* | *127.0.0.1* | *"[::1]"* | *"/$ip:"* | "$ip:"* | *"[$ip]"*) ;;
-  *) fail "${addressVariable} must name this host's own agent, such as 127.0.0.1 with its port" ;;
+  *) fail "${api.addressVariable} must name this host's own agent, such as 127.0.0.1 with its port" ;;
 esac
 if [ "$side" = a ]; then
   use_token "\${TOKEN_A:-}"; other_token=\${TOKEN_B:-}
 else
   use_token "\${TOKEN_B:-}"; other_token=\${TOKEN_A:-}
 fi
-data=${folder}"
+data=${serverFolder(program)}"
 [ -d "$data/serf" ] || fail "DATA_DIR isn't this agent's data_dir: there is no $data/serf"
 data=$(readlink -f "$data")
 work=$data/lanekeeper-${runbookCase.id}

@@ -8,11 +8,11 @@
  */
 import { assert } from "../../../base/assert.ts";
 import { joinMessages, listed, msg, t, textOf, type Message } from "../../../base/message.ts";
+import { raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import { namesText } from "../../firewall/refusal.ts";
 import type { SideKey } from "../../firewall/sides.ts";
-import { serverTools } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
@@ -138,7 +138,7 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
   ]),
   why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and gets back its newest snapshot.`,
   doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
-  otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${serverTools(poolKind).addressVariable} and the certificates, as for any command on that host.`,
+  otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
   check: ({ journal }) => {
     const reports = savedReports(journal);
@@ -244,7 +244,7 @@ const reset = ({ poolKind }: RunbookCase): Step => ({
   instruction: onceDecided(
     msg`Set its old state aside, and give it a key that you make.`,
     (journal) =>
-      msg`Make one key with \`${serverTools(poolKind).keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningServers(journal, decided(journal).leaves).length}\`.`,
+      msg`Make one key with \`${raftProductOf(poolKind).commands.keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningServers(journal, decided(journal).leaves).length}\`.`,
   ),
   why: msg`With the old key, one agent that was down merges the pools again when it starts. An agent ignores a new key until its old keyring is gone.`,
   doneWhen: msg`the old state of every agent is set aside, and its config folder has zz-gossip-key.hcl.`,

@@ -1,5 +1,6 @@
 /** Chooses the runbook of a case: its steps, in the words of its product. */
 import { memoize } from "../../../base/collections.ts";
+import { PRODUCTS } from "../../../base/products.ts";
 import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
 import { isShortCure, type RunbookCase } from "../case.ts";
@@ -34,7 +35,7 @@ function withAllSteps(runbookCase: RunbookCase): Runbook {
   const { kind, poolKind, members } = runbookCase;
   if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
   if (isShortCure(runbookCase)) return shortCure(runbookCase);
-  // Nomad's servers of all regions share one pool, so regions are separated like any two pools.
-  if (poolKind === "nomad" && kind === "federation") return poolsRunbook(runbookCase);
+  // Where the servers of all regions share the only pool, regions are separated like any two pools.
+  if (PRODUCTS[poolKind].onlyServersGossip && kind === "federation") return poolsRunbook(runbookCase);
   return RUNBOOKS[kind](runbookCase);
 }

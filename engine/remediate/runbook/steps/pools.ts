@@ -3,7 +3,7 @@
  * the rules. Tested on real Serf agents in test/netns.
  */
 import { msg } from "../../../base/message.ts";
-import type { PoolKind } from "../../../view/view.ts";
+import { hasRaft } from "../../../base/products.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { isMerged, serversOf } from "../raftChecks.ts";
 import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
@@ -81,10 +81,6 @@ const liftAndPrune: Step = {
     return lifting.length === 0 ? [] : [...lifting, ...pruneActions(context)];
   },
 };
-
-function hasRaft(kind: PoolKind): boolean {
-  return kind === "consul" || kind === "nomad";
-}
 
 export function poolsRunbook(runbookCase: RunbookCase): Runbook {
   return {

@@ -1,14 +1,13 @@
 /** The settings and commands that steps name, which differ by product and by firewall format. */
 import { either, msg, type Message } from "../../../base/message.ts";
-import { ASK, listPeers } from "../../../diagnose/verdict/steps.ts";
+import { agentProductOf, isWanPool } from "../../../base/products.ts";
+import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import { firewallFormatOf } from "../../firewall/formats/index.ts";
-import { unitOf } from "../agentText.ts";
 import type { RunbookCase } from "../case.ts";
 import { isOnOneLoopbackAddress } from "../practiceCommands.ts";
 
 function joinSettings({ poolKind, poolType }: RunbookCase): string[] {
-  if (poolKind === "nomad") return ["retry_join", "start_join"];
-  const suffix = poolType === "wan" ? "_wan" : "";
+  const suffix = isWanPool(poolKind, poolType) ? "_wan" : "";
   return [`retry_join${suffix}`, `start_join${suffix}`];
 }
 
@@ -19,14 +18,14 @@ export function joinSettingsText(runbookCase: RunbookCase): Message {
 
 /** Prints the join settings of a host whose configs are in the product's usual folder. */
 export function findJoinsCommand(runbookCase: RunbookCase): string {
-  const unit = unitOf(runbookCase.poolKind);
-  return `grep -rnE '${joinSettings(runbookCase).join("|")}' /etc/${unit === "serf" ? unit : `${unit}.d`}`;
+  const { configFolder } = agentProductOf(runbookCase.poolKind);
+  return `grep -rnE '${joinSettings(runbookCase).join("|")}' ${configFolder}`;
 }
 
 export function listMembersCommand({ poolKind, poolType }: RunbookCase): string {
-  if (poolKind === "nomad") return ASK.nomadMembers.command;
-  if (poolKind !== "consul") return ASK.serfMembers.command;
-  return poolType === "wan" ? "consul members -wan -detailed" : ASK.consulMembers.command;
+  return isWanPool(poolKind, poolType)
+    ? "consul members -wan -detailed"
+    : agentProductOf(poolKind).commands.membersWithTags;
 }
 
 export const WHICH_TOKEN = msg`With ACLs, each server needs its own side's token. A side that refuses its own token is already down, and takes the other side's until its data is restored.`;

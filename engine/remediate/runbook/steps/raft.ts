@@ -5,6 +5,7 @@
  * consulRaftRunbook, consulRaft and nomadRaft.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../firewall/sides.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
 import { otherSideSightings, isActive } from "../checks.ts";
@@ -317,8 +318,7 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
       leaveOther,
       bothRafts(runbookCase),
       cause,
-      // Nomad has one pool only.
-      ...(runbookCase.poolKind === "nomad" ? [] : [forgetWan]),
+      ...(hasWanPool(runbookCase.poolKind) ? [forgetWan] : []),
       lift,
       watch,
     ],
