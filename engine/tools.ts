@@ -21,7 +21,7 @@ export { argumentsOf } from "./io/programs.ts";
 export { refusalToCheck } from "./io/network/checkPool.ts";
 export { SshLogin } from "./io/network/ssh.ts";
 export { diagnose } from "./diagnose/verdict/diagnosis.ts";
-export { diagnosisMarkdown, firstAnswerText } from "./diagnose/verdict/diagnosisText.ts";
+export { diagnosisMarkdown, firstAnswer } from "./diagnose/verdict/diagnosisText.ts";
 export { parseLane } from "./diagnose/census/sides.ts";
 export { RING_WAY } from "./diagnose/verdict/steps.ts";
 export { whyKeepBaseline, readBaseline } from "./lint/config/baseline.ts";

@@ -10,8 +10,8 @@ import { loadTools } from "./tools.ts";
 export function registerExplain(reports: ReportPages): vscode.Disposable {
   const show = async (text: string | undefined): Promise<void> => {
     if (text === undefined || text.trim() === "") return;
-    const { diagnose, explain, explainMarkdown, firstAnswerText } = await loadTools();
-    const answer = firstAnswerText(diagnose([{ name: t`selection`, text }]));
+    const { diagnose, explain, explainMarkdown, firstAnswer } = await loadTools();
+    const answer = firstAnswer(diagnose([{ name: t`selection`, text }]));
     await reports.open(t`Explanation`, explainMarkdown(explain(text), answer));
   };
   onCommand(COMMANDS.explainText, async (line?: unknown) =>

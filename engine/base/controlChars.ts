@@ -11,3 +11,8 @@ const UNPRINTABLE =
 export function escapeControlChars(text: string): string {
   return text.replace(UNPRINTABLE, "\ufffd");
 }
+
+/** The same for a text that may have several lines. */
+export function escapeLines(text: string): string {
+  return text.replace(/[^\n]+/g, (line) => escapeControlChars(line));
+}

@@ -6,7 +6,7 @@
  *
  * A number before `{…|…}` selects the first form if it is 1 and the second otherwise, and replaces `#`.
  */
-import { escapeControlChars } from "./controlChars.ts";
+import { escapeLines } from "./controlChars.ts";
 
 export interface Sentence {
   /**
@@ -68,7 +68,7 @@ export function textOf(message: Message, bundle = language): string {
   return (translated ?? pattern).replace(PLACEHOLDER, (_, at: string, one?: string, other?: string) => {
     const arg = args[Number(at)] ?? "";
     if (typeof arg === "object") return textOf(arg, bundle);
-    if (typeof arg === "string") return arg.replace(/[^\n]+/g, (line) => escapeControlChars(line));
+    if (typeof arg === "string") return escapeLines(arg);
     return ((arg === 1 ? one : other) ?? "#").replaceAll("#", String(arg));
   });
 }

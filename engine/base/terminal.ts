@@ -1,4 +1,16 @@
-/** Text that fits a terminal. In a pipe or file, each statement stays one plain line, for `grep`. */
+/** Writes a document for a terminal. In a pipe or file, each statement stays one plain line, for `grep`. */
+import { escapeControlChars, escapeLines } from "./controlChars.ts";
+import {
+  joinParts,
+  markedOf,
+  type Block,
+  type Cell,
+  type Document,
+  type LineKind,
+  type Row,
+  type Text,
+} from "./document.ts";
+import { joinMessages, textOf } from "./message.ts";
 
 export interface Terminal {
   readonly colours: boolean;
@@ -7,6 +19,79 @@ export interface Terminal {
 }
 
 export const PIPE: Terminal = { colours: false };
+
+const PREFIXES: Readonly<Partial<Record<LineKind, string>>> = { logLine: "> ", detail: "  ", list: "  - " };
+
+export function toTerminal(document: Document, terminal = PIPE): string {
+  return joinParts(document.map((part) => [part].flat().flatMap((block) => linesOf(block, terminal))));
+}
+
+function linesOf(block: Block, terminal: Terminal): string[] {
+  switch (block.kind) {
+    case "pageTitle":
+    case "title":
+    case "warning":
+      return prefixed("", block.texts, terminal).map((line) => bold(line, terminal));
+    case "category":
+      return prefixed("", block.texts, terminal).map((line) => bold(line.toUpperCase(), terminal));
+    case "rows":
+      return block.rows.flatMap((row) => rowLines(row, block.nameWidth, terminal));
+    case "task":
+      return [
+        ...prefixed(block.isDone ? "[x] " : "[ ] ", [block.text], terminal),
+        ...prefixed("  - ", block.details, terminal),
+      ];
+    case "command":
+      return [`    ${escapeControlChars(block.line)}`];
+    case "script":
+      return block.lines.map((line) => `    ${escapeLines(line)}`);
+    case "table":
+      return tableLines(block.head, block.rows);
+    default:
+      return prefixed(PREFIXES[block.kind] ?? "", block.texts, terminal);
+  }
+}
+
+function rowLines([name, ...texts]: Row, nameWidth: number, terminal: Terminal): string[] {
+  const label = `  ${`${plain(name)} `.padEnd(nameWidth)}`;
+  const shown = texts.filter((text) => plain(text) !== "");
+  return [
+    ...prefixed(label, shown.slice(0, 1), terminal),
+    ...prefixed(" ".repeat(label.length), shown.slice(1), terminal),
+  ];
+}
+
+function tableLines(head: readonly Text[], body: readonly (readonly Cell[])[]): string[] {
+  const all = (head.length === 0 ? body : [head, ...body]).map((cells) => cells.map(plain));
+  const pads = (all[0] ?? []).map((_, column) => {
+    const width = all.reduce((widest, cells) => Math.max(widest, cells[column]?.length ?? 0), 0);
+    const isNumeric = body.every((cells) => typeof cells[column] === "number");
+    return (cell = ""): string => (isNumeric ? cell.padStart(width) : cell.padEnd(width));
+  });
+  return all.map((cells) =>
+    pads
+      .map((pad, column) => pad(cells[column]))
+      .join("  ")
+      .trimEnd(),
+  );
+}
+
+function prefixed(prefix: string, texts: readonly Text[], terminal: Terminal): string[] {
+  return texts.flatMap((text) => {
+    const line = plain(text);
+    return line === "" ? [] : wrapped(prefix, line, markedOf(text).isUnbroken === true ? PIPE : terminal);
+  });
+}
+
+function plain(text: Cell): string {
+  if (typeof text === "number") return String(text);
+  const { message, lead } = markedOf(text);
+  return escapeControlChars(textOf(lead === undefined ? message : joinMessages([lead, message])));
+}
+
+function bold(text: string, { colours }: Terminal): string {
+  return colours ? `\u001b[1m${text}\u001b[0m` : text;
+}
 
 /** With fewer columns left for the text, the terminal wraps it by itself. */
 const COLUMNS_MIN = 40;
@@ -27,10 +112,4 @@ export function wrapped(label: string, text: string, { width }: Terminal): strin
     }
   }
   return `${label}${[...rows, row].join(`\n${" ".repeat(label.length)}`)}`;
-}
-
-/** Formats the line that has the answer: wrapped, and bold in a terminal. */
-export function headline(text: string, terminal: Terminal): string {
-  const rows = wrapped("", text, terminal);
-  return terminal.colours ? `\u001b[1m${rows}\u001b[0m` : rows;
 }

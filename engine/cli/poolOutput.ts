@@ -1,12 +1,21 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
+import {
+  detail,
+  paragraph,
+  rows,
+  table,
+  title,
+  type Block,
+  type Document,
+  type Row,
+} from "../base/document.ts";
 import { jsonText } from "../base/json.ts";
 import { listed, t, textOf, type Message } from "../base/message.ts";
-import { headline, PIPE, wrapped } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
-import { censusLines, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
+import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../view/formatting.ts";
 import { isPartialView } from "../view/remediation.ts";
 import type { CensusView } from "../view/census.ts";
@@ -111,24 +120,17 @@ function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
   return ids.map((id) => memberRow(view, id).name);
 }
 
-/** The findings, to be printed below the table; no lines if there are none. */
-export function findingLines(findings: readonly PrintedFinding[], terminal = PIPE): string[] {
-  return findings.flatMap((finding) => [
-    "",
-    headline(escapeControlChars(textOf(findingTitle(finding))), terminal),
-    ...stepsOf(finding).map(([name, text]) =>
-      wrapped(`  ${name.padEnd(8)}  `, escapeControlChars(text), terminal),
-    ),
-  ]);
+export function findingParts(findings: readonly PrintedFinding[]): Document {
+  return findings.map((finding) => [title(findingTitle(finding)), rows(stepsOf(finding))]);
 }
 
-function stepsOf(finding: PrintedFinding): (readonly [name: string, text: string])[] {
-  const [step, check] = [textOf(finding.firstStep), textOf(finding.toBeCertain ?? "")];
+function stepsOf(finding: PrintedFinding): Row[] {
+  const { firstStep, evidence = [], toBeCertain = "" } = finding;
   if (isAboutHealth(finding))
     return [
-      ...(finding.evidence ?? []).map((line, at) => [at === 0 ? "Evidence" : "", textOf(line)] as const),
-      ["Do first", step],
-      ...(check === "" ? [] : [["Confirm", check] as const]),
+      ["Evidence", ...evidence],
+      ["Do first", firstStep],
+      ["Confirm", toBeCertain],
     ];
   // `observe` has no `--lane`, and only their owners know whether such members belong together.
   if (mayBeOnePool(finding))
@@ -137,18 +139,22 @@ function stepsOf(finding: PrintedFinding): (readonly [name: string, text: string
         "Do first",
         t`Find out whether these members are meant to share one pool. If they are, change nothing.`,
       ],
-      ["If not", step],
+      ["If not", firstStep],
     ];
-  return [["Do first", step], ...(check === "" ? [] : [["Confirm", `${capital(check)}.`] as const])];
+  const check = textOf(toBeCertain);
+  return [
+    ["Do first", firstStep],
+    ["Confirm", check === "" ? "" : `${capital(check)}.`],
+  ];
 }
 
 /** The groups of the pool, to be printed below the table. */
-export function censusText({ census, info }: PoolView): string[] {
-  return census === undefined ? [] : ["", ...censusLines(census, info.name)];
+export function censusPart({ census, info }: PoolView): Block[] {
+  return census === undefined ? [] : censusBlocks(census, info.name);
 }
 
-/** The answer for a pool in which no merge was found; no lines if one was. */
-export function verdictLines(view: PoolView, terminal = PIPE): string[] {
+/** The answer for a pool in which no merge was found; nothing if one was. */
+export function verdictPart(view: PoolView): Block[] {
   if (view.findings.some(isMerge)) return [];
   const states = shownMembers(view).map(({ state }) => state);
   const counts = [...new Set(states)]
@@ -158,21 +164,16 @@ export function verdictLines(view: PoolView, terminal = PIPE): string[] {
   const question = view.census?.question;
   const verdict =
     question !== undefined
-      ? escapeControlChars(t`Can't tell: ${question.sentence} If they are, there is nothing to do.`)
+      ? t`Can't tell: ${question.sentence} If they are, there is nothing to do.`
       : isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
         ? t`Can't tell whether pools have merged, because members may be missing from this list.`
         : t`No merged pools seen (${asked}{one member|# members} asked).`;
-  const caution = textOf(question?.caution ?? "");
-  return [
-    "",
-    headline(t`${verdict} Members: ${counts.join(", ")}.`, terminal),
-    ...(caution === "" ? [] : [wrapped("  ", caution, terminal)]),
-  ];
+  return [title(t`${verdict} Members: ${counts.join(", ")}.`), detail(question?.caution ?? "")];
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */
-export function poolText(view: PoolView): string {
-  const rows = shownMembers(view).map((member) => ({
+export function membersPart(view: PoolView, membersMax = Infinity): Block[] {
+  const members = shownMembers(view).map((member) => ({
     NAME: member.name,
     ADDRESS: member.address,
     STATE: member.state,
@@ -181,28 +182,20 @@ export function poolText(view: PoolView): string {
     DC: member.datacenter,
     INC: String(knownIncarnation(member) ?? ""),
   }));
-  const columns = COLUMNS.filter((column) => !OPTIONAL.has(column) || rows.some((row) => row[column] !== ""));
+  const columns = COLUMNS.filter(
+    (column) => !OPTIONAL.has(column) || members.some((member) => member[column] !== ""),
+  );
   // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
   const group = isRingView(view) ? "PRODUCT" : preflightReport(view).kind === "nomad" ? "REGION" : "DC";
   const heads = columns.map((column) => (column === "DC" ? group : column));
-  const table = [
-    heads,
-    ...rows.map((row) => columns.map((column) => escapeControlChars(row[column]) || "-")),
-  ];
-  const widths = columns.map((_, at) => Math.max(...table.map((cells) => cells[at]?.length ?? 0)));
-  return table
-    .map((cells) =>
-      cells
-        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
+  const body = members.map((member) => columns.map((column) => member[column] || "-"));
+  const hidden = body.length - membersMax;
+  return [table(heads, body.slice(0, membersMax)), paragraph(hidden > 0 ? `and ${hidden} more members` : "")];
 }
 
 function shownMembers(view: PoolView): MemberRow[] {
-  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
-  return rows.filter(({ state }) => state !== "reaped").sort((a, b) => (a.name < b.name ? -1 : 1));
+  const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  return members.filter(({ state }) => state !== "reaped").sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /**

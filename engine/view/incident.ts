@@ -1,7 +1,7 @@
 /** Summarizes a merge as text to paste: a status update during the incident, and the report afterwards. */
+import { literal, section, subtitle, title, type Document } from "../base/document.ts";
 import { utcText } from "../base/time.ts";
-import { markdownSentence, markdownText } from "../base/markdown.ts";
-import { t, type Message } from "../base/message.ts";
+import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import type { JoinLine, RunbookView } from "./remediation.ts";
 import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
@@ -65,8 +65,8 @@ export function countAlive({ columns }: PoolView, { members }: FindingRow): numb
   return members.filter((id) => ["alive", "suspect"].includes(stateOf(columns.state[id]))).length;
 }
 
-/** Markdown, with times in UTC, because readers may be in other time zones. */
-export function incidentSummary(incident: Incident, response: Response): string {
+/** Times are in UTC, because readers may be in other time zones. */
+export function incidentSummary(incident: Incident, response: Response): Document {
   const { view, finding, noticedMs, last } = incident;
   const { certainty, sentence, evidence } = last.merge ?? finding;
   const lines = response.isRedacted ? [] : response.lines;
@@ -74,7 +74,7 @@ export function incidentSummary(incident: Incident, response: Response): string 
   const isEarlier = response.runbook?.now === undefined && endOf(response.runbook) < noticedMs;
   const runbook = isEarlier ? undefined : response.runbook;
   return [
-    section(`## ${markdownText(view.info.name)}, ${utcText(last.atMs)}`, [
+    section(title(literal(`${view.info.name}, ${utcText(last.atMs)}`)), [
       stateText(incident, runbook, response.isRedacted),
       last.merge === undefined
         ? t`Finding at the peak (${CERTAINTY_TEXTS[certainty]}): ${sentence}`
@@ -84,15 +84,9 @@ export function incidentSummary(incident: Incident, response: Response): string 
       ...lines.map((each) => `${each.path}:${each.line}: ${each.sentence}`),
       t`Members of the other side: ${finding.members.length} at the peak, ${last.alive} alive in this pool now`,
     ]),
-    section(`### ${t`What was done`}`, runbook === undefined ? [] : doneLines(runbook, response.isRedacted)),
-    section(`### ${t`Evidence`}`, evidence),
-  ].join("");
-}
-
-function section(heading: string, lines: readonly Message[]): string {
-  return lines.length === 0
-    ? ""
-    : `${heading}\n\n${lines.map((line) => `- ${markdownSentence(line)}\n`).join("")}\n`;
+    section(subtitle(t`What was done`), runbook === undefined ? [] : doneLines(runbook, response.isRedacted)),
+    section(subtitle(t`Evidence`), evidence),
+  ];
 }
 
 function contactLines({ contact, fromMs }: Incident): string[] {

@@ -6,7 +6,6 @@
 import path from "node:path";
 import { readFile, stat } from "node:fs/promises";
 import { unreachable } from "../base/assert.ts";
-import { markdownText } from "../base/markdown.ts";
 import { t } from "../base/message.ts";
 import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
@@ -302,7 +301,7 @@ export class LintService {
     this.reply({
       kind: "rehearsal",
       id,
-      markdown: (caveat === "" ? "" : `> ${markdownText(caveat)}\n\n`) + rehearsalMarkdown(twice),
+      markdown: rehearsalMarkdown(twice, caveat),
       verdict: `${verdict(twice.asIs)} ${caveat}`.trimEnd(),
     });
   }

@@ -17,7 +17,7 @@ import { explainText } from "../../diagnose/explain/explainText.ts";
 import { speakerOf } from "../../diagnose/catalog/entry.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
-import { diagnosisText, firstAnswerText } from "../../diagnose/verdict/diagnosisText.ts";
+import { diagnosisText, firstAnswer } from "../../diagnose/verdict/diagnosisText.ts";
 import { firstStepText } from "../../diagnose/verdict/finding.ts";
 import { tooLong } from "../../diagnose/verdict/gaps.ts";
 import { terminalOf } from "../terminal.ts";
@@ -89,7 +89,7 @@ export async function runExplain(
   stdout.write(
     output === "json"
       ? `${jsonText(explainJson(explained, together))}\n`
-      : `${firstAnswerText(together, terminal)}${explainText(explained, all, terminal)}`,
+      : explainText(explained, { all, answer: firstAnswer(together), terminal }),
   );
   return explained.unknown === 0 ? 0 : 1;
 }

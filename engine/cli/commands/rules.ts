@@ -1,6 +1,8 @@
 /** `lanekeeper rules`: lists all rules, or prints one rule's page. Exit codes: 0, or 2 for an unknown rule. */
 import type { Writable } from "node:stream";
 import type { Command } from "commander";
+import { table } from "../../base/document.ts";
+import { toTerminal } from "../../base/terminal.ts";
 import { textOf } from "../../base/message.ts";
 import { ALL_RULES, RULE_NAMES, withPage } from "../../io/files/rulePages.ts";
 
@@ -19,7 +21,8 @@ export function runRules(
   { stdout, stderr }: { readonly stdout: Writable; readonly stderr: Writable } = process,
 ): number {
   if (name === undefined) {
-    stdout.write(table());
+    const rules = ALL_RULES.map(({ code, id, severity, summary }) => [code, id, severity, summary]);
+    stdout.write(toTerminal([table([], rules)]));
     return 0;
   }
   const id = RULE_NAMES.find(name);
@@ -30,13 +33,4 @@ export function runRules(
   }
   stdout.write(withPage(rule).page ?? `# ${rule.id} (${rule.code})\n\n${textOf(rule.summary)}.\n`);
   return 0;
-}
-
-function table(): string {
-  const width = Math.max(...ALL_RULES.map(({ id }) => id.length));
-  const lines = ALL_RULES.map(
-    ({ code, id, severity, summary }) =>
-      `${code.padEnd(6)}  ${id.padEnd(width)}  ${severity.padEnd(11)}  ${textOf(summary)}`,
-  );
-  return `${lines.join("\n")}\n`;
 }

@@ -1,8 +1,18 @@
 /** Prints explanations for a terminal or as Markdown: what matters first, routine lines last. */
-import { markdownText } from "../../base/markdown.ts";
-import { msg, series, t, textOf, type Message } from "../../base/message.ts";
-import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
+import {
+  category,
+  literal,
+  logLine,
+  pageTitle,
+  paragraph,
+  rows,
+  type Block,
+  type Document,
+  type Row,
+} from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { toTerminal, type Terminal } from "../../base/terminal.ts";
+import { joinMessages, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING, type CatalogEntry } from "../catalog/entry.ts";
 
@@ -53,59 +63,47 @@ const GROUPS: readonly Group[] = [
 /** A text with so few kinds of messages is explained as a whole. */
 const FEW_KINDS = 3;
 const SHOWN_CHARS_MAX = 300;
+const NAME_WIDTH = 8;
 
-interface Marks {
-  readonly heading: (text: string) => string;
-  readonly line: (text: string) => string;
-  readonly item: (name: string, text: string) => string;
-  readonly foreign: (words: Message) => string;
+interface ExplainOptions {
+  /** Also lists routine lines, every unknown one, and the upstream source of each line. */
+  readonly all?: boolean;
+  /** What comes before the explanations. */
+  readonly answer?: Document;
+  readonly terminal?: Terminal;
 }
 
-function terminalMarks(terminal: Terminal): Marks {
-  return {
-    heading: (text) => headline(text.toUpperCase(), terminal),
-    line: (text) => wrapped("> ", text, terminal),
-    item: (name, text) => wrapped(`  ${name.padEnd(7)} `, text, terminal),
-    foreign: (words) => escapeControlChars(textOf(words)),
-  };
+export function explainText(
+  text: ExplainedText,
+  { all = false, answer = [], terminal }: ExplainOptions = {},
+): string {
+  return toTerminal([...answer, ...explanations(text, all)], terminal);
 }
 
-const MARKDOWN: Marks = {
-  heading: (text) => `## ${text}`,
-  line: (text) => `### ${text}\n`,
-  item: (name, text) => `- **${name}:** ${text}`,
-  foreign: markdownText,
-};
-
-/** With `all`, also lists routine lines, every unknown one, and the upstream source of each line. */
-export function explainText(text: ExplainedText, all = false, terminal = PIPE): string {
-  return report(text, terminalMarks(terminal), all);
+export function explainMarkdown(text: ExplainedText, answer: Document = []): string {
+  return toMarkdown([pageTitle(t`Log lines explained`), ...answer, ...explanations(text, true)]);
 }
 
-export function explainMarkdown(text: ExplainedText, firstAnswer = ""): string {
-  return `# ${t`Log lines explained`}\n\n${firstAnswer}${report(text, MARKDOWN, true)}`;
-}
-
-function report(text: ExplainedText, marks: Marks, all: boolean): string {
+function explanations(text: ExplainedText, all: boolean): Document {
   const { explained, messages } = text;
-  if (messages === 0) return `${t`Nothing to explain: the text is empty.`}\n`;
+  if (messages === 0) return [paragraph(t`Nothing to explain: the text is empty.`)];
   const groups = GROUPS.map((group) => ({
     ...group,
     kinds: explained.filter((one) => GROUPS.find(({ holds }) => holds(one)) === group),
   })).filter(({ kinds }) => kinds.length > 0);
-  const parts = messages > 1 ? [summary(text, groups.map(countText))] : [];
+  const parts: (Block | Block[])[] = messages > 1 ? [paragraph(summary(text, groups.map(countText)))] : [];
   const hasSeveralTexts = new Set(explained.map(({ from }) => from)).size > 1;
   const options = { all, isAlone: messages === 1, hasSeveralTexts };
   const left: Message[] = [];
   for (const { heading, counted, listedMax, kinds } of groups) {
     const listed = all || explained.length <= FEW_KINDS ? kinds : kinds.slice(0, listedMax);
     const rest = kinds.slice(listed.length);
-    if (listed.length > 0) parts.push(marks.heading(textOf(heading)));
-    parts.push(...listed.map((one) => section(one, marks, options).join("\n")));
+    if (listed.length > 0) parts.push(category(heading));
+    parts.push(...listed.map((one) => explanation(one, options)));
     if (rest.length > 0) left.push(countText({ counted, kinds: rest }));
   }
-  if (left.length > 0) parts.push(t`Not listed: ${series(left)}. To list them, add --all.`);
-  return `${parts.join("\n\n")}\n`;
+  if (left.length > 0) parts.push(paragraph(t`Not listed: ${series(left)}. To list them, add --all.`));
+  return parts;
 }
 
 function countText({ counted, kinds }: Pick<Group, "counted"> & { kinds: readonly Explained[] }): Message {
@@ -125,37 +123,34 @@ function weightOf({ answer }: Explained): CatalogEntry["weight"] | undefined {
   return answer.kind === "known" ? answer.explanation.of.weight : undefined;
 }
 
-function section(
+function explanation(
   { first, from, count, others, answer, causes }: Explained,
-  { foreign, item, line }: Marks,
   { all, isAlone, hasSeveralTexts }: Readonly<Record<"all" | "isAlone" | "hasSeveralTexts", boolean>>,
-): string[] {
-  const where = hasSeveralTexts ? t`${foreign(from)}, line ${first.line}` : t`line ${first.line}`;
+): Block[] {
+  const where = hasSeveralTexts ? t`${from}, line ${first.line}` : t`line ${first.line}`;
   const more =
     others.length === 0
       ? t`${where} and ${count - 1} more like it`
-      : t`${where} and ${count - 1} more like it, also about ${series(others.map(foreign))}`;
+      : t`${where} and ${count - 1} more like it, also about ${series(others)}`;
   const place = isAlone ? "" : ` (${count > 1 ? more : where})`;
   // An unknown message may say little without its error, as `module failed` does.
   const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
-  const title = line(`${foreign(shown(text))}${place}`);
+  const line = logLine(literal(`${shown(text)}${place}`));
+  const row = (name: string, words: Message): Row => [name, literal(textOf(words))];
   const mainTodo = answer.kind === "known" ? answer.explanation.todo : undefined;
   const reasons = causes.map(({ means, todo }) =>
-    item(t`Reason`, `${foreign(means)} ${todo === mainTodo ? "" : foreign(todo)}`.trim()),
+    row(t`Reason`, joinMessages([means, todo === mainTodo ? "" : todo])),
   );
   if (answer.kind === "unknown") {
-    const similar = (causes.length > 0 ? [] : answer.nearest).map(({ example }) => foreign(shown(example)));
     // Not their meaning, because they may mean the contrary.
-    return [title, ...reasons, ...similar.map((example) => item(t`Similar`, example))];
+    const similar = (causes.length > 0 ? [] : answer.nearest).map(({ example }) =>
+      row(t`Similar`, shown(example)),
+    );
+    return [line, rows([...reasons, ...similar], NAME_WIDTH)];
   }
   const { of, means, todo } = answer.explanation;
-  return [
-    title,
-    item(t`Means`, foreign(means)),
-    ...reasons,
-    item(t`Do`, foreign(todo)),
-    ...(all ? [item(t`Source`, foreign(of.source))] : []),
-  ];
+  const source = row(t`Source`, all ? of.source : "");
+  return [line, rows([row(t`Means`, means), ...reasons, row(t`Do`, todo), source], NAME_WIDTH)];
 }
 
 function shown(text: string): string {

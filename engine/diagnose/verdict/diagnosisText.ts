@@ -1,9 +1,21 @@
-/** Writes a diagnosis as text for a terminal or as Markdown for an editor. Only the markup differs. */
-import { markdownSentence } from "../../base/markdown.ts";
+/** Writes a diagnosis as text for a terminal or as Markdown for an editor. */
+import {
+  command,
+  list,
+  pageTitle,
+  paragraph,
+  rows,
+  section,
+  title,
+  unbroken,
+  type Block,
+  type Document,
+  type Row,
+} from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
 import type { CensusView } from "../../view/census.ts";
 import { titleOf } from "../../view/findingKinds.ts";
 import type { FindingRow } from "../../view/view.ts";
@@ -12,41 +24,6 @@ import type { Diagnosis } from "./diagnosis.ts";
 import { firstStepText, isMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./steps.ts";
-
-/** The markup of each kind of line. */
-interface Marks {
-  readonly title: (text: string) => string;
-  readonly item: (text: string) => string;
-  /** A line with its name in front, such as `Evidence`. */
-  readonly row: (
-    name: string,
-    text: string,
-    isCommand: boolean,
-    isRepeated: boolean,
-    width?: number,
-  ) => string;
-  readonly command: (text: string) => string;
-  readonly foreign: (words: Message) => string;
-}
-
-function terminalMarks(terminal: Terminal): Marks {
-  return {
-    title: (text) => headline(text, terminal),
-    item: (text) => wrapped("  - ", text, terminal),
-    row: (name, text, isCommand, isRepeated, width = 8) =>
-      wrapped(`  ${(isRepeated ? "" : name).padEnd(width)}  `, text, isCommand ? PIPE : terminal),
-    command: (text) => `    ${escapeControlChars(text)}`,
-    foreign: (words) => escapeControlChars(textOf(words)),
-  };
-}
-
-const MARKDOWN: Marks = {
-  title: (text) => `## ${text}`,
-  item: (text) => `- ${text}`,
-  row: (name, text) => `- **${name}:** ${text}`,
-  command: (text) => `    ${escapeControlChars(text)}`,
-  foreign: markdownSentence,
-};
 
 export function findingTitle({
   kind,
@@ -58,27 +35,25 @@ export function findingTitle({
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
 export function diagnosisText(diagnosis: Diagnosis, files: readonly string[] = [], terminal = PIPE): string {
-  return `${lines(diagnosis, terminalMarks(terminal), files).join("\n")}\n`;
+  return toTerminal(diagnosisDocument(diagnosis, files), terminal);
 }
 
 export function diagnosisMarkdown(diagnosis: Diagnosis): string {
-  return `# ${t`Diagnosis of pasted output`}\n\n${lines(diagnosis, MARKDOWN, []).join("\n")}\n`;
+  return toMarkdown([pageTitle(t`Diagnosis of pasted output`), ...diagnosisDocument(diagnosis, [])]);
 }
 
-/** The findings or the open question, so that `explain` begins as `diagnose` does. May be "". */
-export function firstAnswerText(diagnosis: Diagnosis, terminal?: Terminal): string {
-  const marks = terminal === undefined ? MARKDOWN : terminalMarks(terminal);
+/** The findings or the open question, so that `explain` begins as `diagnose` does. May be empty. */
+export function firstAnswer(diagnosis: Diagnosis): Document {
   const findings = diagnosis.findings.flatMap((finding) =>
-    findingLines({ ...finding, checks: finding.checks.filter((check) => check !== "lanes") }, [], marks),
+    findingBlocks({ ...finding, checks: finding.checks.filter((check) => check !== "lanes") }, []),
   );
   const question = openQuestion(diagnosis)?.question;
   const isFirst = findings.length === 0 && question !== undefined;
-  const answer = isFirst ? [marks.title(marks.foreign(msg`Can't tell: ${question.sentence}`)), ""] : findings;
-  return answer.map((line) => `${line}\n`).join("");
+  return isFirst ? [title(msg`Can't tell: ${question.sentence}`)] : findings;
 }
 
 /** The answer comes first. What to type next comes last, where a terminal shows it. */
-function lines(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): string[] {
+function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Document {
   const { verdict, findings, notes, gaps, unknowns, sides } = diagnosis;
   const questions = new Set(diagnosis.censuses.map(({ question }) => question?.sentence));
   const missing = gaps.map(({ what }) => what).filter((what) => !questions.has(what));
@@ -89,20 +64,19 @@ function lines(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): st
   const first = findings.find(isMerge);
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
   return [
-    ...findings.flatMap((finding) => findingLines(finding, finding === first ? confirm : [], marks)),
-    ...(verdict === "mix" ? [] : [marks.title(marks.foreign(answerOf(diagnosis))), ""]),
-    ...(verdict === "unknown" ? items(missing, marks) : []),
-    ...(verdict === "apart" && diagnosis.read.lists > 0 ? items(checks.slice(0, 1), marks) : []),
-    ...censusSection(diagnosis, marks),
-    ...warningLines(diagnosis, marks),
+    ...findings.flatMap((finding) => findingBlocks(finding, finding === first ? confirm : [])),
+    title(verdict === "mix" ? "" : answerOf(diagnosis)),
+    list(verdict === "unknown" ? missing : []),
+    list(verdict === "apart" && diagnosis.read.lists > 0 ? checks.slice(0, 1) : []),
+    ...censusSection(diagnosis),
+    ...section(title(t`In the log`), warningTexts(diagnosis)),
     ...section(
-      t`Not a merge by itself`,
+      title(t`Not a merge by itself`),
       notes.map(({ sentence, evidence }) => msg`${sentence} (${joinMessages(evidence, "; ")})`),
-      marks,
     ),
-    ...(findings.length > 0 ? section(t`Not known`, [...missing, ...checks], marks) : []),
-    ...readLines(diagnosis, marks),
-    ...nextCommands(diagnosis, marks, files),
+    ...section(title(t`Not known`), findings.length > 0 ? [...missing, ...checks] : []),
+    paragraph(unbroken(readText(diagnosis))),
+    ...nextCommands(diagnosis, files),
   ];
 }
 
@@ -122,14 +96,11 @@ function answerOf(diagnosis: Diagnosis): Message {
 
 const CENSUSES_MAX = 4;
 
-function censusSection({ censuses }: Diagnosis, marks: Marks): string[] {
+function censusSection({ censuses }: Diagnosis): Block[] {
   const shown = censuses
     .filter(({ groups }) => groups.length > 0)
     .sort((a, b) => Number(b.question !== undefined) - Number(a.question !== undefined));
-  return shown.slice(0, CENSUSES_MAX).flatMap((census) => {
-    const [title = "", ...rows] = censusLines(census, census.pool.from, marks);
-    return [title, "", ...rows, ""];
-  });
+  return shown.slice(0, CENSUSES_MAX).flatMap((census) => censusBlocks(census, census.pool.from));
 }
 
 const TRAITS: Readonly<Partial<Record<string, Message>>> = {
@@ -144,21 +115,18 @@ const TRAITS: Readonly<Partial<Record<string, Message>>> = {
 };
 
 /** A title, and one line for each group. */
-export function censusLines({ by, groups }: CensusView, from: string, marks = terminalMarks(PIPE)): string[] {
+export function censusBlocks({ by, groups }: CensusView, from: string): Block[] {
   const traits = [...new Set(by.map((trait) => TRAITS[trait] ?? TRAITS["name"] ?? ""))];
-  const title = by.length === 0 ? msg`Members of ${from}` : msg`Members of ${from}, by ${listed(traits)}`;
-  const labels = groups.map(({ label }) => marks.foreign(label));
-  const width = Math.max(...labels.map(({ length }) => length));
-  const rows = groups.map(({ description }, index) =>
-    marks.row(labels[index] ?? "", marks.foreign(description), true, false, width),
-  );
-  return [marks.title(marks.foreign(title)), ...rows];
+  const heading = by.length === 0 ? msg`Members of ${from}` : msg`Members of ${from}, by ${listed(traits)}`;
+  const nameWidth = Math.max(...groups.map(({ label }) => textOf(label).length)) + 2;
+  const all = groups.map(({ label, description }): Row => [label, unbroken(description)]);
+  return [title(heading), rows(all, nameWidth)];
 }
 
 const WARNINGS_MAX = 5;
 
 /** What the catalog says of the log's warnings, except of the one that is the answer. */
-function warningLines({ warnings, findings }: Diagnosis, marks: Marks): string[] {
+function warningTexts({ warnings, findings }: Diagnosis): Message[] {
   const others = warnings.slice(findings.some(({ kind }) => kind === "loggedError") ? 1 : 0);
   const texts = others.slice(0, WARNINGS_MAX).map(({ first, count, means, todo }) => {
     const meaning = means === "" ? msg`Lanekeeper has no explanation for it.` : joinMessages([means, todo]);
@@ -167,11 +135,11 @@ function warningLines({ warnings, findings }: Diagnosis, marks: Marks): string[]
   const more = others.length - texts.length;
   const rest =
     more === 0 ? [] : [msg`${more}{One more kind|# more kinds} of message: run \`lanekeeper explain FILE\`.`];
-  return section(t`In the log`, [...texts, ...rest], marks);
+  return [...texts, ...rest];
 }
 
 /** What was read. Unread lines are only numbered, because they may hold a password. */
-function readLines({ read, unread, unreadCount }: Diagnosis, marks: Marks): string[] {
+function readText({ read, unread, unreadCount }: Diagnosis): Message {
   const { lines: count, lists, raftConfigurations, logs } = read;
   const found = [
     ...(lists === 0 ? [] : [msg`${lists}{one member list|# member lists}`]),
@@ -184,7 +152,7 @@ function readLines({ read, unread, unreadCount }: Diagnosis, marks: Marks): stri
     const numbers = unread.flatMap(({ from, line }) => (from === name ? [line] : []));
     return msg`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;
   });
-  const all = joinMessages([
+  return joinMessages([
     found.length === 0
       ? msg`Read: ${count}{one line|# lines}.`
       : msg`Read: ${count}{one line|# lines} with ${listed(found)}.`,
@@ -192,7 +160,6 @@ function readLines({ read, unread, unreadCount }: Diagnosis, marks: Marks): stri
       ? ""
       : msg`Not understood: ${unreadCount}{one line|# lines} (${joinMessages(places, "; ")}).`,
   ]);
-  return [marks.foreign(all), ""];
 }
 
 const PLACES_MAX = 8;
@@ -203,18 +170,14 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
 }
 
 /** The answers to the open question, the runbook for a merge, or what would close the gaps. */
-function nextCommands(diagnosis: Diagnosis, marks: Marks, files: readonly string[]): string[] {
+function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const { verdict, findings, sides, gaps } = diagnosis;
-  const run = (title: string, command: string): string[] => [marks.title(title), "", marks.command(command)];
+  const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
   const question = openQuestion(diagnosis)?.question;
   if (question !== undefined)
     return [
-      ...items(
-        question.caution === "" || findings.some(({ kind }) => kind === "raft") ? [] : [question.caution],
-        marks,
-      ),
+      list(findings.some(({ kind }) => kind === "raft") ? [] : [question.caution]),
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
-      "",
       ...run(t`If not, run:`, withLanes(question.sides, files)),
     ];
   const merge = findings.find(isMerge);
@@ -225,44 +188,32 @@ function nextCommands(diagnosis: Diagnosis, marks: Marks, files: readonly string
     return run(t`For the runbook that separates them, run:`, plan);
   }
   const asks = gaps.map(({ ask }) => ask);
-  const isSeveral = new Set(asks.map(({ command }) => command)).size > 1;
+  const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
   if (verdict !== "unknown" || ask === undefined) return [];
-  const { command, where } = ask;
+  const { where } = ask;
   return run(
     where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`,
-    command,
+    ask.command,
   );
 }
 
-type Row = readonly [name: string, text: Message, isCommand?: boolean];
-
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
-function findingLines(finding: Finding, confirm: readonly string[], marks: Marks): string[] {
+function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
   const { certainty, evidence, checks, step } = finding;
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
   );
-  const rows: readonly Row[] = [
-    [t`Do first`, firstStepText(finding)],
-    ...(certainty === "certain" ? [] : confirm.map((command) => [t`Confirm`, command, true] as const)),
-    ...open.map((check) => [t`Confirm`, capital(t`${checkText(check)}.`).replace(/\.\.$/, ".")] as const),
-    ...evidence.map((text) => [t`Evidence`, text] as const),
+  const confirmations = [
+    ...(certainty === "certain" ? [] : confirm.map(unbroken)),
+    ...open.map((check) => capital(t`${checkText(check)}.`).replace(/\.\.$/, ".")),
   ];
   return [
-    marks.title(marks.foreign(findingTitle(finding))),
-    "",
-    ...rows.map(([name, text, isCommand = false], at) =>
-      marks.row(name, marks.foreign(text), isCommand, name === rows[at - 1]?.[0]),
-    ),
-    "",
+    title(findingTitle(finding)),
+    rows([
+      [t`Do first`, firstStepText(finding)],
+      [t`Confirm`, ...confirmations],
+      [t`Evidence`, ...evidence],
+    ]),
   ];
-}
-
-function section(title: string, texts: readonly Message[], marks: Marks): string[] {
-  return texts.length === 0 ? [] : [marks.title(title), "", ...items(texts, marks)];
-}
-
-function items(texts: readonly Message[], marks: Marks): string[] {
-  return texts.length === 0 ? [] : [...texts.map((text) => marks.item(marks.foreign(text))), ""];
 }

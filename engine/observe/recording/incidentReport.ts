@@ -1,6 +1,8 @@
 /** Builds the report of a pool's last merge from its history: a summary and a chart. */
+import { literal, paragraph, subtitle } from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
 import { utcText } from "../../base/time.ts";
-import { t } from "../../base/message.ts";
+import { msg, t } from "../../base/message.ts";
 import { applyDelta } from "../../view/delta.ts";
 import {
   countAlive,
@@ -16,6 +18,7 @@ import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
 /** A merge within this time of the last one, ms, belongs to the same incident. */
 const RELAPSE_MS = 3_600_000;
 const PICTURE = "members.svg";
+const PLOT = { left: 56, right: 624, top: 40, bottom: 150 };
 
 /** How many members of the other side were alive from then on. */
 interface Level {
@@ -42,13 +45,14 @@ export class IncidentReport implements UpdateSink {
   files(response: Response, recording: string): { readonly name: string; readonly text: string }[] {
     const { incident, levels } = this;
     if (incident === undefined) return [];
-    const history = [
-      "### History",
-      t`![Members of the other side that were alive in this pool](${PICTURE})`,
-      t`In VS Code with Lanekeeper, [the recording](${recording}) opens at the peak.`,
-    ];
+    const page = toMarkdown([
+      ...incidentSummary(incident, response),
+      subtitle(t`History`),
+      paragraph(literal(msg`![Members of the other side that were alive in this pool](${PICTURE})`)),
+      paragraph(literal(msg`In VS Code with Lanekeeper, [the recording](${recording}) opens at the peak.`)),
+    ]);
     return [
-      { name: "incident.md", text: `${incidentSummary(incident, response)}${history.join("\n\n")}\n` },
+      { name: "incident.md", text: page },
       { name: PICTURE, text: picture(levels, incident.last.atMs) },
     ];
   }
@@ -95,7 +99,7 @@ export class IncidentReport implements UpdateSink {
 
 /** An SVG chart without names and with its own background, so that it can be pasted anywhere. */
 function picture(levels: readonly Level[], toMs: number): string {
-  const [left, right, top, bottom] = [56, 624, 40, 150];
+  const { left, right, top, bottom } = PLOT;
   const fromMs = levels[0]?.atMs ?? toMs;
   const peak = levels.reduce((most, { alive }) => Math.max(most, alive), 1);
   const x = (atMs: number): number =>

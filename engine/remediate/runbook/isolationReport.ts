@@ -1,8 +1,9 @@
 /** Sums up a verification: the result in one sentence, the gaps in the rules, and what stays unproven. */
+import { literal, pageTitle, paragraph, section, table, title } from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
 import { formatAddress } from "../../base/address.ts";
-import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { t } from "../../base/message.ts";
+import { t, textOf } from "../../base/message.ts";
 import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { namesText } from "../firewall/refusal.ts";
@@ -66,36 +67,23 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
 /** The result as Markdown, every pair in a table. */
 export function isolationMarkdown(results: readonly PairResult[], lists?: ListsSay): string {
   const { summary, holds, holes, unproven, faults } = reportIsolation(results, lists);
-  return `${[
-    `# ${holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`}`,
-    "",
-    summary,
-    "",
-    ...section(t`What is wrong`, holes),
-    ...section(t`What a ping can't show`, unproven),
-    `## ${t`Firewall rules that look right but don't isolate`}`,
-    "",
-    t`| rules | here | why |`,
-    "| --- | --- | --- |",
-    ...faults.map(
-      ({ name, standing, why }) => `| ${markdownText(name)} | ${standing} | ${markdownSentence(why)} |`,
+  const pairs = results.map(({ round: { helper, target }, verdict }) => {
+    const why = verdict.kind === "unknown" ? verdict.reason : "";
+    return [lineText(helper.name, 60), lineText(target.name, 60), verdict.kind, textOf(why)].map(literal);
+  });
+  return toMarkdown([
+    pageTitle(holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`),
+    paragraph(summary),
+    section(title(t`What is wrong`), holes),
+    section(title(t`What a ping can't show`), unproven),
+    title(t`Firewall rules that look right but don't isolate`),
+    table(
+      [t`rules`, t`here`, t`why`],
+      faults.map(({ name, standing, why }) => [literal(name), standing, why]),
     ),
-    "",
-    `## ${t`Pairs`}`,
-    "",
-    t`| helper | target | verdict | why |`,
-    "| --- | --- | --- | --- |",
-    ...results.map(({ round: { helper, target }, verdict }) => {
-      const why = verdict.kind === "unknown" ? verdict.reason : "";
-      return `| ${[lineText(helper.name, 60), lineText(target.name, 60), verdict.kind, why].map(markdownText).join(" | ")} |`;
-    }),
-  ].join("\n")}\n`;
-}
-
-function section(title: string, lines: readonly string[]): string[] {
-  return lines.length === 0
-    ? []
-    : [`## ${title}`, "", ...lines.map((line) => `- ${markdownSentence(line)}`), ""];
+    title(t`Pairs`),
+    table([t`helper`, t`target`, t`verdict`, t`why`], pairs),
+  ]);
 }
 
 function stillActiveText(faults: readonly IsolationFault[]): string {

@@ -2,19 +2,31 @@
  * Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and
  * said.
  */
+import {
+  list,
+  literal,
+  pageTitle,
+  paragraph,
+  stressed,
+  table,
+  task,
+  title,
+  warning,
+  type Block,
+  type Text,
+} from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
 import { utcText } from "../../base/time.ts";
-import { markdownSentence, markdownText } from "../../base/markdown.ts";
 import { joinMessages, msg, t, textOf, type Sentence } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { KINDS, type Certainty } from "../../view/findingKinds.ts";
 import { capital } from "../../view/formatting.ts";
 import type { RunbookCase } from "./case.ts";
-import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
-import { instructionOf, type ActionCommands, type Step } from "./step.ts";
-import { waitText } from "./windows.ts";
+import { instructionOf, type ActionCommands } from "./step.ts";
+import { commandBlocks, progressText, remainingBlocks, windowText } from "./stepText.ts";
 
 export function kindTitle({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Sentence {
   return kind === "pools" && !hasRaft(poolKind) ? msg`merged pools` : KINDS[kind].runbook.title;
@@ -34,36 +46,33 @@ export function runbookMarkdown(
   nowMs: number,
   through = "",
 ): string {
-  return `${[
+  return toMarkdown([
     ...header(journal),
     ...nowSection(journal, status, commands, nowMs, through),
-    `## ${t`Steps`}`,
-    "",
-    ...status.steps.flatMap((step, index) => stepLines(journal, status, step, index + 1)),
+    title(t`Steps`),
+    ...status.steps.map((step, index) => stepTask(journal, status, step, index + 1)),
     ...evidenceSection(journal),
-    `## ${t`Record`}`,
-    "",
-    ...journal.log.map(({ atMs, text }) => `- ${utcText(atMs)} ${markdownSentence(lineText(text, 2_000))}`),
-  ].join("\n")}\n`;
+    title(t`Record`),
+    list(journal.log.map(({ atMs, text }) => `${utcText(atMs)} ${lineText(text, 2_000)}`)),
+  ]);
 }
 
-function header({ case: runbookCase }: Journal): string[] {
+function header({ case: runbookCase }: Journal): Block[] {
   const { kind, certainty, pool, names, members, findings, openedAtMs } = runbookCase;
   const count = (side: string): number => members.filter((member) => member.side === side).length;
   const sides =
     kind === "lan-wan"
       ? t`${members.length} names of one datacenter`
-      : t`**${markdownText(names.a)}** (side A, ${count("a")}) and **${markdownText(names.b)}** (side B, ${count("b")})`;
+      : msg`**${names.a}** (side A, ${count("a")}) and **${names.b}** (side B, ${count("b")})`;
   const leftOut = count("apart") === 0 ? "" : t`${count("apart")} left out`;
+  const summary = msg`**${capital(textOf(kindTitle(runbookCase)))}** (${CERTAINTY_TEXT[certainty]}). Pool ${pool}, opened ${utcText(openedAtMs)}: ${joinMessages([sides, leftOut], "; ")}.`;
   return [
-    `# ${t`Unmix runbook ${runbookCase.id}`}`,
-    "",
-    t`**${capital(textOf(kindTitle(runbookCase)))}** (${CERTAINTY_TEXT[certainty]}). Pool ${markdownText(pool)}, opened ${utcText(openedAtMs)}: ${joinMessages([sides, leftOut], "; ")}.`,
-    "",
-    t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
-    "",
-    ...findings.map((finding) => `- ${markdownSentence(finding)}`),
-    ...(findings.length === 0 ? [] : [""]),
+    pageTitle(t`Unmix runbook ${runbookCase.id}`),
+    paragraph(literal(summary)),
+    paragraph(
+      t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
+    ),
+    list(findings),
   ];
 }
 
@@ -73,31 +82,18 @@ function nowSection(
   commands: readonly ActionCommands[],
   nowMs: number,
   through: string,
-): string[] {
+): Block[] {
   const { current, check, alarm } = status;
   if (current === undefined)
-    return [`## ${t`Now`}`, "", t`All steps are done.`, "", ...remainingLines(journal)];
+    return [title(t`Now`), paragraph(t`All steps are done.`), ...remainingBlocks(journal).flat()];
+  const takes = windowText(journal, current);
   return [
-    `## ${t`Now: ${current.title}`}`,
-    "",
-    ...(alarm === "" ? [] : [`> ${t`**Stop.** ${markdownSentence(lineText(alarm, 1_000))}`}`, ""]),
-    t`Seen: ${markdownSentence(progressText(status, nowMs))}.`,
-    ...(through === "" ? [] : [markdownSentence(through)]),
-    ...takesLines(journal, status).map((text) => t`It takes ${text}.`),
-    "",
-    ...check.missing.map((each) => `- ${t`missing: ${markdownSentence(lineText(each, 1_000))}`}`),
-    ...(check.missing.length === 0 ? [] : [""]),
-    ...(commands.length === 0 ? [nothingShown(status), ""] : commands.flatMap(commandLines)),
-  ];
-}
-
-function remainingLines(journal: Journal): string[] {
-  const remaining = remainingOf(journal);
-  if (remaining === undefined) return [];
-  return [
-    ...remaining.notes.map((note) => `- ${markdownSentence(note)}`),
-    "",
-    ...commandLines(remaining.commands),
+    title(t`Now: ${current.title}`),
+    warning(alarm === "" ? "" : stressed(t`Stop.`, lineText(alarm, 1_000))),
+    paragraph(t`Seen: ${progressText(status, nowMs)}.`, through, takes === "" ? "" : t`It takes ${takes}.`),
+    list(check.missing.map((each) => t`missing: ${lineText(each, 1_000)}`)),
+    paragraph(commands.length === 0 ? nothingShown(status) : ""),
+    ...commands.flatMap((each) => commandBlocks(each)),
   ];
 }
 
@@ -108,92 +104,51 @@ function nothingShown({ actions }: RunbookStatus): string {
     : t`There are commands for this step. They are shown when you ask for the next step.`;
 }
 
-function commandLines({ title, where, files, lines, afterwards, notes }: ActionCommands): string[] {
-  return [
-    ...(title === "" ? [] : [`### ${markdownSentence(title)}`, ""]),
-    ...(where === "" ? [] : [markdownSentence(where), ""]),
-    ...(files.length === 0 ? [] : [t`Files: ${files.map(({ name }) => `\`${name}\``).join(", ")}.`, ""]),
-    // No line of shell begins with a tilde, so none can close this fence.
-    ...(lines.length === 0 ? [] : ["~~~sh", ...lines, "~~~", ""]),
-    ...(afterwards === undefined ? [] : [afterwards.check, "", "~~~sh", ...afterwards.lines, "~~~", ""]),
-    ...notes.map((note) => `- ${markdownSentence(note)}`),
-    ...(notes.length === 0 ? [] : [""]),
-  ];
-}
-
-function stepLines(
+function stepTask(
   journal: Journal,
   status: RunbookStatus,
   { step, state, verifiedAtMs }: StepProgress,
-  at: number,
-): string[] {
-  const mark = state === "done" ? "x" : " ";
-  const title = `**${at}. ${textOf(step.title)}**`;
-  const now = state === "current" ? t`${title}, now` : title;
+  number: number,
+): Block {
+  const name = msg`**${number}. ${step.title}**`;
+  const open = state === "current" ? msg`${name}, now` : name;
   const takes = windowText(journal, step);
   const outage = step.outage?.(journal);
-  const rows = [
-    ...(outage === undefined ? [] : [t`**Outage:** ${markdownSentence(outage)}`]),
+  const heading = verifiedAtMs === undefined ? open : msg`${name}, done ${utcText(verifiedAtMs)}`;
+  return task(state === "done", literal(heading), [
+    outage === undefined ? "" : stressed(t`Outage:`, outage),
     t`Why: ${step.why}`,
-    t`Do: ${markdownSentence(instructionOf(step, journal))}`,
+    t`Do: ${instructionOf(step, journal)}`,
     t`Done when: ${step.doneWhen}`,
-    ...(takes === "" ? [] : [t`Takes: ${takes}`]),
-    ...(state === "current" ? [t`Seen: ${markdownSentence(status.check.progress)}`] : []),
+    takes === "" ? "" : t`Takes: ${takes}`,
+    state === "current" ? t`Seen: ${status.check.progress}` : "",
     t`If not: ${step.otherwise}`,
     t`To go back: ${step.goBack}`,
-  ];
-  return [
-    `- [${mark}] ${verifiedAtMs === undefined ? now : t`${title}, done ${utcText(verifiedAtMs)}`}`,
-    ...rows.map((row) => `  - ${row}`),
-    "",
-  ];
+  ]);
 }
 
-function evidenceSection({
-  case: { members, kind },
-  isolation,
-  survivor,
-  raftIds,
-  case: { names },
-}: Journal): string[] {
+function evidenceSection({ case: { members, kind, names }, isolation, survivor, raftIds }: Journal): Block[] {
   const blocked = isolation?.rows.filter(({ verdict }) => verdict === "blocked").length ?? 0;
+  const ifRaft = (cell: Text): Text[] => (kind === "raft" ? [cell] : []);
+  const body = members.map(({ id, name, side, ip, port, state }) => [
+    literal(lineText(name, 60)),
+    side === "apart" ? t`left out` : side.toUpperCase(),
+    ip === "" ? t`unknown` : ip,
+    port,
+    ...ifRaft(literal(lineText(raftIds[String(id)] ?? t`not read`))),
+    state,
+  ]);
   return [
-    `## ${t`Evidence`}`,
-    "",
-    ...(isolation === undefined
-      ? []
-      : [
-          t`Isolation, ${utcText(isolation.atMs)}: ${blocked} of ${isolation.rows.length} pairs are blocked.`,
-          "",
-        ]),
-    ...(survivor === undefined ? [] : [t`Raft is kept on **${markdownText(names[survivor])}**.`, ""]),
-    kind === "raft"
-      ? t`| member | side | address | gossip port | Raft id | state when opened |`
-      : t`| member | side | address | gossip port | state when opened |`,
-    `| --- | --- | --- | --- | ${kind === "raft" ? "--- | " : ""}--- |`,
-    ...members.map(
-      ({ id, name, side, ip, port, state }) =>
-        `| ${markdownText(lineText(name, 60))} | ${side === "apart" ? t`left out` : side.toUpperCase()} | ${ip === "" ? t`unknown` : ip} | ${port} | ${kind === "raft" ? `${markdownText(lineText(raftIds[String(id)] ?? t`not read`))} | ` : ""}${state} |`,
+    title(t`Evidence`),
+    paragraph(
+      isolation === undefined
+        ? ""
+        : t`Isolation, ${utcText(isolation.atMs)}: ${blocked} of ${isolation.rows.length} pairs are blocked.`,
     ),
-    "",
+    paragraph(survivor === undefined ? "" : literal(msg`Raft is kept on **${names[survivor]}**.`)),
+    table(
+      [t`member`, t`side`, t`address`, t`gossip port`, ...ifRaft(t`Raft id`), t`state when opened`],
+      body,
+    ),
   ];
-}
-
-function takesLines(journal: Journal, { current }: RunbookStatus): string[] {
-  const takes = current === undefined ? "" : windowText(journal, current);
-  return takes === "" ? [] : [takes];
-}
-
-/** `12 s to 1 min 3 s`; "" where it can't be computed. */
-export function windowText(journal: Journal, { window }: Step): string {
-  const span = window?.(journal);
-  if (span === undefined) return "";
-  const { fromMs, toMs } = span;
-  return fromMs === toMs ? waitText(toMs) : t`${waitText(fromMs)} to ${waitText(toMs)}`;
-}
-
-export function progressText({ check: { progress, untilMs } }: RunbookStatus, nowMs: number): string {
-  return untilMs === undefined || untilMs <= nowMs
-    ? textOf(progress)
-    : t`${progress}; not before ${utcText(untilMs)} (${waitText(untilMs - nowMs)} more)`;
 }

@@ -23,7 +23,8 @@ import type { Journal } from "./journal.ts";
 import type { IsolationRow } from "./observation.ts";
 import { readingsView } from "./readingsView.ts";
 import type { StepProgress } from "./runbook.ts";
-import { kindTitle, windowText } from "./runbookText.ts";
+import { kindTitle } from "./runbookText.ts";
+import { windowText } from "./stepText.ts";
 import { actionKey, currentInstruction, instructionOf, type Action } from "./step.ts";
 import { casePlan } from "./verification.ts";
 

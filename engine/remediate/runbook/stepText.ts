@@ -2,16 +2,29 @@
  * The open step of a runbook as text for a terminal: one instruction, its commands, and what is still
  * missing.
  */
-import { escapeControlChars } from "../../base/controlChars.ts";
+import {
+  detail,
+  list,
+  paragraph,
+  rows,
+  script,
+  subtitle,
+  title,
+  unbroken,
+  warning,
+  type Block,
+  type Document,
+  type Row,
+} from "../../base/document.ts";
+import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
 import { t, textOf, type Message } from "../../base/message.ts";
-import { headline, PIPE, wrapped, type Terminal } from "../../base/terminal.ts";
+import { utcText } from "../../base/time.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { isShortCure } from "./case.ts";
 import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import { stepNumber, type RunbookStatus } from "./runbook.ts";
-import { progressText, windowText } from "./runbookText.ts";
 import {
   currentInstruction,
   instructionOf,
@@ -35,8 +48,7 @@ export interface StepTextOptions {
 /** Without `why`, so many sentences say what is missing. */
 const MISSING_MAX = 3;
 const SENTENCE_LENGTH_MAX = 1_000;
-
-type Row = readonly [label: string, text: Message | undefined];
+const NAME_WIDTH = 11;
 
 /** What a new runbook is about, above its first step. */
 export function openingText({ case: { kind, names, pool, members } }: Journal, terminal = PIPE): string {
@@ -46,21 +58,17 @@ export function openingText({ case: { kind, names, pool, members } }: Journal, t
     kind === "lan-wan"
       ? t`Runbook to separate the LAN and WAN pools of ${pool}. Nothing was run.`
       : t`Runbook to separate ${side("a")} and ${side("b")}. Nothing was run.`;
-  return `${headline(opening, terminal)}\n\n`;
+  return `${toTerminal([title(opening)], terminal)}\n`;
 }
 
 export function stepText(
   context: Context,
   status: RunbookStatus,
-  { commands = [], pathOf = (name) => name, why = false, terminal = PIPE }: StepTextOptions = {},
+  { commands = [], pathOf, why = false, terminal = PIPE }: StepTextOptions = {},
 ): string {
   const { current, alarm, steps, actions, check } = status;
   const { journal } = context;
-  if (current === undefined) return doneText(journal, terminal);
-  const format = (rows: readonly Row[]): string[] =>
-    rows.flatMap(([label, text = ""]) =>
-      text === "" ? [] : [wrapped(`  ${label.padEnd(11)}`, escapeControlChars(textOf(text)), terminal)],
-    );
+  if (current === undefined) return toTerminal(doneDocument(journal), terminal);
   // During an alarm, the only commands are those that mend it.
   const orders: Row[] = [
     [t`WENT BACK`, reopenedReason(journal)],
@@ -68,45 +76,47 @@ export function stepText(
       t`STOP`,
       lineText(each, SENTENCE_LENGTH_MAX),
     ]),
-    [t`OUTAGE`, current.outage?.(journal)],
+    [t`OUTAGE`, current.outage?.(journal) ?? ""],
     // Commands that were just offered are no longer among the actions.
     [
       t`do`,
       commands.length > 0 ? instructionOf(current, journal) : currentInstruction(current, journal, actions),
     ],
   ];
-  return `${[
-    headline(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`, terminal),
-    ...(alarm === ""
-      ? format(orders)
-      : [headline(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`, terminal)]),
-    ...format(progressRows(context, status, why)),
-    ...format([[t`takes`, windowText(journal, current)], ...(why ? reasonRows(current) : [])]),
-    ...format([
-      [t`to undo`, why || (isShortCure(journal.case) && current.report === undefined) ? current.goBack : ""],
-    ]),
-    ...commands
-      .flatMap((each) => commandLines(each, pathOf))
-      .flatMap((text) => text.split("\n").map(escapeControlChars)),
-  ].join("\n")}\n`;
+  const showsWayBack = why || (isShortCure(journal.case) && current.report === undefined);
+  const facts: Row[] = [
+    ...progressRows(context, status, why),
+    [t`takes`, windowText(journal, current)],
+    ...(why ? reasonRows(current) : []),
+    [t`to undo`, showsWayBack ? current.goBack : ""],
+  ];
+  const step = [
+    title(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`),
+    alarm === "" ? rows(orders, NAME_WIDTH) : warning(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`),
+    rows(facts, NAME_WIDTH),
+  ];
+  return toTerminal([step, ...commands.map((each) => commandBlocks(each, pathOf))], terminal);
 }
 
-function doneText(journal: Journal, terminal: Terminal): string {
+function doneDocument(journal: Journal): Document {
+  const [notes, ...commands] = remainingBlocks(journal);
+  return notes === undefined
+    ? [paragraph(t`Done: all steps are done. The two pools are separate.`)]
+    : [[paragraph(t`Done: the two clusters are separate. This is left to do:`), ...notes], ...commands];
+}
+
+/** What is left to do after the last step: its notes, then its commands. May be empty. */
+export function remainingBlocks(journal: Journal): Block[][] {
   const remaining = remainingOf(journal);
-  if (remaining === undefined) return `${t`Done: all steps are done. The two pools are separate.`}\n`;
-  return `${[
-    t`Done: the two clusters are separate. This is left to do:`,
-    ...remaining.notes.map((note) => wrapped("  - ", escapeControlChars(textOf(note)), terminal)),
-    ...commandLines(remaining.commands, (name) => name).map(escapeControlChars),
-  ].join("\n")}\n`;
+  return remaining === undefined ? [] : [[list(remaining.notes)], commandBlocks(remaining.commands)];
 }
 
-/** Why the runbook went back to the open step, if it did. */
-function reopenedReason({ log, stepSinceMs, verified }: Journal): string | undefined {
+/** Why the runbook went back to the open step, or "". */
+function reopenedReason({ log, stepSinceMs, verified }: Journal): string {
   const entry = log.find(({ atMs, reopenedFor }) => reopenedFor !== undefined && atMs === stepSinceMs);
   const isStillOpen = Object.values(verified).every((atMs) => atMs <= stepSinceMs);
   return entry?.reopenedFor === undefined || !isStillOpen
-    ? undefined
+    ? ""
     : lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX);
 }
 
@@ -124,7 +134,7 @@ function progressRows({ journal, seen, nowMs }: Context, status: RunbookStatus, 
   return [
     [t`now`, status.check.isManual === true ? "" : progressText(status, nowMs)],
     ...shown.map((each): Row => [t`missing`, lineText(each, SENTENCE_LENGTH_MAX)]),
-    [t`missing`, hidden === 0 ? undefined : t`${hidden} more, which --why shows.`],
+    [t`missing`, hidden === 0 ? "" : t`${hidden} more, which --why shows.`],
     [t`last read`, ageText(seen, nowMs)],
   ];
 }
@@ -133,11 +143,9 @@ function progressRows({ journal, seen, nowMs }: Context, status: RunbookStatus, 
 function ageText({ lists, raft }: Observation, nowMs: number): string {
   const summary = (readings: readonly (readonly [agent: number | undefined, atMs: number])[]) => {
     const newest = new Map([...readings].sort(([, one], [, other]) => one - other));
-    const [from, to] = [Math.max, Math.min].map((pick) => waitText(nowMs - pick(...newest.values())));
-    return {
-      count: newest.size,
-      age: from === to ? t`${from ?? ""} ago` : t`${from ?? ""} to ${to ?? ""} ago`,
-    };
+    const least = waitText(nowMs - Math.max(...newest.values()));
+    const most = waitText(nowMs - Math.min(...newest.values()));
+    return { count: newest.size, age: least === most ? t`${least} ago` : t`${least} to ${most} ago` };
   };
   const ofLists = summary(lists.map(({ agent, atMs }) => [agent, atMs]));
   const ofRaft = summary(raft.map(({ server, atMs }) => [server, atMs]));
@@ -155,18 +163,30 @@ function reasonRows({ why, doneWhen, otherwise }: Step): Row[] {
   ];
 }
 
-function commandLines(
-  { title, where, files, lines, afterwards, notes }: ActionCommands,
-  pathOf: (name: string) => string,
-): string[] {
-  const indent = (line: string): string => `    ${line}`;
+/** The same in a terminal and in the runbook's page. */
+export function commandBlocks(commands: ActionCommands, pathOf = (name: string) => name): Block[] {
+  const { where, files, lines, afterwards, notes } = commands;
+  const paths = files.map(({ name }) => pathOf(name)).join(" ");
   return [
-    "",
-    title === "" ? t`To run:` : t`To run: ${title}`,
-    ...(where === "" ? [] : [`  ${where}`]),
-    ...(files.length === 0 ? [] : [`  ${t`Files: ${files.map(({ name }) => pathOf(name)).join(" ")}`}`]),
-    ...lines.map(indent),
-    ...(afterwards === undefined ? [] : [`  ${afterwards.check}`, ...afterwards.lines.map(indent)]),
-    ...notes.map((note) => `  ${t`note: ${note}`}`),
+    subtitle(unbroken(commands.title === "" ? t`To run:` : t`To run: ${commands.title}`)),
+    detail(where, paths === "" ? "" : unbroken(t`Files: ${paths}`)),
+    script(lines),
+    detail(afterwards?.check ?? ""),
+    script(afterwards?.lines ?? []),
+    ...notes.map((note) => detail(t`note: ${note}`)),
   ];
+}
+
+/** `12 s to 1 min 3 s`; "" where it can't be computed. */
+export function windowText(journal: Journal, { window }: Step): string {
+  const span = window?.(journal);
+  if (span === undefined) return "";
+  const { fromMs, toMs } = span;
+  return fromMs === toMs ? waitText(toMs) : t`${waitText(fromMs)} to ${waitText(toMs)}`;
+}
+
+export function progressText({ check: { progress, untilMs } }: RunbookStatus, nowMs: number): string {
+  return untilMs === undefined || untilMs <= nowMs
+    ? textOf(progress)
+    : t`${progress}; not before ${utcText(untilMs)} (${waitText(untilMs - nowMs)} more)`;
 }

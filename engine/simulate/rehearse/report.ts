@@ -1,60 +1,50 @@
 /** A rehearsal in words: text for a terminal, Markdown for an editor, and the published JSON. */
+import {
+  code,
+  literal,
+  pageTitle,
+  paragraph,
+  section,
+  title,
+  warning,
+  type Block,
+} from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { toTerminal } from "../../base/terminal.ts";
 import { groupBy } from "../../base/collections.ts";
-import { markdownCode, markdownText } from "../../base/markdown.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
 import type { PlannedPool } from "./plan.ts";
 import type { Barrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
 
-interface Markup {
-  /** The page's own title; a terminal begins with the result. */
-  readonly title: readonly Message[];
-  readonly part: (text: string) => string;
-  readonly item: (text: string) => string;
-  readonly foreign: (text: string) => string;
-  /** Formats text that is quoted from a file. */
-  readonly code: (text: string) => string;
-}
-
-const TEXT: Markup = {
-  title: [],
-  part: (text) => text,
-  item: (text) => `  - ${text}`,
-  foreign: escapeControlChars,
-  code: (text) => `\`${escapeControlChars(text)}\``,
-};
-const MARKDOWN: Markup = {
-  title: [msg`Rehearsal of a deployment`],
-  part: (text) => `## ${text}`,
-  item: (text) => `- ${text}`,
-  foreign: markdownText,
-  code: markdownCode,
-};
 const SKIPPED_SHOWN = 10;
 const PLACES_SHOWN = 3;
 
 export function rehearsalText(twice: RehearsedTwice): string {
-  return words(twice, TEXT);
+  return toTerminal(rehearsalBlocks(twice));
 }
 
-export function rehearsalMarkdown(twice: RehearsedTwice): string {
-  return words(twice, MARKDOWN);
+export function rehearsalMarkdown(twice: RehearsedTwice, caveat = ""): string {
+  return toMarkdown([
+    warning(literal(caveat)),
+    pageTitle(t`Rehearsal of a deployment`),
+    ...rehearsalBlocks(twice),
+  ]);
 }
 
-function words({ asIs, fixed }: RehearsedTwice, marks: Markup): string {
-  const blocks = [
-    ...marks.title.map((title) => `# ${textOf(title)}`),
-    marks.part(verdict(asIs)),
-    ...outcomeParts(asIs, marks),
-    ...(fixed === undefined ? [] : fixedParts(fixed, marks)),
-    ...list(t`Not simulated`, describeSkippedJoins(asIs.skipped, marks), marks),
-    ...list(t`Not read`, describeUnread(asIs.unread, marks), marks),
-    ...asIs.advice.map(marks.foreign),
-    ...list(t`Simulated pools`, describePools(asIs, marks), marks),
-    ...list(t`Assumed`, asIs.assumptions.map(marks.foreign), marks),
-    t`Nothing was sent. Times count from the join.`,
+function rehearsalBlocks({ asIs, fixed }: RehearsedTwice): Block[] {
+  const skipped = asIs.skipped.map(({ place, text, why }) => msg`${place}: ${code(text)}, because ${why}`);
+  const unread = asIs.unread.map(({ place, why }) => msg`${place}: ${why}`);
+  return [
+    title(verdict(asIs)),
+    ...outcomeParts(asIs),
+    ...(fixed === undefined ? [] : fixedParts(fixed)),
+    ...part(t`Not simulated`, firstOf(skipped)),
+    ...part(t`Not read`, firstOf(unread)),
+    ...asIs.advice.map((advice) => paragraph(literal(advice))),
+    ...part(t`Simulated pools`, describePools(asIs)),
+    ...part(t`Assumed`, asIs.assumptions),
+    paragraph(t`Nothing was sent. Times count from the join.`),
   ];
-  return `${blocks.join("\n\n")}\n`;
 }
 
 /** The result in one sentence. A good result always mentions joins that were not simulated. */
@@ -98,21 +88,16 @@ function mergesText({ pools: { length }, result }: Merge, merges: readonly Merge
 }
 
 /** Pools that merge, and the lines that merge them or are refused. */
-function outcomeParts({ crossings, merges }: Rehearsal, marks: Markup): string[] {
-  const linesOf = (outcome: SimulatedJoin["outcome"], wordsOf: typeof describeMergedJoin): string[] =>
+function outcomeParts({ crossings, merges }: Rehearsal): Block[] {
+  const linesOf = (outcome: SimulatedJoin["outcome"], describe: typeof describeMergedJoin): Message[] =>
     crossings
       .filter((each) => each.outcome === outcome)
-      .map((each) => textOf(joinMessages([wordsOf(each, marks), describeAlike(each, marks)])));
+      .map((each) => joinMessages([describe(each), describeAlike(each)]));
+  const merging = linesOf("merged", describeMergedJoin);
   return [
-    ...list(t`Joins that merge pools`, linesOf("merged", describeMergedJoin), marks),
-    ...(crossings.filter(({ outcome }) => outcome === "merged").length > 1
-      ? list(
-          t`Together`,
-          merges.map((merge) => describeMerge(merge, marks)),
-          marks,
-        )
-      : []),
-    ...list(t`Joins that another pool refuses`, linesOf("held", describeHeldJoin), marks),
+    ...part(t`Joins that merge pools`, merging),
+    ...part(t`Together`, merging.length > 1 ? merges.map(describeMerge) : []),
+    ...part(t`Joins that another pool refuses`, linesOf("held", describeHeldJoin)),
   ];
 }
 
@@ -120,59 +105,55 @@ function withAlike(join: SimulatedJoin): SimulatedJoin[] {
   return [join, ...join.alike.map((other) => ({ ...join, ...other }))];
 }
 
-function describeAlike({ alike }: SimulatedJoin, { foreign }: Markup): Message {
-  const places = [...new Set(alike.map(({ place }) => foreign(place)))];
+function describeAlike({ alike }: SimulatedJoin): Message {
+  const places = [...new Set(alike.map(({ place }) => place))];
   return alike.length === 0
     ? ""
     : msg`${alike.length}{1 more agent has|# more agents have} this join: ${series(places, PLACES_SHOWN)}.`;
 }
 
-function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>, marks: Markup): string[] {
-  const titles = [...groupBy(fixes, ({ title }) => title)].map(([title, same]) => {
-    const places = same.map(({ place }) => marks.foreign(place));
-    return `${textOf(series(places, PLACES_SHOWN))}: ${marks.foreign(title)}`;
+function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>): Block[] {
+  const titles = [...groupBy(fixes, (fix) => fix.title)].map(([fix, same]) => {
+    const places = same.map(({ place }) => place);
+    return msg`${series(places, PLACES_SHOWN)}: ${fix}`;
   });
   return [
-    ...list(t`Quick fixes that help (nothing was written)`, titles, marks),
-    t`With these fixes: ${verdict(rehearsal)}`,
-    ...outcomeParts(rehearsal, marks),
+    ...part(t`Quick fixes that help (nothing was written)`, titles),
+    paragraph(t`With these fixes: ${verdict(rehearsal)}`),
+    ...outcomeParts(rehearsal),
   ];
 }
 
-function describePools({ pools, crossings }: Rehearsal, { foreign }: Markup): string[] {
+function describePools({ pools, crossings }: Rehearsal): string[] {
   const isMet = (pool: PlannedPool): boolean =>
     crossings.some(({ from, to }) => from === pool || to === pool);
   return pools
     .filter(({ pool, members }) => members > 0 || isMet(pool))
     .map(({ pool, members, unknownSeeds }) =>
       unknownSeeds === 0
-        ? t`${foreign(pool.title)}: ${members}{1 member|# members}`
-        : t`${foreign(pool.title)}: ${members}{1 member|# members}, and ${unknownSeeds}{1 join address|# join addresses} that no file describes`,
+        ? t`${pool.title}: ${members}{1 member|# members}`
+        : t`${pool.title}: ${members}{1 member|# members}, and ${unknownSeeds}{1 join address|# join addresses} that no file describes`,
     );
 }
 
-function describeMerge({ pools, result }: Merge, { foreign }: Markup): string {
+function describeMerge({ pools, result }: Merge): string {
   const { firstMs, wholeMs, members, mergedMembers } = result;
-  const names = pools.map(({ title }) => foreign(title)).join(" + ");
+  const names = pools.map((pool) => pool.title).join(" + ");
   return wholeMs === undefined
     ? t`${names}: after ${seconds(firstMs)}, ${mergedMembers} of ${members} members list members of another pool`
     : t`${names}: one pool of ${members} members within ${timeToMerge(result)}`;
 }
 
-function describeMergedJoin(
-  { place, text, by, from, to, result, isEarly }: SimulatedJoin,
-  { foreign, code }: Markup,
-): string {
+function describeMergedJoin({ place, text, by, from, to, result, isEarly }: SimulatedJoin): Message {
   const rest =
     result.wholeMs === undefined
-      ? t`${result.mergedMembers} of ${result.members} members list members of the other pool then${reasonsOf(result, foreign)}.`
+      ? t`${result.mergedMembers} of ${result.members} members list members of the other pool then${reasonsOf(result)}.`
       : t`Their ${result.members} members form one pool within ${timeToMerge(result)}.`;
   const [only, ...more] = result.mergedPools;
-  const side =
-    only === undefined || more.length > 0 ? "" : t`Only the ${foreign(only.title)} accepts the join.`;
+  const side = only === undefined || more.length > 0 ? "" : t`Only the ${only.title} accepts the join.`;
   const early = isEarly ? t`This happens only if it starts before the others of its pool.` : "";
-  const join = t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} into the ${foreign(to.title)}.`;
-  return textOf(joinMessages([join, rest, side, early]));
+  const join = msg`${place}: ${code(text)} takes ${by} from the ${from.title} into the ${to.title}.`;
+  return joinMessages([join, rest, side, early]);
 }
 
 function timeToMerge({ wholeMs, slowestMs }: SimulatedJoin["result"]): string {
@@ -181,8 +162,8 @@ function timeToMerge({ wholeMs, slowestMs }: SimulatedJoin["result"]): string {
     : t`${seconds(wholeMs)}, or ${Math.ceil(slowestMs / 1_000)} s if gossip misses one of them`;
 }
 
-function reasonsOf({ refusals }: SimulatedJoin["result"], foreign: Markup["foreign"]): string {
-  return refusals.length === 0 ? "" : ` (${refusals.map(foreign).slice(0, 2).join("; ")})`;
+function reasonsOf({ refusals }: SimulatedJoin["result"]): string {
+  return refusals.length === 0 ? "" : ` (${refusals.slice(0, 2).join("; ")})`;
 }
 
 const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
@@ -195,7 +176,7 @@ const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
   other: msg`the other side doesn't accept it`,
 };
 
-function describeHeldJoin(crossing: SimulatedJoin, { foreign, code }: Markup): string {
+function describeHeldJoin(crossing: SimulatedJoin): Message {
   const { place, text, by, from, to, barriers, unguarded, result } = crossing;
   const because = listed(barriers.map((barrier) => BARRIER_WORDS[barrier]));
   const otherwise =
@@ -204,28 +185,19 @@ function describeHeldJoin(crossing: SimulatedJoin, { foreign, code }: Markup): s
       : unguarded.wholeMs === undefined
         ? t`Otherwise the pools would begin to merge after ${seconds(unguarded.firstMs)}.`
         : t`Otherwise their ${unguarded.members} members would form one pool within ${seconds(unguarded.wholeMs)}.`;
-  const reason = result.refusals[0] === undefined ? "" : ` (“${foreign(result.refusals[0])}”)`;
-  return t`${foreign(place)}: ${code(text)} takes ${foreign(by)} from the ${foreign(from.title)} to the ${foreign(to.title)}. It is refused because ${because}${reason}. ${otherwise}`.trim();
+  const reason = result.refusals[0] === undefined ? "" : ` (“${result.refusals[0]}”)`;
+  const join = msg`${place}: ${code(text)} takes ${by} from the ${from.title} to the ${to.title}. It is refused because ${because}${reason}.`;
+  return joinMessages([join, otherwise]);
 }
 
-function describeSkippedJoins(skipped: Rehearsal["skipped"], { foreign, code }: Markup): string[] {
-  const shown = skipped
-    .slice(0, SKIPPED_SHOWN)
-    .map(({ place, text, why }) => t`${foreign(place)}: ${code(text)}, because ${foreign(why)}`);
-  return skipped.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${skipped.length - SKIPPED_SHOWN} more`];
+function firstOf(all: readonly Message[]): readonly Message[] {
+  return all.length <= SKIPPED_SHOWN
+    ? all
+    : [...all.slice(0, SKIPPED_SHOWN), t`and ${all.length - SKIPPED_SHOWN} more`];
 }
 
-function describeUnread(unread: Rehearsal["unread"], { foreign }: Markup): string[] {
-  const shown = unread.slice(0, SKIPPED_SHOWN).map(({ place, why }) => `${foreign(place)}: ${foreign(why)}`);
-  return unread.length <= SKIPPED_SHOWN ? shown : [...shown, t`and ${unread.length - SKIPPED_SHOWN} more`];
-}
-
-function list(title: string, items: readonly string[], marks: Markup): string[] {
-  return items.length === 0 ? [] : [section(title, items, marks)];
-}
-
-function section(title: string, items: readonly string[], { item }: Markup): string {
-  return [`${title}:`, "", ...items.map(item)].join("\n");
+function part(name: string, items: readonly Message[]): Block[] {
+  return section(paragraph(`${name}:`), items.map(literal));
 }
 
 /** Rounds up: gossip picks its targets at random, so more precision would mislead. */
@@ -245,7 +217,7 @@ export function rehearsalJson({ asIs, fixed }: RehearsedTwice): unknown {
 function plain({ pools, merges, crossings, skipped, unread, assumptions }: Rehearsal): object {
   return {
     merges: merges.map(({ pools: merged, result, places, needsKeys }) => ({
-      pools: merged.map(({ title }) => title),
+      pools: merged.map((pool) => pool.title),
       members: result.members,
       firstSeconds: inSeconds(result.firstMs),
       wholeSeconds: inSeconds(result.wholeMs),

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { markdownCode, markdownSentence, markdownText } from "../../../engine/base/markdown.ts";
+import { code, literal, paragraph } from "../../../engine/base/document.ts";
+import { markdownSentence, markdownText, toMarkdown } from "../../../engine/base/markdown.ts";
 
 it.each([
   ["web_1 | <b>", "web\\_1 \\| \\<b\\>"],
@@ -12,7 +13,7 @@ it.each([
   ["tag_key=my_tag", "`tag_key=my_tag`"],
   ["a `b` ``c", "``` a `b` ``c ```"],
 ])("%j is code", (text, shown) => {
-  expect(markdownCode(text)).toBe(shown);
+  expect(toMarkdown([paragraph(literal(code(text)))])).toBe(`${shown}\n`);
 });
 
 it.each([

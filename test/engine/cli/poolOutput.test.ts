@@ -1,10 +1,17 @@
 /** A pool as `observe` prints it. */
 import { expect, it } from "vitest";
-import { eventText, findingLines, poolJson, poolText, verdictLines } from "../../../engine/cli/poolOutput.ts";
+import { toTerminal } from "../../../engine/base/terminal.ts";
+import {
+  eventText,
+  findingParts,
+  membersPart,
+  poolJson,
+  verdictPart,
+} from "../../../engine/cli/poolOutput.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 it("says which members are servers, and what they run", () => {
-  expect(poolText(samplePool(5))).toMatchInlineSnapshot(`
+  expect(toTerminal(membersPart(samplePool(5))).trimEnd()).toMatchInlineSnapshot(`
     "NAME    ADDRESS        STATE    ROLE    BUILD  DC   INC
     edge-1  10.2.0.4:8301  alive    client  1.8.7  dc2  9
     srv-1   10.1.0.0:8301  alive    server  1.8.7  dc1  12
@@ -18,7 +25,7 @@ it("leaves out what no member tells, and an incarnation that nobody told", () =>
   const pool = samplePool(2);
   const columns = { ...pool.columns, incarnation: new Uint32Array(2) };
   const view = { ...pool, columns, tagSets: pool.tagSets.map(() => []) };
-  expect(poolText(view)).toMatchInlineSnapshot(`
+  expect(toTerminal(membersPart(view)).trimEnd()).toMatchInlineSnapshot(`
     "NAME   ADDRESS        STATE  DC   INC
     srv-1  10.1.0.0:8301  alive  dc1  -
     srv-2  10.1.0.1:8301  alive  dc1  -"
@@ -63,21 +70,23 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
-  expect(verdictLines(pool).join("")).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
+  expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
-  expect(verdictLines({ ...pool, reporters }).join("")).toMatch(/^Can't tell/);
+  expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(/^Can't tell/);
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
-  expect(verdictLines({ ...pool, problems }).join("")).toMatch(/^Can't tell/);
+  expect(toTerminal(verdictPart({ ...pool, problems })).trimEnd()).toMatch(/^Can't tell/);
 });
 
 it("has the owners asked before the first step, where two sides may be meant as one pool", () => {
   const finding = { kind: "pools", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
-  expect(findingLines([{ ...finding, needsLanes: true }]).slice(2)).toEqual([
-    expect.stringMatching(/^ {2}Do first {2}Find out whether/),
-    "  If not    Cut.",
-  ]);
-  expect(findingLines([{ ...finding, toBeCertain: "look" }]).slice(2)).toEqual([
-    "  Do first  Cut.",
-    "  Confirm   Look.",
-  ]);
+  expect(
+    toTerminal(findingParts([{ ...finding, needsLanes: true }]))
+      .split("\n")
+      .slice(1, -1),
+  ).toEqual([expect.stringMatching(/^ {2}Do first {2}Find out whether/), "  If not    Cut."]);
+  expect(
+    toTerminal(findingParts([{ ...finding, toBeCertain: "look" }]))
+      .split("\n")
+      .slice(1, -1),
+  ).toEqual(["  Do first  Cut.", "  Confirm   Look."]);
 });

@@ -11,19 +11,19 @@ import * as v from "valibot";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { joinMessages, textOf } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { PIPE } from "../../../base/terminal.ts";
+import { toTerminal } from "../../../base/terminal.ts";
 import { explain } from "../../../diagnose/explain/explain.ts";
 import { explainText } from "../../../diagnose/explain/explainText.ts";
 import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
 import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
-import { diagnosisText, firstAnswerText } from "../../../diagnose/verdict/diagnosisText.ts";
+import { diagnosisText, firstAnswer } from "../../../diagnose/verdict/diagnosisText.ts";
 import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { isPiped } from "../lint/pipedInput.ts";
 import { runLint } from "../lint/lint.ts";
-import { censusText, findingLines, poolText, verdictLines } from "../../poolOutput.ts";
+import { censusPart, findingParts, membersPart, verdictPart } from "../../poolOutput.ts";
 import { recallReadings } from "../../../remediate/runbook/readings.ts";
 import { readJoinSide, withoutCredentials } from "../../input/joinSide.ts";
 import { problemText } from "../../terminal.ts";
@@ -135,8 +135,8 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
 }
 
 function explainLog({ text = "" }: ToolArguments): Promise<ToolAnswer> {
-  const firstAnswer = firstAnswerText(diagnose([{ name: "the text", text: String(text) }]), PIPE);
-  return Promise.resolve(answer(firstAnswer + explainText(explain(String(text)), false)));
+  const first = firstAnswer(diagnose([{ name: "the text", text: String(text) }]));
+  return Promise.resolve(answer(explainText(explain(String(text)), { answer: first })));
 }
 
 async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
@@ -182,11 +182,12 @@ async function withPool(
 
 function membersText(source: PoolSource): string {
   const view = source.snapshot();
-  const [head = "", ...rows] = poolText(view).split("\n");
-  const hidden = rows.length - ROWS_MAX;
-  const more = hidden > 0 ? [`and ${hidden} more members`] : [];
-  const verdict = [...censusText(view), ...verdictLines(view), ...findingLines(view.findings)];
-  return [head, ...rows.slice(0, ROWS_MAX), ...more, ...verdict].join("\n");
+  return toTerminal([
+    membersPart(view, ROWS_MAX),
+    censusPart(view),
+    verdictPart(view),
+    ...findingParts(view.findings),
+  ]).trimEnd();
 }
 
 /** Assistants give up on a tool after a minute. */
@@ -199,7 +200,7 @@ async function sickMembersText(source: PoolSource): Promise<string> {
     await sleep(1_000);
     view = source.snapshot();
   }
-  return summary.lines(view, "", PIPE).join("\n").trim();
+  return toTerminal(summary.document(view, "")).trimEnd();
 }
 
 /** More than an assistant can use. */

@@ -1,13 +1,12 @@
 /**
  * The summary that `observe` prints when it ends: the health findings that last, and those that have ended.
  */
-import { escapeControlChars } from "../../../base/controlChars.ts";
-import { t, textOf } from "../../../base/message.ts";
-import { headline, wrapped, type Terminal } from "../../../base/terminal.ts";
+import { rows, title, type Document } from "../../../base/document.ts";
+import { t } from "../../../base/message.ts";
 import { durationText } from "../../../view/formatting.ts";
 import { isAboutHealth } from "../../../view/health.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
-import { findingLines } from "../../poolOutput.ts";
+import { findingParts } from "../../poolOutput.ts";
 
 /** Of a long session, the latest findings are kept. */
 const FINDINGS_MAX = 20;
@@ -29,7 +28,7 @@ export class HealthSummary {
     for (const id of [...this.seen.keys()].slice(0, -FINDINGS_MAX)) this.seen.delete(id);
   }
 
-  lines(last: PoolView, title: string, terminal: Terminal): string[] {
+  document(last: PoolView, pool: string): Document {
     const lasting = last.findings.filter(isAboutHealth);
     const ended = [...this.seen.values()].filter(({ id }) => !lasting.some((each) => each.id === id));
     const duration = durationText(last.atMs - this.startedAtMs);
@@ -38,14 +37,8 @@ export class HealthSummary {
       count === 0
         ? t`No sick member found in ${duration}. ${coverage(last)}`
         : t`${count}{One health finding|# health findings} in ${duration}.`;
-    return [
-      "",
-      headline(escapeControlChars(title === "" ? answer : `${title}: ${answer}`), terminal),
-      ...ended.map(({ sentence }) =>
-        wrapped(`  ${t`Ended`.padEnd(8)}  `, escapeControlChars(textOf(sentence)), terminal),
-      ),
-      ...findingLines(lasting, terminal),
-    ];
+    const endings = rows(ended.map(({ sentence }) => [t`Ended`, sentence]));
+    return [[title(pool === "" ? answer : `${pool}: ${answer}`), endings], ...findingParts(lasting)];
   }
 }
 

@@ -3,6 +3,8 @@
  * Adds nobody to it.
  */
 import { hostname } from "node:os";
+import { paragraph, type Document } from "../../../base/document.ts";
+import { toTerminal } from "../../../base/terminal.ts";
 import { parseHostPort } from "../../../base/address.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -30,13 +32,13 @@ import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import {
-  censusText,
+  censusPart,
   eventText,
-  findingLines,
+  findingParts,
   namedFinding,
   poolJson,
-  poolText,
-  verdictLines,
+  membersPart,
+  verdictPart,
 } from "../../poolOutput.ts";
 import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
 
@@ -231,8 +233,7 @@ async function follow(
     if (isCompared) compare(view, options, watch);
   });
   await stopped;
-  if (options.output === "text")
-    print(summary.lines(pool.snapshot(), watch.title, terminalOf(process.stdout)).join("\n"));
+  if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title));
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
@@ -256,23 +257,25 @@ function planCommand(view: PoolView, { words }: Watch): string {
 function compare(view: PoolView, { output }: ObserveOptions, { title, comparison, words }: Watch): boolean {
   const findings = comparison?.update({ name: title, view, source: words?.reading(view) }) ?? [];
   if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
-  else if (findings.length > 0) print(findingLines(findings, terminalOf(process.stdout)).join("\n"));
+  else if (findings.length > 0) printBelow(findingParts(findings));
   return findings.some((finding) => !isAboutHealth(finding));
 }
 
 /** The verdict comes after the table, because a terminal shows the end of a long text. */
 function firstText(view: PoolView, watch: Watch): string {
-  const terminal = terminalOf(process.stdout);
   const plan = planCommand(view, watch);
-  return [
-    ...(watch.title === "" ? [] : [escapeControlChars(watch.title)]),
-    poolText(view),
-    ...censusText(view),
+  const pool = [
+    [paragraph(watch.title), ...membersPart(view)],
+    censusPart(view),
     // A pool that looks fine by itself may still be the same as the next one.
-    ...(watch.comparison === undefined ? verdictLines(view, terminal) : []),
-    ...findingLines(view.findings, terminal),
-    ...(plan === "" ? [] : [plan]),
-  ].join("\n");
+    watch.comparison === undefined ? verdictPart(view) : [],
+    ...findingParts(view.findings),
+  ];
+  return `${toTerminal(pool, terminalOf(process.stdout))}${plan}`.trimEnd();
+}
+
+function printBelow(document: Document): void {
+  process.stdout.write(`\n${toTerminal(document, terminalOf(process.stdout))}`);
 }
 
 function print(line: string): void {

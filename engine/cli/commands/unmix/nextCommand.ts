@@ -1,9 +1,10 @@
 /** The command that continues a runbook, ready to be copied, and what to do before it. */
 import path from "node:path";
+import { paragraph, script, unbroken } from "../../../base/document.ts";
+import { toTerminal, type Terminal } from "../../../base/terminal.ts";
 import { listed, t, textOf, type Message } from "../../../base/message.ts";
 import { membersCommandOf, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
-import { wrapped, type Terminal } from "../../../base/terminal.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import { splitLogin } from "../../../protocol/products/apiUrl.ts";
 import {
@@ -59,15 +60,8 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
     ? [shortContinuation(folder, dir, shown)]
     : continuation(dir, lists, shown, options.live);
   const others = alternatives(dir, shown, options);
-  return [
-    "",
-    ...paragraphs.flatMap(([text, ...lines]) => [
-      wrapped("", textOf(text), options.terminal),
-      ...lines.map((line) => `    ${line}`),
-    ]),
-    ...(others.length === 0 ? [] : ["", ...others]),
-    "",
-  ].join("\n");
+  const toRun = paragraphs.flatMap(([text, ...lines]) => [paragraph(text), script(lines)]);
+  return `\n${toTerminal([toRun, paragraph(...others.map(unbroken))], options.terminal)}`;
 }
 
 function shortContinuation(folder: string, dir: string, { journal, status, commands }: ShownStep): Paragraph {

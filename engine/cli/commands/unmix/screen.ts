@@ -1,6 +1,5 @@
 /** Prints the end of each runbook command: the open step, its files, and the command that continues it. */
 import path from "node:path";
-import { escapeControlChars } from "../../../base/controlChars.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { RunbookContent } from "../../../io/files/runbookFolder.ts";
 import type { RunbookDriver, RunbookState } from "../../../remediate/runbook/driver.ts";
@@ -48,8 +47,5 @@ export function printScreen(folder: string, screen: Screen, { why = false, live 
   const terminal = terminalOf(process.stdout);
   const pathOf = (name: string): string => quoteIfNeeded(path.join(folder, name));
   const next = nextCommandText(folder, screen, { live, why, terminal });
-  process.stdout.write(
-    stepText(screen, status, { commands, pathOf, why, terminal }) +
-      next.split("\n").map(escapeControlChars).join("\n"),
-  );
+  process.stdout.write(stepText(screen, status, { commands, pathOf, why, terminal }) + next);
 }

@@ -8,7 +8,7 @@ import { offeredAt, type Journal } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import { currentStep, isOptional, neededReadings, stepNumber } from "../../../remediate/runbook/runbook.ts";
 import { actionKey, type Action, type Step } from "../../../remediate/runbook/step.ts";
-import { progressText } from "../../../remediate/runbook/runbookText.ts";
+import { progressText } from "../../../remediate/runbook/stepText.ts";
 import { freshMs } from "../../../remediate/runbook/windows.ts";
 import { warn } from "../../terminal.ts";
 import type { Screen } from "./screen.ts";

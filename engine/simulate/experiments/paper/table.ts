@@ -1,22 +1,15 @@
 /** A table of numbers, printed for people or as CSV (RFC 4180). */
+import { table } from "../../../base/document.ts";
+import { toTerminal } from "../../../base/terminal.ts";
+
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly (string | number)[])[];
   readonly note?: string;
 }
 
-/** Aligns the columns, with numbers to the right. */
 export function tableText({ columns, rows, note }: Table): string {
-  const cells = [columns, ...rows].map((row) => row.map(String));
-  const widths = columns.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
-  const isNumber = columns.map((_, column) => rows.every((row) => typeof row[column] === "number"));
-  const lines = cells.map((row) =>
-    row
-      .map((cell, i) => (isNumber[i] === true ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0)))
-      .join("  ")
-      .trimEnd(),
-  );
-  return [...lines, ...(note === undefined ? [] : [note])].join("\n");
+  return `${toTerminal([table(columns, rows)])}${note ?? ""}`.trimEnd();
 }
 
 export function csv({ columns, rows }: Table): string {

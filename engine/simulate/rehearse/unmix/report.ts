@@ -1,5 +1,7 @@
 /** The report of a rehearsed runbook: the verdict, a transcript with simulated times, and the assumptions. */
-import { markdownSentence } from "../../../base/markdown.ts";
+import { list, pageTitle, paragraph, script, section, stressed, title } from "../../../base/document.ts";
+import { toMarkdown } from "../../../base/markdown.ts";
+import { toTerminal } from "../../../base/terminal.ts";
 import { t } from "../../../base/message.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
@@ -7,39 +9,28 @@ import type { UnmixRehearsal } from "./rehearseUnmix.ts";
 import { toPublicKind } from "../../../view/publicNames.ts";
 
 export function unmixRehearsalText(rehearsal: UnmixRehearsal): string {
-  const { lines, assumptions } = rehearsal;
-  return `${[
-    verdictText(rehearsal),
-    "",
-    ...lines.map(({ atMs, text }) => `${clock(atMs)}  ${lineText(text, 1_000)}`),
-    "",
-    t`Assumed:`,
-    ...assumptions.map((each) => `  - ${each}`),
-    "",
-    footer(rehearsal),
-  ].join("\n")}\n`;
+  return toTerminal([
+    paragraph(verdictText(rehearsal)),
+    paragraph(...transcript(rehearsal)),
+    [paragraph(t`Assumed:`), list(rehearsal.assumptions)],
+    paragraph(footer(rehearsal)),
+  ]);
 }
 
 export function unmixRehearsalMarkdown(rehearsal: UnmixRehearsal): string {
-  const { lines, assumptions, verdict, holds } = rehearsal;
-  return `${[
-    `# ${t`Separation rehearsed on a simulated copy`}`,
-    "",
-    holds ? `**${markdownSentence(verdict)}**` : `**${t`It would not hold.`}** ${markdownSentence(verdict)}`,
-    "",
-    `## ${t`What would happen`}`,
-    "",
-    // No line can close this fence, because none begins with a tilde.
-    "~~~text",
-    ...lines.map(({ atMs, text }) => `${clock(atMs)}  ${lineText(text, 1_000)}`),
-    "~~~",
-    "",
-    `## ${t`Assumed`}`,
-    "",
-    ...assumptions.map((each) => `- ${markdownSentence(each)}`),
-    "",
-    footer(rehearsal),
-  ].join("\n")}\n`;
+  const { assumptions, verdict, holds } = rehearsal;
+  return toMarkdown([
+    pageTitle(t`Separation rehearsed on a simulated copy`),
+    paragraph(holds ? stressed(verdict) : stressed(t`It would not hold.`, verdict)),
+    title(t`What would happen`),
+    script(transcript(rehearsal), "text"),
+    section(title(t`Assumed`), assumptions),
+    paragraph(footer(rehearsal)),
+  ]);
+}
+
+function transcript({ lines }: UnmixRehearsal): string[] {
+  return lines.map(({ atMs, text }) => `${clock(atMs)}  ${lineText(text, 1_000)}`);
 }
 
 export function unmixRehearsalJson(rehearsal: UnmixRehearsal): unknown {

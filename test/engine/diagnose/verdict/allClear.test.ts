@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { diagnosisText, firstAnswerText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { PIPE } from "../../../../engine/base/terminal.ts";
+import { diagnosisText, firstAnswer } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { answerTo } from "./answer.ts";
 
 function read(file: string): string {
@@ -134,7 +134,7 @@ it.each([
   "cases/text/environments-in-a-log/merged.log",
 ])("explain begins as diagnose does: %s", (file) => {
   const diagnosis = diagnose([{ name: "log", text: read(file) }]);
-  const [first] = firstAnswerText(diagnosis, PIPE).split("\n");
+  const [first] = toTerminal(firstAnswer(diagnosis)).split("\n");
   expect(first).not.toBe("");
   expect(diagnosisText(diagnosis).split("\n")[0]).toBe(first);
 });

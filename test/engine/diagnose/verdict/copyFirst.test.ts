@@ -86,5 +86,5 @@ it.each([
   ["nomad.raft", "nomad"],
 ] as const)("a line of %s names the folder of %s", (logger, kind) => {
   const line = `2026-01-01T10:00:00.000Z [INFO]  ${logger}: added peer, starting replication: peer=578440f4`;
-  expect(explainText(explain(line), false).replace(/\s+/g, " ")).toContain(copyRaft(kind));
+  expect(explainText(explain(line)).replace(/\s+/g, " ")).toContain(copyRaft(kind));
 });

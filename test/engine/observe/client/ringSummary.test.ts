@@ -1,7 +1,8 @@
 /** Captured answers of Loki 3.7.6, Tempo 3.0.3, and Alertmanager 0.25 and 0.28, as an observer reads them. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { poolJson, poolText } from "../../../../engine/cli/poolOutput.ts";
+import { toTerminal } from "../../../../engine/base/terminal.ts";
+import { membersPart, poolJson } from "../../../../engine/cli/poolOutput.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { onePool } from "../../../../engine/diagnose/verdict/onePool.ts";
 import { FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
@@ -86,7 +87,7 @@ it("knows which running member owns a partition", () => {
 
 it("shows product and roles where a key has them, and reads that output again", () => {
   const view = viewOf(captured("mixed-neutral-names"));
-  const text = poolText(view);
+  const text = toTerminal(membersPart(view));
   expect(text).toMatch(/node-0-.* live-store +tempo/);
   expect(text).toMatch(/node-1-.* ingester,distributor,compactor,scheduler +loki/);
   expect(text).toMatch(/node-4-.* distributor +-/);

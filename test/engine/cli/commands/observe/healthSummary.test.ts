@@ -1,6 +1,6 @@
 /** What people see of a health finding: the summary of `observe`, the pool's status, and the status bar. */
 import { expect, it } from "vitest";
-import { PIPE } from "../../../../../engine/base/terminal.ts";
+import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
 import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
 import { barSummary } from "../../../../../extension/mergeAlarm.ts";
@@ -20,13 +20,13 @@ TROUBLES.tcpBlocked(pool, sick);
 const blocked = viewAfter(60_000);
 
 it("says how much was seen if nothing was found", () => {
-  expect(new HealthSummary(start).lines(healthy, "", PIPE).join("\n")).toMatch(
+  expect(toTerminal(new HealthSummary(start).document(healthy, ""))).toMatch(
     /No sick member found in 20 s\. 5 of 5 members answered a ping/,
   );
 });
 
 it("ends with the evidence and the first step of a finding that lasts", () => {
-  expect(new HealthSummary(start).lines(blocked, "", PIPE).join("\n")).toMatch(
+  expect(toTerminal(new HealthSummary(start).document(blocked, ""))).toMatch(
     /One health finding.*TCP blocked \(likely\): TCP is blocked at m1 .*Evidence .*Do first +Open port/s,
   );
 });
@@ -34,7 +34,9 @@ it("ends with the evidence and the first step of a finding that lasts", () => {
 it("still names a finding that has ended", () => {
   const summary = new HealthSummary(start);
   summary.update(blocked);
-  const lines = summary.lines({ ...blocked, findings: [] }, "", PIPE);
+  const lines = toTerminal(summary.document({ ...blocked, findings: [] }, ""))
+    .trimEnd()
+    .split("\n");
   expect(lines.at(-1)).toMatch(/^ {2}Ended +TCP is blocked at m1/);
 });
 
